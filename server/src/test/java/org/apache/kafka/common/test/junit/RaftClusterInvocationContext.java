@@ -3,6 +3,7 @@ package org.apache.kafka.common.test.junit;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.server.kafka.TestServer;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,7 +12,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import kafka.server.ControllerServer;
 import kafka.server.KafkaBroker;
@@ -44,8 +44,7 @@ public final class RaftClusterInvocationContext implements TestTemplateInvocatio
         CompletableFuture<?> unused = new CompletableFuture<>().orTimeout(1, TimeUnit.MILLISECONDS);
     }
 
-    private static final Pattern SERVER_THREAD =
-            Pattern.compile("kafka-(worker|timer)|pool-|group-coordinator|executor-group");
+    private static final Duration MAX_THREAD_END = Duration.ofSeconds(10);
 
     private final String name;
     private final Cluster cluster;
@@ -72,6 +71,10 @@ public final class RaftClusterInvocationContext implements TestTemplateInvocatio
     /** One Tidemark server. It has no broker objects, so tests that look into brokers do not work. */
     private static final class Cluster implements ClusterInstance {
         private final ClusterConfig config;
+
+        /** All threads of the server. A new thread belongs to the group of the thread that creates it. */
+        private final ThreadGroup threads = new ThreadGroup("server");
+
         private Optional<TestServer> server = Optional.empty();
         private boolean isStopped;
 
@@ -84,29 +87,36 @@ public final class RaftClusterInvocationContext implements TestTemplateInvocatio
             Map<String, String> configs = new HashMap<>(config.serverProperties());
             // Some tests wait a second for each new group. Members that join together need much less.
             configs.replace("group.initial.rebalance.delay.ms", "1000", "200");
-            server = Optional.of(TestServer.withBrokerConfigs(configs));
+            server = Optional.of(
+                    CompletableFuture.supplyAsync(() -> TestServer.withBrokerConfigs(configs), this::runInGroup)
+                            .join());
         }
 
         @Override
         public void stop() {
             if (!isStopped) {
-                server.ifPresent(TestServer::close);
+                CompletableFuture.runAsync(() -> server.ifPresent(TestServer::close), this::runInGroup)
+                        .join();
             }
             isStopped = true;
             awaitThreads();
         }
 
         /** Waits for the threads of the server. They end a moment after their pools, and Kafka looks for thread leaks. */
-        private static void awaitThreads() {
-            for (Thread thread : Thread.getAllStackTraces().keySet()) {
-                if (SERVER_THREAD.matcher(thread.getName()).lookingAt()) {
-                    try {
-                        thread.join(1_000);
-                    } catch (InterruptedException e) {
-                        throw new AssertionError(e);
-                    }
+        private void awaitThreads() {
+            Thread[] running = new Thread[threads.activeCount()];
+            int count = threads.enumerate(running);
+            try {
+                for (int i = 0; i < count; i++) {
+                    running[i].join(MAX_THREAD_END.toMillis());
                 }
+            } catch (InterruptedException e) {
+                throw new AssertionError(e);
             }
+        }
+
+        private void runInGroup(Runnable task) {
+            new Thread(threads, task).start();
         }
 
         @Override
