@@ -44,9 +44,16 @@ abstract class PublishedTestRunner {
      */
     private static final String CLIENT_WAITS = "fails at times, because the client does not send a fetch request";
 
+    /**
+     * The consumer's log shows the cause: after an interrupt, it can stop its network thread before this thread has sent
+     * the request to leave. The server then removes the member after the session timeout.
+     */
+    private static final String CLIENT_STAYS = "fails at times, because the client does not ask to leave its group";
+
     /** The tests that are left out, with the reason. */
     private static final Map<String, String> LEFT_OUT = Map.ofEntries(
             Map.entry("testAsyncConsumerFetchInvalidOffset", CLIENT_WAITS),
+            Map.entry("testAsyncConsumerCloseLeavesGroupOnInterrupt", CLIENT_STAYS),
             Map.entry("testUniqueProducerIds", BROKER_OBJECT),
             Map.entry("testClassicConsumerCloseOnBrokerShutdown", BROKER_OBJECT),
             Map.entry("testAsyncConsumerCloseOnBrokerShutdown", BROKER_OBJECT),
