@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.Executors;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -74,8 +73,8 @@ public final class KafkaServer implements AutoCloseable {
             NetworkLimits limits) {
         this.socket = socket;
         this.servers = servers;
-        this.workers = createThreads(MAX_WORKERS, "kafka-worker");
-        this.appenders = createThreads(MAX_APPENDS, "kafka-append");
+        this.workers = new WorkerPool(MAX_WORKERS, task -> daemon(task, "kafka-worker"));
+        this.appenders = new WorkerPool(MAX_APPENDS, task -> daemon(task, "kafka-append"));
         this.timer = Executors.newSingleThreadScheduledExecutor(task -> daemon(task, "kafka-timer"));
         this.groups = new ConsumerGroups(tidemark, servers, settings, workers, timer);
         RequestRegistry served = new RequestRegistryFactory(tidemark, servers, settings, groups, workers)
@@ -130,13 +129,6 @@ public final class KafkaServer implements AutoCloseable {
                 new Broker(clusterId, BROKER_ID, advertised.getHostString(), port),
                 start,
                 () -> PortCheck.answers(local));
-    }
-
-    private static ThreadPoolExecutor createThreads(int count, String name) {
-        ThreadPoolExecutor threads = new ThreadPoolExecutor(
-                count, count, 30, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> daemon(task, name));
-        threads.allowCoreThreadTimeOut(true);
-        return threads;
     }
 
     private static Thread daemon(Runnable task, String name) {

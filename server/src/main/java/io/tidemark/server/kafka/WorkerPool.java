@@ -1,0 +1,37 @@
+package io.tidemark.server.kafka;
+
+import java.util.concurrent.LinkedTransferQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Thread pool that starts a thread only if all of its threads are busy. At the maximum number of threads, tasks wait.
+ * Java's fixed pool starts new threads even while others are idle.
+ */
+final class WorkerPool extends ThreadPoolExecutor {
+    private static final int IDLE_SECONDS = 30;
+
+    WorkerPool(int maxThreads, ThreadFactory threads) {
+        super(1, maxThreads, IDLE_SECONDS, TimeUnit.SECONDS, new HandOverQueue(), threads, WorkerPool::enqueue);
+    }
+
+    /** Lets a task wait, because the pool cannot start another thread. */
+    private static void enqueue(Runnable task, ThreadPoolExecutor pool) {
+        pool.getQueue().add(task);
+        if (pool.isShutdown() && pool.remove(task)) {
+            throw new RejectedExecutionException("the server is stopping");
+        }
+    }
+
+    /** Queue that accepts an offered task only if an idle thread takes it at once. */
+    private static final class HandOverQueue extends LinkedTransferQueue<Runnable> {
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        public boolean offer(Runnable task) {
+            return tryTransfer(task);
+        }
+    }
+}
