@@ -1,6 +1,7 @@
 package io.tidemark.partition;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -26,6 +27,9 @@ public final class ParallelCalls {
      *     the exception for the first of their elements is thrown.
      */
     public static <T, R> List<R> map(Executor executor, List<T> elements, Function<T, R> call) {
+        if (elements.size() == 1) {
+            return Collections.singletonList(call.apply(elements.get(0)));
+        }
         List<FutureTask<R>> tasks = new ArrayList<>(elements.size());
         for (T element : elements) {
             tasks.add(new FutureTask<>(() -> call.apply(element)));

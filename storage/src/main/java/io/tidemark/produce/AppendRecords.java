@@ -23,6 +23,7 @@ import io.tidemark.topic.TopicPartition;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,7 +31,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /**
  * Appends single records. Chooses their partitions as Kafka's producer does, and creates one batch for each partition.
@@ -57,13 +57,12 @@ public final class AppendRecords {
 
     /** Appends the records. Returns the answers in the order of the request. */
     public List<ResultOrError<ProducedRecord>> produce(RecordsRequest request) {
-        Set<Integer> named = request.records().stream()
-                .flatMap(entry -> entry.partition().stream())
-                .collect(Collectors.toSet());
+        Set<Integer> named = new HashSet<>();
+        request.records().forEach(entry -> entry.partition().ifPresent(named::add));
         // an error concerns all partitions of the topic, so the log message may name any of them
+        int anyPartition = named.isEmpty() ? 0 : Collections.min(named);
         ResultOrError<Topic> topic = PartitionErrorConverter.guard(
-                new TopicPartition(request.topic(), named.stream().findFirst().orElse(0)),
-                () -> partitions.topic(request.topic(), named));
+                new TopicPartition(request.topic(), anyPartition), () -> partitions.topic(request.topic(), named));
         if (topic instanceof ResultOrError.Failure<Topic> refused) {
             return Collections.nCopies(request.records().size(), ResultOrError.failure(refused.details()));
         }
@@ -130,9 +129,7 @@ public final class AppendRecords {
     }
 
     private List<PartitionRecords> grouped(RecordsRequest request, Topic topic) {
-        int keyless = request.idempotencyKey()
-                .map(key -> Math.floorMod(IdempotencyKey.stamp(topic.id(), key).producerId(), topic.partitionCount()))
-                .orElseGet(() -> environment.random().nextInt(topic.partitionCount()));
+        int keyless = keylessPartition(request, topic);
         Map<Integer, PartitionRecords> groups = new LinkedHashMap<>();
         for (int i = 0; i < request.records().size(); i++) {
             RecordsRequest.Entry entry = request.records().get(i);
@@ -140,6 +137,16 @@ public final class AppendRecords {
             groups.computeIfAbsent(partition, PartitionRecords::new).add(i, entry.record());
         }
         return List.copyOf(groups.values());
+    }
+
+    /** Chooses the partition for the records that have neither a key nor a partition. */
+    private int keylessPartition(RecordsRequest request, Topic topic) {
+        if (topic.partitionCount() == 1) {
+            return 0;
+        }
+        return request.idempotencyKey()
+                .map(key -> Math.floorMod(IdempotencyKey.stamp(topic.id(), key).producerId(), topic.partitionCount()))
+                .orElseGet(() -> environment.random().nextInt(topic.partitionCount()));
     }
 
     private static int chosen(NewRecord newRecord, Topic topic, int keyless) {

@@ -1,11 +1,14 @@
 package io.tidemark.record;
 
+import java.io.DataOutput;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.zip.CRC32C;
 
 /**
  * An immutable sequence of bytes. Two objects are equal if they have the same content. Thread-safe.
@@ -92,6 +95,17 @@ public final class Bytes implements Comparable<Bytes> {
      */
     ByteBuffer unguarded() {
         return ByteBuffer.wrap(array, from, size).slice();
+    }
+
+    /** Writes the bytes without copying them first. */
+    public void writeTo(DataOutput output) throws IOException {
+        output.write(array, from, size);
+    }
+
+    public int crc32c() {
+        CRC32C crc = new CRC32C();
+        crc.update(array, from, size);
+        return (int) crc.getValue();
     }
 
     public byte[] toByteArray() {

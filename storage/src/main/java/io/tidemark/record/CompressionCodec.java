@@ -1,6 +1,5 @@
 package io.tidemark.record;
 
-import java.util.Arrays;
 import java.util.Optional;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.CompressionType;
@@ -29,7 +28,12 @@ public enum CompressionCodec {
      * Kafka does not use.
      */
     static Optional<CompressionCodec> ofId(int id) {
-        return Arrays.stream(values()).filter(codec -> codec.type.id == id).findFirst();
+        for (CompressionCodec codec : values()) {
+            if (codec.type.id == id) {
+                return Optional.of(codec);
+            }
+        }
+        return Optional.empty();
     }
 
     /** Returns Kafka's {@code Compression} object for this codec, with the default compression level. */

@@ -34,10 +34,12 @@ public final class TopicConfig {
 
     private final Map<String, String> overrides;
     private final Map<String, String> normalized;
+    private final TopicBatchRules batchRules;
 
     private TopicConfig(Map<String, String> overrides, Map<String, String> normalized) {
         this.overrides = Map.copyOf(overrides);
         this.normalized = Map.copyOf(normalized);
+        this.batchRules = parseBatchRules();
     }
 
     /**
@@ -115,6 +117,10 @@ public final class TopicConfig {
     }
 
     public TopicBatchRules batchRules() {
+        return batchRules;
+    }
+
+    private TopicBatchRules parseBatchRules() {
         return new TopicBatchRules(
                 timestampType(),
                 number(TopicConfigKeys.MESSAGE_TIMESTAMP_BEFORE_MAX_MS),

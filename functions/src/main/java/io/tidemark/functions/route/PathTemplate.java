@@ -48,7 +48,8 @@ public record PathTemplate(String text, List<String> parts) {
         if (parts.size() != segments.size()) {
             return false;
         }
-        for (int i = 0; i < parts.size(); i++) {
+        // Start at the end, because all routes have the same beginning.
+        for (int i = parts.size() - 1; i >= 0; i--) {
             if (!matches(parts.get(i), segments.get(i))) {
                 return false;
             }
@@ -100,6 +101,6 @@ public record PathTemplate(String text, List<String> parts) {
 
     /** Returns the verb after a variable, such as {@code :end}; empty if there is none. */
     private static String verb(String variable) {
-        return variable.substring(variable.indexOf('}') + 1);
+        return variable.substring(variable.lastIndexOf('}') + 1);
     }
 }

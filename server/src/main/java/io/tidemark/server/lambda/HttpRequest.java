@@ -39,6 +39,7 @@ public record HttpRequest(
 
     /** Returns the first value of a header; absent if the request does not have the header. */
     public Optional<String> header(String lowerCaseName) {
-        return headers.getOrDefault(lowerCaseName, List.of()).stream().findFirst();
+        List<String> values = headers.getOrDefault(lowerCaseName, List.of());
+        return values.isEmpty() ? Optional.empty() : Optional.of(values.get(0));
     }
 }

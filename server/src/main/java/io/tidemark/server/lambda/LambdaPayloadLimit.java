@@ -28,6 +28,9 @@ public final class LambdaPayloadLimit {
      * This server does not escape texts, so it counts them without escapes.
      */
     public static boolean admits(HttpRequest request) {
+        if (request.body().size() <= ALWAYS_ADMITTED_BYTES) {
+            return true;
+        }
         int limit = GatewayEventConverter.text(request).isPresent() ? LIMIT_BYTES : HttpLimits.MAX_BINARY_BYTES;
         return request.body().size() <= limit;
     }

@@ -59,7 +59,8 @@ final class UnansweredRequests {
     }
 
     private boolean canStart(PendingRequest next) {
-        return started.isEmpty() || (next.isProduce() && started.stream().allMatch(PendingRequest::isProduce));
+        // If the first started request is a Produce request, all of them are.
+        return started.isEmpty() || (next.isProduce() && started.getFirst().isProduce());
     }
 
     /**

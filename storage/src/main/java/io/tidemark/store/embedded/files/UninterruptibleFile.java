@@ -40,7 +40,7 @@ public class UninterruptibleFile implements Closeable {
 
     public synchronized void write(long position, Bytes bytes) throws IOException {
         file.seek(position);
-        file.write(bytes.toByteArray());
+        bytes.writeTo(file);
     }
 
     public synchronized void setLength(long length) throws IOException {

@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -157,7 +156,7 @@ final class PackFile implements Closeable {
         for (Map.Entry<String, Bytes> content : contents.entrySet()) {
             PackedObject object = new PackedObject(
                     this, content.getKey(), position, content.getValue().size());
-            write(object, content.getValue().toByteArray());
+            write(object, content.getValue());
             added.add(object);
             position = object.end();
         }
@@ -167,14 +166,14 @@ final class PackFile implements Closeable {
         return added;
     }
 
-    private void write(PackedObject object, byte[] content) throws IOException {
+    private void write(PackedObject object, Bytes content) throws IOException {
         ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES + object.key().length());
-        header.put(STORED).putInt(0).putInt(crc(content, 0, content.length)).putInt(content.length);
+        header.put(STORED).putInt(0).putInt(content.crc32c()).putInt(content.size());
         header.putShort((short) object.key().length());
         header.put(Bytes.utf8(object.key()).asByteBuffer());
         header.putInt(STATE_BYTES, crc(header.array(), CHECKED_FROM, header.capacity()));
         file.write(object.position(), Bytes.wrap(header.array()));
-        file.write(object.contentPosition(), Bytes.wrap(content));
+        file.write(object.contentPosition(), content);
     }
 
     /** Removes what a failed call of {@link #add} has written. Otherwise, it could appear after a crash. */
@@ -235,8 +234,6 @@ final class PackFile implements Closeable {
     }
 
     private static int crc(byte[] bytes, int from, int to) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes, from, to - from);
-        return (int) crc.getValue();
+        return Bytes.wrap(bytes).slice(from, to - from).crc32c();
     }
 }
