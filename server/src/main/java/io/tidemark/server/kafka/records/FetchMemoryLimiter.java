@@ -1,11 +1,30 @@
 package io.tidemark.server.kafka.records;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.PooledByteBufAllocator;
 import io.tidemark.server.kafka.network.KafkaReply;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Limits the memory for records in Fetch answers that are not sent yet. Thread-safe. */
 final class FetchMemoryLimiter {
+    private static final int PAGE_BYTES = 8 << 10;
+
+    /** The pool grows in steps of 2^11 pages, which is 16 MiB. */
+    private static final int GROWTH_EXPONENT = 11;
+
+    /** Buffers outside of the heap, which a socket can send without another copy. All threads share one arena. */
+    private static final ByteBufAllocator POOL =
+            new PooledByteBufAllocator(true, 0, 1, PAGE_BYTES, GROWTH_EXPONENT, 0, 0, false);
+
+    /** Buffer that is never released. An empty pool would free its memory, and allocate it again for each answer. */
+    @SuppressWarnings("unused")
+    private static final ByteBuf PINNED = POOL.directBuffer(1);
+
     private final AtomicLong freeBytes;
 
     FetchMemoryLimiter(long totalBytes) {
@@ -27,6 +46,7 @@ final class FetchMemoryLimiter {
     /** Memory that one answer has reserved. */
     final class Reserved implements KafkaReply.Memory {
         private final AtomicLong bytes;
+        private final List<ByteBuf> buffers = new ArrayList<>();
 
         private Reserved(long bytes) {
             this.bytes = new AtomicLong(bytes);
@@ -37,8 +57,17 @@ final class FetchMemoryLimiter {
             freeBytes.addAndGet(bytes.getAndSet(needed) - needed);
         }
 
+        /** Returns a buffer for records. After {@link #release}, other answers use its memory. */
+        synchronized ByteBuffer allocate(int sizeBytes) {
+            ByteBuf buffer = POOL.directBuffer(sizeBytes);
+            buffers.add(buffer);
+            return buffer.nioBuffer(0, sizeBytes);
+        }
+
         @Override
-        public void release() {
+        public synchronized void release() {
+            buffers.forEach(ByteBuf::release);
+            buffers.clear();
             shrinkTo(0);
         }
     }

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.IntFunction;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -80,8 +81,13 @@ final class FetchRequestConverter {
         return Duration.ofMillis(Math.max(0, request.maxWait()));
     }
 
-    /** @param answers the answers for {@link #reads}, in the same order */
-    FetchResponse response(List<FetchResult> answers) {
+    /**
+     * Returns the answer to the request.
+     *
+     * @param answers the answers for {@link #reads}, in the same order
+     * @param buffers returns a buffer of a given size, for the records of one partition
+     */
+    FetchResponse response(List<FetchResult> answers, IntFunction<ByteBuffer> buffers) {
         Iterator<FetchResult> answered = answers.iterator();
         Iterator<ResultOrError<io.tidemark.log.FetchRequest>> read = reads.iterator();
         FetchResponseData response = new FetchResponseData();
@@ -93,20 +99,20 @@ final class FetchRequestConverter {
                         ? new FailedFetch(refused.details())
                         : answered.next();
                 PartitionData data = new PartitionData().setPartitionIndex(partition.partition());
-                fetched.partitions().add(fill(data, partition.fetchOffset(), answer));
+                fetched.partitions().add(fill(data, partition.fetchOffset(), answer, buffers));
             }
             response.responses().add(fetched);
         }
         return FetchResponse.of(response);
     }
 
-    private PartitionData fill(PartitionData data, long offset, FetchResult answer) {
+    private PartitionData fill(PartitionData data, long offset, FetchResult answer, IntFunction<ByteBuffer> buffers) {
         if (answer instanceof FetchedBatches fetched) {
             return data.setHighWatermark(fetched.highWatermark())
                     .setLastStableOffset(fetched.lastStableOffset())
                     .setLogStartOffset(fetched.logStartOffset())
                     .setAbortedTransactions(aborted(fetched))
-                    .setRecords(records(fetched, offset));
+                    .setRecords(records(fetched, offset, buffers));
         }
         data.setHighWatermark(UNKNOWN_OFFSET).setRecords(MemoryRecords.EMPTY);
         if (answer instanceof OutOfRange outOfRange) {
@@ -123,13 +129,16 @@ final class FetchRequestConverter {
                 .toList();
     }
 
-    private static MemoryRecords records(FetchedBatches fetched, long offset) {
+    private static MemoryRecords records(FetchedBatches fetched, long offset, IntFunction<ByteBuffer> buffers) {
         List<StoredBatch> batches = fetched.batches();
         if (batches.isEmpty() && fetched.nextOffset() > offset) {
             return emptyBatch(offset, fetched.nextOffset() - 1);
         }
-        ByteBuffer buffer = ByteBuffer.allocate(
-                batches.stream().mapToInt(StoredBatch::sizeBytes).sum());
+        if (batches.isEmpty()) {
+            return MemoryRecords.EMPTY;
+        }
+        ByteBuffer buffer =
+                buffers.apply(batches.stream().mapToInt(StoredBatch::sizeBytes).sum());
         batches.forEach(batch -> batch.writeTo(buffer));
         return MemoryRecords.readableRecords(buffer.flip());
     }

@@ -66,7 +66,7 @@ final class PendingFetch {
     void run() {
         try {
             read();
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             reply.completeExceptionally(e);
         }
     }
@@ -89,7 +89,7 @@ final class PendingFetch {
             List<FetchResult> answers = merge(tidemark.fetch(busy, topics.maxBytes()), idle);
             reserved.get().shrinkTo(sizeBytes(answers));
             answerOrWait(answers, changes, reserved.get());
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             reserved.get().release();
             throw e;
         }
@@ -132,16 +132,16 @@ final class PendingFetch {
                             if (isChanged || empty.isEmpty()) {
                                 run();
                             } else {
-                                answer(empty.get(), KafkaReply.Memory.NONE);
+                                answer(empty.get(), reserved);
                             }
                         },
                         workers);
     }
 
-    private void answer(List<FetchResult> answers, KafkaReply.Memory reserved) {
+    private void answer(List<FetchResult> answers, FetchMemoryLimiter.Reserved reserved) {
         try {
-            reply.complete(new KafkaReply(Optional.of(topics.response(answers)), reserved));
-        } catch (RuntimeException e) {
+            reply.complete(new KafkaReply(Optional.of(topics.response(answers, reserved::allocate)), reserved));
+        } catch (RuntimeException | Error e) {
             reserved.release();
             reply.completeExceptionally(e);
         }

@@ -6,6 +6,7 @@ import io.tidemark.Tidemark;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.embedded.EmbeddedStore;
+import java.nio.ByteBuffer;
 import java.time.Clock;
 import java.util.List;
 import java.util.Random;
@@ -46,7 +47,7 @@ final class FetchRequestConverterTest {
         FetchRequest request = new FetchRequest(new FetchRequestData().setTopics(List.of(topic)), VERSION);
         FetchedBatches fetched = new FetchedBatches(9, 9, 0, nextOffset, List.of(), List.of());
         return (MemoryRecords) new FetchRequestConverter(request, topics())
-                .response(List.of(fetched))
+                .response(List.of(fetched), ByteBuffer::allocate)
                 .data()
                 .responses()
                 .get(0)

@@ -1,0 +1,28 @@
+package io.tidemark.server.kafka.records;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.ByteBuffer;
+import org.junit.jupiter.api.Test;
+
+final class FetchMemoryLimiterTest {
+    private static final int ANSWER_BYTES = 8 << 20;
+
+    private final FetchMemoryLimiter memory = new FetchMemoryLimiter(2L * ANSWER_BYTES);
+
+    /** Without reuse, the answers would need 80 GB. */
+    @Test
+    void sentAnswersReuseMemoryWithoutChangingAnUnsentAnswer() {
+        FetchMemoryLimiter.Reserved unsent = memory.reserve(ANSWER_BYTES).orElseThrow();
+        ByteBuffer records = unsent.allocate(ANSWER_BYTES / 4).putInt(0, -1);
+
+        for (int i = 0; i < 10_000; i++) {
+            FetchMemoryLimiter.Reserved sent = memory.reserve(ANSWER_BYTES).orElseThrow();
+            sent.allocate(ANSWER_BYTES).putInt(0, i);
+            sent.release();
+        }
+
+        assertThat(records.getInt(0)).isEqualTo(-1);
+        unsent.release();
+    }
+}
