@@ -59,6 +59,8 @@ public final class ServerProcess implements AutoCloseable {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx768m",
+                "-XX:+UseSerialGC",
+                "-Xmn128m",
                 // the fast compiler alone saves a third of the processor time of a start
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
