@@ -7,29 +7,12 @@ cd "$(dirname "$0")/.."
 
 pairs=${1:-5}
 records=${2:-200000}
-work=$(mktemp -d)
-pids=()
-trap 'kill "${pids[@]}" 2> /dev/null || true; wait; rm -rf "$work"' EXIT
-
-# The test libraries of the server contain the broker and the tools. KAFKA_CLASSPATH can name them without a build.
-if [ -z "${KAFKA_CLASSPATH:-}" ]; then
-  ./mvnw -q -B test-compile dependency:build-classpath -pl server -am -Dmdep.outputFile="$work/classpath"
-  KAFKA_CLASSPATH=$PWD/server/target/classes:$(< "$work/classpath")
-fi
-printf '.level=SEVERE\n' > "$work/logging"
-run() {
-  java -Xmx3g -Djava.util.logging.config.file="$work/logging" -cp "$KAFKA_CLASSPATH" "$@"
-}
-
-# Starts a server in the background: NAME CLASS ARGUMENT…
-start() {
-  java -Xmx3g -cp "$KAFKA_CLASSPATH" "${@:2}" > "$work/$1.log" 2>&1 &
-  pids+=($!)
-}
+. benchmarks/kafka-tools.sh
 
 declare -A ports=([disk]=19292 [memory]=19293 [broker]=19294)
-start disk io.tidemark.server.LocalServer --port 0 --kafka-port ${ports[disk]} --data "$work/data"
-start memory io.tidemark.server.LocalServer --port 0 --kafka-port ${ports[memory]} --in-memory
+./tidemark local --help > /dev/null # builds the server
+start disk ./tidemark local --port 0 --kafka-port ${ports[disk]} --data "$work/data"
+TIDEMARK_JAVA_OPTIONS=-Xmx3g start memory ./tidemark local --port 0 --kafka-port ${ports[memory]} --in-memory
 cat > "$work/broker.properties" << PROPERTIES
 process.roles=broker,controller
 node.id=1
@@ -40,29 +23,20 @@ log.dirs=$work/broker
 offsets.topic.replication.factor=1
 PROPERTIES
 run kafka.tools.StorageTool format -t AAAAAAAAAAAAAAAAAAAAAQ -c "$work/broker.properties" --standalone > "$work/format.log"
-start broker kafka.Kafka "$work/broker.properties"
-for name in "${!ports[@]}"; do
-  until (: < "/dev/tcp/127.0.0.1/${ports[$name]}") 2> /dev/null; do
-    kill -0 "${pids[@]}" || { tail "$work"/*.log >&2; exit 1; }
-    sleep 0.5
-  done
+start broker java -Xmx3g -cp "$KAFKA_CLASSPATH" kafka.Kafka "$work/broker.properties"
+is_open() {
+  (: < "/dev/tcp/127.0.0.1/$1")
+}
+for port in "${ports[@]}"; do
+  await is_open "$port"
 done
-
-# Prints the MB per second of one run: SERVER TOPIC
-produce() {
-  run org.apache.kafka.tools.ProducerPerformance --bootstrap-server "127.0.0.1:${ports[$1]}" --topic "$2" \
-    --num-records "$records" --record-size 1000 --throughput -1 | sed -n 's/.*(\(.*\) MB\/sec).*/\1/p' | tail -n 1
-}
-consume() {
-  run org.apache.kafka.tools.ConsumerPerformance --bootstrap-server "127.0.0.1:${ports[$1]}" --topic "$2" \
-    --num-records "$records" --hide-header | awk -F ', ' 'NF > 8 {speed = $9} END {print speed}'
-}
 
 # The first round only warms up.
 echo "round  server  produce MB/s  consume MB/s"
 for round in $(seq 0 "$pairs"); do
   for name in disk memory broker; do
-    echo "$round $name $(produce "$name" "t$round") $(consume "$name" "t$round")"
+    arguments=("${ports[$name]}" "t$round" "$records")
+    echo "$round $name $(produce "${arguments[@]}") $(consume "${arguments[@]}")"
   done
 done | awk '{printf "%5d  %-6s  %12.1f  %12.1f\n", $1, $2, $3, $4; fflush()}' | tee "$work/results"
 

@@ -1,0 +1,41 @@
+# To be sourced. Defines functions that start servers and run Kafka's performance tools. The servers stop when the shell
+# exits.
+work=$(mktemp -d)
+pids=()
+trap 'kill "${pids[@]}" 2> /dev/null || true; wait; rm -rf "$work"' EXIT
+
+# The test libraries of the server contain the broker and the tools. KAFKA_CLASSPATH can name them without a build.
+if [ -z "${KAFKA_CLASSPATH:-}" ]; then
+  ./mvnw -q -B test-compile dependency:build-classpath -pl server -am -Dmdep.outputFile="$work/classpath"
+  KAFKA_CLASSPATH=$(< "$work/classpath")
+fi
+printf '.level=SEVERE\n' > "$work/logging"
+run() {
+  java -Xmx3g -Djava.util.logging.config.file="$work/logging" -cp "$KAFKA_CLASSPATH" "$@"
+}
+
+# Starts a server in the background: NAME COMMAND…
+start() {
+  "${@:2}" > "$work/$1.log" 2>&1 &
+  pids+=($!)
+}
+
+# Repeats a command until it succeeds. Fails if a server has ended.
+await() {
+  until "$@" 2> /dev/null; do
+    for pid in "${pids[@]}"; do
+      kill -0 "$pid" || { tail "$work"/*.log >&2; exit 1; }
+    done
+    sleep 0.5
+  done
+}
+
+# These functions print the MB per second of one run: PORT TOPIC RECORDS [OPTION…]
+produce() {
+  run org.apache.kafka.tools.ProducerPerformance --bootstrap-server "127.0.0.1:$1" --topic "$2" --num-records "$3" \
+    --record-size 1000 --throughput -1 "${@:4}" | sed -n 's/.*(\(.*\) MB\/sec).*/\1/p' | tail -n 1
+}
+consume() {
+  run org.apache.kafka.tools.ConsumerPerformance --bootstrap-server "127.0.0.1:$1" --topic "$2" --num-records "$3" \
+    --hide-header "${@:4}" | awk -F ', ' 'NF > 8 {speed = $9} END {print speed}'
+}
