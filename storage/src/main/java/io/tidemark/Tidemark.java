@@ -45,6 +45,7 @@ import io.tidemark.transaction.InitProducerRequest;
 import io.tidemark.transaction.TransactionCoordinator;
 import io.tidemark.transaction.TransactionDescription;
 import io.tidemark.transaction.TransactionMarkerWriter;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -91,7 +92,7 @@ public final class Tidemark {
         ObjectStore cached = new RecentObjectCache(objects, settings.cacheBytes());
         PartitionReader partitionReader = new PartitionReader(heads, cached);
         this.topics = new TopicAdmin(items, environment, topicCache);
-        this.tails = new TailWriter(heads, environment);
+        this.tails = new TailWriter(heads, environment, settings.sealsInBackground());
         this.transactions = new TransactionCoordinator(
                 items,
                 new TransactionMarkerWriter(topicCache, tails, environment),
@@ -139,14 +140,25 @@ public final class Tidemark {
      * Puts batches into the queues of their partitions, behind those of earlier calls. Appends nothing yet. So a client
      * can send several requests without waiting for answers.
      *
-     * @param source the source of the request, such as a connection. The batches of a source are appended in the order
+     * @param requests requests in the order in which they arrived. They share one object and their head updates.
+     * @param source the source of the requests, such as a connection. The batches of a source are appended in the order
      *     of the calls.
-     * @return a function that appends the batches, as {@link #produce} does. It must be called, because later batches
-     *     wait for these.
+     * @return a function that appends the batches, and returns the answers of each request. It must be called, because
+     *     later batches wait for these.
      */
-    public Supplier<List<ResultOrError<Produced>>> beginProduce(ProduceRequest request, Object source) {
-        Supplier<List<ResultOrError<Produced>>> rest = append.begin(request, source);
-        return () -> announce(request, rest.get());
+    public Supplier<List<List<ResultOrError<Produced>>>> beginProduce(List<ProduceRequest> requests, Object source) {
+        Supplier<List<ResultOrError<Produced>>> rest = append.beginAll(requests, source);
+        return () -> {
+            List<ResultOrError<Produced>> all = rest.get();
+            List<List<ResultOrError<Produced>>> answers = new ArrayList<>();
+            int from = 0;
+            for (ProduceRequest request : requests) {
+                int to = from + request.batches().size();
+                answers.add(announce(request, all.subList(from, to)));
+                from = to;
+            }
+            return answers;
+        };
     }
 
     private List<ResultOrError<Produced>> announce(ProduceRequest request, List<ResultOrError<Produced>> answers) {

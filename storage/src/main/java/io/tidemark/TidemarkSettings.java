@@ -10,13 +10,16 @@ import java.time.Duration;
  * @param maxTransactionTimeout longest timeout that a producer can request for its transactions, like Kafka's
  *     {@code transaction.max.timeout.ms}
  * @param cacheBytes how many bytes of its newest batches the process keeps in memory for readers
+ * @param sealsInBackground whether another thread seals long tails, so that appends do not wait for it. A Lambda
+ *     function cannot do this, because Lambda freezes it after its answer.
  */
-public record TidemarkSettings(MaintenanceSettings maintenance, Duration maxTransactionTimeout, long cacheBytes) {
+public record TidemarkSettings(
+        MaintenanceSettings maintenance, Duration maxTransactionTimeout, long cacheBytes, boolean sealsInBackground) {
     /** Default settings. They have no cache, because a short-lived process would hardly use one. */
     public static final TidemarkSettings DEFAULT =
-            new TidemarkSettings(MaintenanceSettings.USUAL, TransactionCoordinator.DEFAULT_MAX_TIMEOUT, 0);
+            new TidemarkSettings(MaintenanceSettings.USUAL, TransactionCoordinator.DEFAULT_MAX_TIMEOUT, 0, false);
 
     public TidemarkSettings withMaintenance(MaintenanceSettings newMaintenance) {
-        return new TidemarkSettings(newMaintenance, maxTransactionTimeout, cacheBytes);
+        return new TidemarkSettings(newMaintenance, maxTransactionTimeout, cacheBytes, sealsInBackground);
     }
 }

@@ -22,6 +22,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,6 +35,8 @@ public final class LocalServer implements AutoCloseable {
 
     /** How long the server waits for running requests before it stops. */
     private static final Duration GRACE = Duration.ofSeconds(10);
+
+    private static final Duration STORE_CALL_GRACE = Duration.ofSeconds(2);
 
     /**
      * Maximum number of calls with large bodies at the same time. The heap in the start script is large enough for
@@ -53,7 +58,11 @@ public final class LocalServer implements AutoCloseable {
     private final Background background;
 
     /** The parts of the server that run in the background, beside the listeners for HTTP and Kafka. */
-    private record Background(Optional<GroupEndpoints> groups, FunctionSchedule maintenance, LocalDelivery delivery) {}
+    private record Background(
+            Optional<GroupEndpoints> groups,
+            FunctionSchedule maintenance,
+            LocalDelivery delivery,
+            Executor storeCalls) {}
 
     private LocalServer(OpenedStores stores, HttpListener listener, KafkaServer kafka, Background background) {
         this.stores = stores;
@@ -140,7 +149,11 @@ public final class LocalServer implements AutoCloseable {
                 stores.objects(),
                 delivery.watched(stores.items()),
                 environment,
-                new TidemarkSettings(options.maintenanceSettings(), settings.maxTransactionTimeout(), CACHE_BYTES));
+                new TidemarkSettings(
+                        options.maintenanceSettings(),
+                        settings.maxTransactionTimeout(),
+                        CACHE_BYTES,
+                        /* sealsInBackground= */ true));
         LocalFunctions functions = LocalFunctions.create(tidemark, system.clock(), delivery.access());
         LambdaInvokeApi invoke = new LambdaInvokeApi(functions.all(), system.clock(), system.random());
         LocalApiGateway gateway = new LocalApiGateway(functions, system.clock(), system.random());
@@ -164,7 +177,8 @@ public final class LocalServer implements AutoCloseable {
                     : Optional.empty();
             groups.ifPresent(endpoints -> processor.setGroups(endpoints::answer));
             delivery.start(tidemark.subscriptions(), functions.wake(), system);
-            return new LocalServer(stores, listener, kafka, new Background(groups, maintenance, delivery));
+            return new LocalServer(
+                    stores, listener, kafka, new Background(groups, maintenance, delivery, system.executor()));
         } catch (StartupException e) {
             listener.stop(Duration.ZERO);
             throw e;
@@ -221,6 +235,21 @@ public final class LocalServer implements AutoCloseable {
         listener.stop(GRACE);
         background.maintenance().close();
         background.delivery().close();
+        if (background.storeCalls() instanceof ExecutorService threads) {
+            awaitStoreCalls(threads);
+        }
         stores.close();
+    }
+
+    /** Waits for store calls that continue after an answer, such as seals. */
+    private static void awaitStoreCalls(ExecutorService threads) {
+        threads.shutdown();
+        try {
+            if (!threads.awaitTermination(STORE_CALL_GRACE.toMillis(), TimeUnit.MILLISECONDS)) {
+                LOG.info("some store calls did not end in time");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 }

@@ -1,11 +1,16 @@
 package io.tidemark.partition;
 
 import io.tidemark.layout.PartitionHead;
+import io.tidemark.partition.PartitionHeadStore.CachedHead;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.TopicName;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,8 +35,18 @@ public final class TailWriter {
     private final MaintenanceScheduler scheduler;
     private final RuntimeEnvironment environment;
     private final AtomicInteger longestTail = new AtomicInteger();
+    private final boolean sealsInBackground;
 
+    /** The seals that are running in the background, at most one for each partition. */
+    private final Map<PartitionId, CompletableFuture<Boolean>> backgroundSeals = new ConcurrentHashMap<>();
+
+    /** Creates a writer that seals in the thread of the append. */
     public TailWriter(PartitionHeadStore heads, RuntimeEnvironment environment) {
+        this(heads, environment, false);
+    }
+
+    public TailWriter(PartitionHeadStore heads, RuntimeEnvironment environment, boolean sealsInBackground) {
+        this.sealsInBackground = sealsInBackground;
         this.heads = heads;
         this.sealer = new TailSealer(heads, environment.executor());
         this.parking = new ProducerParking(heads, environment.executor());
@@ -62,9 +77,42 @@ public final class TailWriter {
     public void appended(TopicName topic, PartitionId partition, PartitionHead head, int added) {
         scheduleIfBegun(topic, partition, head, added);
         int length = head.tail().size();
-        if (length / SEAL_LENGTH > (length - added) / SEAL_LENGTH) {
+        if (length / SEAL_LENGTH <= (length - added) / SEAL_LENGTH) {
+            return;
+        }
+        if (sealsInBackground) {
+            startBackgroundSeal(partition, head);
+        } else {
             seal(partition, head);
         }
+    }
+
+    /** Lets another thread seal the tail. Does nothing if a seal is already running. */
+    private void startBackgroundSeal(PartitionId partition, PartitionHead head) {
+        CompletableFuture<Boolean> ended = new CompletableFuture<>();
+        if (backgroundSeals.putIfAbsent(partition, ended) != null) {
+            return;
+        }
+        environment.runInBackground(() -> {
+            try {
+                // Use the newest head, because another seal may have shortened the tail.
+                PartitionHead newest =
+                        heads.cached(partition).map(CachedHead::head).orElse(head);
+                if (newest.tail().size() >= SEAL_LENGTH) {
+                    seal(partition, newest);
+                }
+            } finally {
+                backgroundSeals.remove(partition, ended);
+                ended.complete(true);
+            }
+        });
+    }
+
+    /** Waits until the background seal of a partition has ended. Returns false if none is running. */
+    public boolean awaitBackgroundSeal(PartitionId partition) {
+        Optional<CompletableFuture<Boolean>> running = Optional.ofNullable(backgroundSeals.get(partition));
+        running.ifPresent(environment.sleeper()::await);
+        return running.isPresent();
     }
 
     /**

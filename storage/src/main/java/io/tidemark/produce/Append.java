@@ -12,6 +12,7 @@ import io.tidemark.record.ValidatedBatch;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.topic.TopicPartition;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -58,22 +59,25 @@ public final class Append {
     }
 
     /** Begins to append batches. See {@link io.tidemark.Tidemark#beginProduce}. */
-    public Supplier<List<ResultOrError<Produced>>> begin(ProduceRequest request, Object source) {
-        return begin(validate(request), Optional.of(source));
+    public Supplier<List<ResultOrError<Produced>>> beginAll(List<ProduceRequest> requests, Object source) {
+        List<ResultOrError<PendingBatch>> validated = new ArrayList<>();
+        requests.forEach(request -> validated.addAll(validate(request)));
+        return begin(validated, Optional.of(source));
     }
 
     /** Checks the batches without storing anything. */
     private List<ResultOrError<PendingBatch>> validate(ProduceRequest request) {
         Set<TopicPartition> seen = new HashSet<>();
-        return request.batches().stream()
-                .map(batch -> {
-                    if (!seen.add(batch.partition())) {
-                        return ResultOrError.<PendingBatch>failure(
-                                KafkaError.INVALID_REQUEST, "A request can have only one batch for each partition.");
-                    }
-                    return PartitionErrorConverter.guard(batch.partition(), () -> validate(request, batch));
-                })
-                .toList();
+        List<ResultOrError<PendingBatch>> validated = new ArrayList<>();
+        for (PartitionBatch batch : request.batches()) {
+            if (seen.add(batch.partition())) {
+                validated.add(PartitionErrorConverter.guard(batch.partition(), () -> validate(request, batch)));
+            } else {
+                validated.add(ResultOrError.failure(
+                        KafkaError.INVALID_REQUEST, "A request can have only one batch for each partition."));
+            }
+        }
+        return validated;
     }
 
     private ResultOrError<PendingBatch> validate(ProduceRequest request, PartitionBatch batch) {
@@ -123,11 +127,8 @@ public final class Append {
      */
     Supplier<List<ResultOrError<Produced>>> begin(
             List<ResultOrError<PendingBatch>> validated, Optional<Object> source) {
-        List<PendingBatch> valid = validated.stream()
-                .flatMap(answer -> answer instanceof ResultOrError.Success<PendingBatch> success
-                        ? List.of(success.value()).stream()
-                        : List.<PendingBatch>of().stream())
-                .toList();
+        List<PendingBatch> valid = new ArrayList<>();
+        validated.forEach(batch -> batch.map(valid::add));
         order.enter(valid, source, tails.heads().nextMoment());
         return () -> {
             try {

@@ -56,7 +56,8 @@ final class AppendPlan {
         this.seen = seen;
         this.minute = ProducerState.minuteOf(now);
         this.maxPerProducer = maxPerProducer;
-        this.room = AppendDecision.MAX_TAIL_LENGTH - seen.head().tail().size();
+        int freeInTail = AppendDecision.MAX_TAIL_LENGTH - seen.head().tail().size();
+        this.room = Math.min(freeInTail, GroupAppend.MAX_GROUP);
     }
 
     List<PendingBatch> batches() {
@@ -69,8 +70,7 @@ final class AppendPlan {
     }
 
     /**
-     * Returns whether this batch must wait for another head update, because the tail would get too long, or because
-     * this plan already has enough batches of the producer.
+     * Returns whether the tail, the update or the producer has reached its limit. The batch then needs another update.
      */
     boolean isFullFor(PendingBatch batch) {
         return batches.size() == room

@@ -14,9 +14,8 @@ import io.tidemark.partition.PartitionHeadStore.CachedHead;
 import io.tidemark.partition.TailWriter;
 import io.tidemark.produce.AppendDecision.Need;
 import io.tidemark.produce.GroupAppend.Outcome;
-import io.tidemark.producer.ProducerEpoch;
+import io.tidemark.produce.PendingBatch.BegunTransaction;
 import io.tidemark.producer.ProducerTransaction;
-import io.tidemark.producer.TransactionRules;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ProducerIdAndSequence;
@@ -26,8 +25,10 @@ import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.TopicName;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -89,7 +90,7 @@ final class AppendStages {
         this.objects = new BatchObjectWriter(objects, heads, environment, this::appendTogether);
     }
 
-    /** Appends the batches of one request. When this method returns, each batch has an answer. */
+    /** Appends batches in this order. When this method returns, each batch has an answer. */
     void run(List<PendingBatch> batches) {
         for (PendingBatch batch : batches) {
             if (usedSequences.get(UsedSequence.of(batch)).isPresent()) {
@@ -99,27 +100,22 @@ final class AppendStages {
         }
         checkProducers(batches);
         store(unanswered(batches));
-        ParallelCalls.map(environment.executor(), unanswered(batches), batch -> {
-            guard(batch, () -> commit(batch));
+        Map<PartitionId, List<PendingBatch>> byPartition = new LinkedHashMap<>();
+        for (PendingBatch batch : unanswered(batches)) {
+            byPartition
+                    .computeIfAbsent(batch.partition(), id -> new ArrayList<>())
+                    .add(batch);
+        }
+        ParallelCalls.map(environment.executor(), List.copyOf(byPartition.values()), ofPartition -> {
+            commit(ofPartition);
             return true;
         });
     }
 
     private static List<PendingBatch> unanswered(List<PendingBatch> batches) {
-        return batches.stream().filter(batch -> batch.answer().isEmpty()).toList();
-    }
-
-    /** Runs an action for a batch. If it throws an exception, the batch gets the error as its answer. */
-    private static void guard(PendingBatch batch, Runnable action) {
-        ResultOrError<Boolean> done = PartitionErrorConverter.guard(batch.name(), () -> {
-            action.run();
-            return ResultOrError.of(true);
-        });
-        // a batch that already has an answer keeps it, even if a later step fails
-        if (done instanceof ResultOrError.Failure<Boolean> failed
-                && batch.answer().isEmpty()) {
-            batch.answer(ResultOrError.failure(batch.outcomeUnknown() ? Produced.OUTCOME_UNKNOWN : failed.details()));
-        }
+        List<PendingBatch> unanswered = new ArrayList<>(batches);
+        unanswered.removeIf(batch -> batch.answer().isPresent());
+        return unanswered;
     }
 
     /**
@@ -129,33 +125,22 @@ final class AppendStages {
      * <p>Skips a batch if earlier batches of its producer are pending, because the answer depends on them.
      */
     private void checkProducers(List<PendingBatch> batches) {
-        List<PendingBatch> first = batches.stream()
-                .filter(batch -> batch.content().producer().isPresent())
-                .filter(batch ->
-                        batch.place().filter(ArrivalOrder.Place::isFirst).isPresent())
-                .toList();
+        List<PendingBatch> first = new ArrayList<>(batches);
+        first.removeIf(batch -> !batch.isFirstOfProducer());
+        if (first.isEmpty()) {
+            return;
+        }
         List<BegunTransaction> begun = new ArrayList<>();
         ParallelCalls.map(environment.executor(), first, batch -> {
                     AtomicReference<Optional<BegunTransaction>> result = new AtomicReference<>(Optional.empty());
-                    guard(batch, () -> result.set(prepare(batch)));
+                    batch.guard(() -> result.set(prepare(batch)));
                     return result.get();
                 })
                 .forEach(transaction -> transaction.ifPresent(begun::add));
         begun.stream()
-                .collect(groupingBy(BegunTransaction::producer, LinkedHashMap::new, toList()))
+                .collect(groupingBy(BegunTransaction::key, LinkedHashMap::new, toList()))
                 .values()
                 .forEach(this::addToTransaction);
-    }
-
-    /**
-     * The first batch of a transaction in a partition.
-     *
-     * @param head the head as it was before the coordinator was asked
-     */
-    private record BegunTransaction(PendingBatch batch, PartitionHead head) {
-        ProducerEpoch producer() {
-            return TransactionRules.producerEpoch(batch.content().producer().orElseThrow());
-        }
     }
 
     /**
@@ -235,11 +220,15 @@ final class AppendStages {
     }
 
     private void store(List<PendingBatch> batches) {
-        if (batches.isEmpty()) {
-            return;
+        for (PendingBatch batch : batches) {
+            if (isLate(batch)) {
+                batch.fail(TOO_LATE);
+            }
         }
-        Optional<KafkaErrorDetails> failure = isLate(batches.get(0)) ? Optional.of(TOO_LATE) : objects.store(batches);
-        failure.ifPresent(refusal -> batches.forEach(batch -> batch.answer(ResultOrError.failure(refusal))));
+        List<PendingBatch> inTime = unanswered(batches);
+        if (!inTime.isEmpty()) {
+            objects.store(inTime).ifPresent(error -> inTime.forEach(batch -> batch.fail(error)));
+        }
     }
 
     /**
@@ -253,14 +242,14 @@ final class AppendStages {
                 .toList();
         for (int from = 0; from < batches.size(); from += GroupAppend.MAX_GROUP) {
             int to = Math.min(from + GroupAppend.MAX_GROUP, batches.size());
-            groups.tryOnce(batches.subList(from, to)).forEach(this::handleForOther);
+            groups.tryOnce(batches.subList(from, to)).forEach(this::handleWithoutRetry);
         }
     }
 
-    /** Handles the outcome of another request's batch. An error must not reach the other batches of the object. */
-    private void handleForOther(PendingBatch batch, Supplier<Outcome> outcome) {
+    /** Handles the outcome of one of several batches. An error must not reach the other batches. */
+    private void handleWithoutRetry(PendingBatch batch, Supplier<Outcome> outcome) {
         try {
-            guard(batch, () -> {
+            batch.guard(() -> {
                 if (outcome.get() != Outcome.NotConfirmed.DECIDE_AGAIN) {
                     handle(outcome.get(), batch);
                 }
@@ -273,10 +262,23 @@ final class AppendStages {
         }
     }
 
-    private void commit(PendingBatch batch) {
-        batch.place().ifPresent(place -> place.followPrevious(environment.sleeper()::await));
+    /** Commits batches of one partition together. The first one that needs a retry goes alone, before the rest. */
+    private void commit(List<PendingBatch> batches) {
+        for (PendingBatch batch : batches) {
+            batch.place().ifPresent(place -> place.followPrevious(environment.sleeper()::await));
+        }
+        for (List<PendingBatch> left = batches; !left.isEmpty(); left = unanswered(left)) {
+            if (left.size() > 1) {
+                Iterator<Supplier<Outcome>> outcomes = groups.append(left).iterator();
+                left.forEach(batch -> handleWithoutRetry(batch, outcomes.next()));
+            }
+            unanswered(left).stream().findFirst().ifPresent(batch -> batch.guard(() -> commitAlone(batch)));
+        }
+    }
+
+    private void commitAlone(PendingBatch batch) {
         for (int i = 0; i < MAX_DECISIONS && batch.answer().isEmpty(); i++) {
-            Outcome outcome = groups.append(batch);
+            Outcome outcome = groups.append(List.of(batch)).get(0).get();
             if (outcome == Outcome.NotConfirmed.DECIDE_AGAIN) {
                 decideAgain(batch);
             } else {
@@ -284,7 +286,7 @@ final class AppendStages {
             }
         }
         if (batch.answer().isEmpty()) {
-            batch.answer(ResultOrError.failure(GAVE_UP));
+            batch.fail(GAVE_UP);
         }
     }
 
@@ -292,7 +294,7 @@ final class AppendStages {
         Optional<KafkaErrorDetails> failedBefore =
                 batch.place().flatMap(place -> place.awaitPrevious(environment.sleeper()::await));
         if (failedBefore.isPresent()) {
-            batch.answer(ResultOrError.failure(batch.outcomeUnknown() ? Produced.OUTCOME_UNKNOWN : failedBefore.get()));
+            batch.fail(failedBefore.get());
         } else {
             prepare(batch).ifPresent(transaction -> addToTransaction(List.of(transaction)));
         }
@@ -305,9 +307,9 @@ final class AppendStages {
             batch.answer(
                     ResultOrError.failure(partitions.missingHead(batch.found().topic())));
         } else if (outcome == Outcome.NotConfirmed.TOO_LATE) {
-            batch.answer(ResultOrError.failure(batch.outcomeUnknown() ? Produced.OUTCOME_UNKNOWN : TOO_LATE));
+            batch.fail(TOO_LATE);
         } else if (outcome == Outcome.NotConfirmed.GAVE_UP) {
-            batch.answer(ResultOrError.failure(batch.outcomeUnknown() ? Produced.OUTCOME_UNKNOWN : GAVE_UP));
+            batch.fail(GAVE_UP);
         } else if (batch.content().producer().isEmpty() || batch.lead().isPresent()) {
             batch.answer(ResultOrError.failure(Produced.OUTCOME_UNKNOWN));
         } else {

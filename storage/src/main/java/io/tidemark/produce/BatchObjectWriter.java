@@ -67,7 +67,7 @@ final class BatchObjectWriter {
     }
 
     /**
-     * Stores the batches of one request in an object, and sets the reference of each batch. If this fails, returns the
+     * Stores batches in one object, and sets the reference of each batch. If this fails, returns the
      * error. If the object was written despite the error, a sweep deletes it later.
      */
     Optional<KafkaErrorDetails> store(List<PendingBatch> batches) {

@@ -14,6 +14,7 @@ import io.tidemark.store.StoreUnavailableException.Effect;
 import io.tidemark.store.StoreUnavailableException.Kind;
 import io.tidemark.topic.PartitionId;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,7 +51,7 @@ final class GroupAppend {
      * The queue of waiting batches for each partition. If a queue is removed from this cache, two groups may append to
      * the partition at the same time, which does no harm.
      */
-    private final LruCache<PartitionId, GroupCommit<PendingBatch, Outcome>> partitions =
+    private final LruCache<PartitionId, GroupCommit<List<PendingBatch>, List<Supplier<Outcome>>>> partitions =
             new LruCache<>(MAX_CACHED_PARTITIONS);
 
     GroupAppend(TailWriter tails, RuntimeEnvironment environment) {
@@ -88,24 +89,33 @@ final class GroupAppend {
         }
     }
 
-    /** Appends a batch, together with other batches that wait for the same partition. */
-    Outcome append(PendingBatch batch) {
-        PartitionId partition = batch.partition();
+    /**
+     * Appends batches of one partition, together with other batches that wait for this partition.
+     *
+     * @return the outcome of each batch, in the same order
+     */
+    List<Supplier<Outcome>> append(List<PendingBatch> batches) {
+        PartitionId partition = batches.get(0).partition();
         return partitions
                 .getOrPut(
                         partition,
                         () -> new GroupCommit<>(
-                                new GroupCommit.Limits<>(1, next -> 1, MAX_GROUP),
+                                new GroupCommit.Limits<>(1, List::size, MAX_GROUP),
                                 environment.sleeper()::await,
-                                group -> run(partition, group)))
-                .run(batch);
+                                callers -> run(partition, callers)))
+                .run(batches);
     }
 
-    private List<Supplier<Outcome>> run(PartitionId partition, List<PendingBatch> group) {
-        Map<PendingBatch, Supplier<Outcome>> outcomes = new Group(partition, group).run(MAX_ROUNDS);
-        return group.stream()
-                .map(batch -> outcomes.getOrDefault(batch, () -> Outcome.NotConfirmed.GAVE_UP))
-                .toList();
+    private List<Supplier<List<Supplier<Outcome>>>> run(PartitionId partition, List<List<PendingBatch>> callers) {
+        List<PendingBatch> all = new ArrayList<>();
+        callers.forEach(all::addAll);
+        Map<PendingBatch, Supplier<Outcome>> outcomes = new Group(partition, all).run(MAX_ROUNDS);
+        all.forEach(batch -> outcomes.putIfAbsent(batch, () -> Outcome.NotConfirmed.GAVE_UP));
+        List<Supplier<List<Supplier<Outcome>>>> results = new ArrayList<>();
+        for (List<PendingBatch> batches : callers) {
+            results.add(() -> batches.stream().map(outcomes::get).toList());
+        }
+        return results;
     }
 
     /**

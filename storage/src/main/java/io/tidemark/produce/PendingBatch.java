@@ -3,15 +3,19 @@ package io.tidemark.produce;
 import io.tidemark.layout.BatchReference;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.PartitionHead;
+import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.partition.PartitionFinder.Found;
+import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.producer.ProducerState;
 import io.tidemark.producer.ProducerTransaction;
+import io.tidemark.producer.TransactionRules;
 import io.tidemark.record.CommitDeadline;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.record.ValidatedBatch;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.TopicPartition;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -77,6 +81,22 @@ final class PendingBatch {
          */
         boolean mayHaveEnded(PartitionHead now) {
             return now.guards().turn() != turn || now.guards().parked() > highWatermark;
+        }
+    }
+
+    /**
+     * The first batch of a transaction in a partition.
+     *
+     * @param head the head as it was before the coordinator was asked
+     */
+    record BegunTransaction(PendingBatch batch, PartitionHead head) {
+        ProducerEpoch producer() {
+            return TransactionRules.producerEpoch(batch.content().producer().orElseThrow());
+        }
+
+        /** Returns a value that is equal for all batches that can share one call of the coordinator. */
+        List<Object> key() {
+            return List.of(producer(), batch.transactionalId(), batch.addsPartitions());
         }
     }
 
@@ -205,11 +225,7 @@ final class PendingBatch {
         isSentAgain = true;
     }
 
-    /** Returns whether the batch may already be in the log, because the reply to its append was lost. */
-    boolean outcomeUnknown() {
-        return outcomeUnknown;
-    }
-
+    /** Remembers that the batch may already be in the log, because the reply to its append was lost. */
     void setOutcomeUnknown() {
         outcomeUnknown = true;
     }
@@ -234,6 +250,29 @@ final class PendingBatch {
                 ? Optional.of(refused.details())
                 : Optional.empty();
         place.ifPresent(taken -> taken.leave(refusal));
+    }
+
+    /** Answers with this error. But if the batch may already be in the log, the answer says that instead. */
+    void fail(KafkaErrorDetails error) {
+        answer(ResultOrError.failure(outcomeUnknown ? Produced.OUTCOME_UNKNOWN : error));
+    }
+
+    /** Runs an action for this batch. If it throws an exception, the batch gets the error as its answer. */
+    void guard(Runnable action) {
+        ResultOrError<Boolean> done = PartitionErrorConverter.guard(name, () -> {
+            action.run();
+            return ResultOrError.of(true);
+        });
+        // a batch that already has an answer keeps it, even if a later step fails
+        if (done instanceof ResultOrError.Failure<Boolean> failed && answer.isEmpty()) {
+            fail(failed.details());
+        }
+    }
+
+    /** Returns whether the batch has a producer id, and no earlier batch of this producer is pending. */
+    boolean isFirstOfProducer() {
+        return content.producer().isPresent()
+                && place.filter(ArrivalOrder.Place::isFirst).isPresent();
     }
 
     /** Answers with the offsets of the batch in the log. */

@@ -4,6 +4,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.random.RandomGenerator;
 
 /**
@@ -17,6 +18,15 @@ import java.util.random.RandomGenerator;
  * @param executor runs the parallel store calls of a request. It must be able to run all of them at the same time.
  */
 public record RuntimeEnvironment(Clock clock, RandomGenerator random, Sleeper sleeper, Executor executor) {
+
+    /** Runs a task on another thread. If no thread can be started, the calling thread runs the task. */
+    public void runInBackground(Runnable task) {
+        try {
+            executor.execute(task);
+        } catch (RejectedExecutionException | OutOfMemoryError e) {
+            task.run();
+        }
+    }
 
     /** Makes the calling thread wait. Tests and simulations use an implementation that does not really wait. */
     @FunctionalInterface

@@ -22,6 +22,7 @@ import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoreUnavailableException.Effect;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -34,6 +35,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests clients that send several requests without waiting for answers. */
 final class PipelinedProducerTest {
@@ -120,6 +123,37 @@ final class PipelinedProducerTest {
         assertThat(env.head(0).offsets().high()).isEqualTo(1);
     }
 
+    @ParameterizedTest
+    @EnumSource(FaultInjector.Loss.class)
+    void requestsOfOneCallAreAppendedOnceAndInOrderIfAReplyIsLost(FaultInjector.Loss loss) {
+        FaultInjector faults = new FaultInjector().lose(StoreCall::isHeadUpdate, 1, loss);
+
+        List<Long> offsets = produceTogether(process(faults), 0, 1, 2, 3, 4, 5, 6);
+        faults.applyLateCalls();
+
+        assertThat(offsets).containsExactly(0L, 1L, 2L, 3L, 4L, 5L, 6L);
+        assertThat(env.head(0).offsets().high()).isEqualTo(7);
+        assertThat(faults.count(Kind.PUT_OBJECT)).isEqualTo(1);
+    }
+
+    @Test
+    void duplicatesAmongTheRequestsOfOneCallGetTheirFirstOffsets() {
+        assertThat(produceTogether(env.process(), 0, 1, 2)).containsExactly(0L, 1L, 2L);
+
+        assertThat(produceTogether(env.process(), 1, 2, 3, 3, 4)).containsExactly(1L, 2L, 3L, 3L, 4L);
+        assertThat(env.head(0).offsets().high()).isEqualTo(5);
+    }
+
+    /** Sends one request for each sequence number, all with one call. Returns their offsets. */
+    private static List<Long> produceTogether(Tidemark process, int... sequences) {
+        List<ProduceRequest> requests = Arrays.stream(sequences)
+                .mapToObj(sequence -> request(idempotent(stamp(7, 0, sequence), "b", sequence)))
+                .toList();
+        return process.beginProduce(requests, "any").get().stream()
+                .map(answers -> value(answers.get(0)).baseOffset())
+                .toList();
+    }
+
     private static KafkaError error(CompletableFuture<List<ResultOrError<Produced>>> answer) {
         return ((ResultOrError.Failure<Produced>) answer.join().get(0))
                 .details()
@@ -128,7 +162,8 @@ final class PipelinedProducerTest {
 
     private CompletableFuture<List<ResultOrError<Produced>>> produce(
             Tidemark process, ProduceRequest request, Object source) {
-        return CompletableFuture.supplyAsync(process.beginProduce(request, source), pool);
+        return CompletableFuture.supplyAsync(process.beginProduce(List.of(request), source), pool)
+                .thenApply(answers -> answers.get(0));
     }
 
     private Tidemark process(StoreInterceptor interceptor) {

@@ -128,7 +128,11 @@ public final class TestServer implements AutoCloseable {
                 new InterceptedObjectStore(store.objects(), interceptor),
                 new InterceptedItemStore(store.items(), interceptor),
                 environment,
-                new TidemarkSettings(MaintenanceSettings.USUAL, settings.maxTransactionTimeout(), CACHE_BYTES));
+                new TidemarkSettings(
+                        MaintenanceSettings.USUAL,
+                        settings.maxTransactionTimeout(),
+                        CACHE_BYTES,
+                        /* sealsInBackground= */ true));
     }
 
     public String bootstrapServers() {

@@ -2,16 +2,21 @@ package io.tidemark.simulation.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.produce.PartitionBatch;
+import io.tidemark.produce.ProduceRequest;
 import io.tidemark.produce.Produced;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.RawBatchBuilder;
 import io.tidemark.simulation.TopicEnvironment;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Random;
+import java.util.function.LongConsumer;
 
 /**
  * Simulated idempotent producer. It sends each batch until the batch is acknowledged, and sometimes sends an old batch
@@ -30,6 +35,13 @@ final class IdempotentProducer implements Runnable {
     private final List<Sent> acknowledged = new ArrayList<>();
     private int sequence = Integer.MAX_VALUE - 10;
 
+    private record NewBatch(Bytes bytes, LongConsumer onAcknowledged) {
+        ProduceRequest request() {
+            return new ProduceRequest(
+                    Optional.empty(), List.of(new PartitionBatch(TopicEnvironment.partition(0), bytes)));
+        }
+    }
+
     private record Sent(Bytes batch, long offset) {}
 
     IdempotentProducer(
@@ -47,33 +59,50 @@ final class IdempotentProducer implements Runnable {
 
     @Override
     public void run() {
-        for (int i = 0; i < BATCHES; i++) {
-            String name = "i" + producerId + "-" + i;
-            long[] timestampsMs = times.next(1 + random.nextInt(3));
-            Bytes batch =
-                    RawBatchBuilder.idempotent(RawBatchBuilder.stamp(producerId, 0, sequence), name, timestampsMs);
-            long offset = send(batch);
-            NonIdempotentProducer.acknowledged(model, name, offset, timestampsMs);
-            acknowledged.add(new Sent(batch, offset));
-            sequence = (sequence + timestampsMs.length) & Integer.MAX_VALUE;
+        // The first batch goes alone, because a partition accepts any sequence number from an unknown producer.
+        sendNext(1);
+        while (acknowledged.size() < BATCHES) {
             sendOldBatchAgain();
+            sendNext(random.nextBoolean() ? 1 : 2 + random.nextInt(WINDOW - 1));
         }
     }
 
-    private long send(Bytes batch) {
-        for (int sends = 0; sends < MAX_SENDS; sends++) {
-            SimulatedProcess process = anyProcess();
-            Optional<ResultOrError<Produced>> answer = process.ask(log -> TopicEnvironment.produce(log, 0, batch));
-            if (answer.isPresent() && answer.get() instanceof ResultOrError.Success<Produced> success) {
-                return success.value().baseOffset();
-            }
-            assertThat(process.wasFaulty()).as("%s", answer).isTrue();
-            answer.ifPresent(refused -> assertThat(((ResultOrError.Failure<Produced>) refused)
-                            .details()
-                            .error())
-                    .isIn(KafkaError.KAFKA_STORAGE_ERROR, KafkaError.REQUEST_TIMED_OUT));
+    /** Sends new batches without waiting for answers between them. */
+    private void sendNext(int count) {
+        Queue<NewBatch> unacknowledged = new ArrayDeque<>();
+        for (int i = 0; i < count; i++) {
+            String name = "i" + producerId + "-" + (acknowledged.size() + i);
+            long[] timestampsMs = times.next(1 + random.nextInt(3));
+            Bytes batch =
+                    RawBatchBuilder.idempotent(RawBatchBuilder.stamp(producerId, 0, sequence), name, timestampsMs);
+            unacknowledged.add(new NewBatch(
+                    batch, offset -> NonIdempotentProducer.acknowledged(model, name, offset, timestampsMs)));
+            sequence = (sequence + timestampsMs.length) & Integer.MAX_VALUE;
         }
-        throw new AssertionError("never acknowledged");
+        for (int sends = 0; !unacknowledged.isEmpty(); sends++) {
+            assertThat(sends).as("tries without an acknowledgement").isLessThan(MAX_SENDS);
+            send(unacknowledged);
+        }
+    }
+
+    /** Sends all batches once. Removes those before the first failure from the queue. */
+    private void send(Queue<NewBatch> batches) {
+        SimulatedProcess process = anyProcess();
+        List<ProduceRequest> requests = batches.stream().map(NewBatch::request).toList();
+        List<List<ResultOrError<Produced>>> answers =
+                process.ask(log -> log.beginProduce(requests, this).get()).orElse(List.of());
+        for (List<ResultOrError<Produced>> answer : answers) {
+            if (answer.get(0) instanceof ResultOrError.Failure<Produced> failure) {
+                assertThat(process.wasFaulty()).as("%s", failure).isTrue();
+                assertThat(failure.details().error())
+                        .isIn(KafkaError.KAFKA_STORAGE_ERROR, KafkaError.REQUEST_TIMED_OUT);
+                return;
+            }
+            long offset = TopicEnvironment.value(answer.get(0)).baseOffset();
+            NewBatch batch = batches.remove();
+            batch.onAcknowledged().accept(offset);
+            acknowledged.add(new Sent(batch.bytes(), offset));
+        }
     }
 
     /**

@@ -46,7 +46,7 @@ public final class ProduceApi {
 
     public ProduceApi(Tidemark tidemark, Executor workers) {
         this.topics = new TopicResolver(tidemark.topics());
-        this.log = new ProduceQueue(tidemark, workers);
+        this.log = new ProduceQueue(tidemark, workers, ProduceQueue.MAX_WAIT);
     }
 
     public CompletableFuture<KafkaReply> handle(ProduceRequest request, RequestSource source) {
@@ -54,7 +54,7 @@ public final class ProduceApi {
             throw new InvalidRequiredAcksException("acks is " + request.acks() + ", but must be -1, 0 or 1.");
         }
         List<ResultOrError<PartitionBatch>> checked = new ArrayList<>();
-        return log.produce(source.connectionId(), () -> {
+        return log.produce(source.connectionId(), sizeBytes(request), () -> {
                     checked.addAll(check(request));
                     return toLog(request, checked, source);
                 })
@@ -72,6 +72,16 @@ public final class ProduceApi {
         CommitDeadline deadline =
                 transactionalId.isPresent() ? CommitDeadline.whileWanted(source.isOpen()) : CommitDeadline.NONE;
         return new io.tidemark.produce.ProduceRequest(transactionalId, batches, addsPartitions, deadline);
+    }
+
+    private static int sizeBytes(ProduceRequest request) {
+        int sizeBytes = 0;
+        for (TopicProduceData topic : request.data().topicData()) {
+            for (PartitionProduceData data : topic.partitionData()) {
+                sizeBytes += data.records() instanceof MemoryRecords records ? records.sizeInBytes() : 0;
+            }
+        }
+        return sizeBytes;
     }
 
     /** Returns the batch of each partition, or the reason why it cannot be appended. */

@@ -1,61 +1,157 @@
 package io.tidemark.server.kafka.records;
 
 import io.tidemark.Tidemark;
+import io.tidemark.concurrent.LruCache;
 import io.tidemark.produce.ProduceRequest;
 import io.tidemark.produce.Produced;
 import io.tidemark.record.ResultOrError;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Appends the batches of several requests of a connection at the same time. Each partition still gets the batches in
- * the order of the requests. Thread-safe.
+ * Appends the Produce requests of each connection in groups, and in their order. Thread-safe.
+ *
+ * <p>A busy client sends several requests without waiting for answers. A group of them needs only one object and one
+ * head update. So the queue counts how many requests the client sends at once, and a group waits for that many.
+ * A client that sends one request at a time never waits. Several groups of a connection can run at the same time.
  */
 final class ProduceQueue {
-    private static final CompletableFuture<?> NOTHING = CompletableFuture.completedFuture(true);
+    /** Maximum time that a group waits for more requests. */
+    static final Duration MAX_WAIT = Duration.ofMillis(3);
+
+    /** A group of this size does not wait for more requests. */
+    static final int FULL_GROUP_BYTES = 512 << 10;
+
+    private static final int MAX_REMEMBERED_CONNECTIONS = 1_000;
 
     private final Tidemark tidemark;
     private final Executor workers;
+    private final Duration maxWait;
 
-    /**
-     * The newest request of each connection. The future completes when the request has its place in the queue of each
-     * partition. Its batches are appended after that.
-     */
-    private final Map<String, CompletableFuture<?>> last = new ConcurrentHashMap<>();
+    /** The connections with unanswered requests. The lock of this queue guards them and their groups. */
+    private final Map<String, Connection> busy = new HashMap<>();
 
-    ProduceQueue(Tidemark tidemark, Executor workers) {
+    /** For each connection: how many requests were unanswered when its last request arrived. */
+    private final LruCache<String, Integer> lastUnanswered = new LruCache<>(MAX_REMEMBERED_CONNECTIONS);
+
+    ProduceQueue(Tidemark tidemark, Executor workers, Duration maxWait) {
         this.tidemark = tidemark;
         this.workers = workers;
+        this.maxWait = maxWait;
     }
 
     /**
-     * Appends the batches of a request. Must be called in the order of the requests, by one thread.
+     * Appends the batches of a request. Must be called in the order of the requests of a connection.
      *
      * @param request returns the request; called on a worker thread, so it may read from the stores
      */
-    CompletableFuture<List<ResultOrError<Produced>>> produce(String connection, Supplier<ProduceRequest> request) {
-        CompletableFuture<Boolean> accepted = new CompletableFuture<>();
-        CompletableFuture<?> previous = last.getOrDefault(connection, NOTHING);
-        last.put(connection, accepted);
-        return previous.thenApplyAsync(
-                        done -> {
-                            Supplier<List<ResultOrError<Produced>>> append =
-                                    tidemark.beginProduce(request.get(), connection);
-                            accept(connection, accepted);
-                            return append.get();
-                        },
-                        workers)
-                // if this request has failed earlier, the next one must not wait for it
-                .whenComplete((answers, failure) -> accept(connection, accepted));
+    synchronized CompletableFuture<List<ResultOrError<Produced>>> produce(
+            String connectionId, int sizeBytes, Supplier<ProduceRequest> request) {
+        return busy.computeIfAbsent(connectionId, Connection::new).add(request, sizeBytes);
     }
 
-    /** Lets the next request begin. Removes the entry, so that the map does not keep idle connections. */
-    private void accept(String connection, CompletableFuture<Boolean> accepted) {
-        last.remove(connection, accepted);
-        accepted.complete(true);
+    /** A connection with unanswered requests. */
+    private final class Connection {
+        private final String id;
+        private Optional<RequestGroup> newest = Optional.empty();
+        private int unanswered;
+
+        Connection(String id) {
+            this.id = id;
+        }
+
+        CompletableFuture<List<ResultOrError<Produced>>> add(Supplier<ProduceRequest> request, int sizeBytes) {
+            unanswered++;
+            int unansweredBefore = lastUnanswered.put(id, unanswered).orElse(1);
+            if (newest.isPresent() && newest.get().isOpen()) {
+                return newest.get().add(request, sizeBytes);
+            }
+            RequestGroup group = new RequestGroup(Math.max(unanswered, unansweredBefore));
+            CompletableFuture<List<ResultOrError<Produced>>> answer = group.add(request, sizeBytes);
+            CompletableFuture<Boolean> previous =
+                    newest.map(before -> before.queued).orElseGet(() -> CompletableFuture.completedFuture(true));
+            newest = Optional.of(group);
+            CompletableFuture<?> unused = previous.thenApplyAsync(queued -> group.append(id), workers)
+                    .whenComplete((answers, failure) -> remove(group))
+                    .thenAccept(group.answers::complete)
+                    .exceptionally(failure -> {
+                        group.answers.completeExceptionally(failure);
+                        return null;
+                    });
+            return answer;
+        }
+
+        /** Forgets a group that was appended or has failed. */
+        private void remove(RequestGroup group) {
+            synchronized (ProduceQueue.this) {
+                unanswered -= group.close().size();
+                if (unanswered == 0) {
+                    busy.remove(id);
+                }
+            }
+            // if the group has failed early, the next one must not wait for it
+            group.queued.complete(true);
+        }
+    }
+
+    /** Requests of one connection that are appended together. */
+    private final class RequestGroup {
+        private final int expectedRequests;
+        private final List<Supplier<ProduceRequest>> requests = new ArrayList<>();
+        private final CountDownLatch closed = new CountDownLatch(1);
+        private final CompletableFuture<List<List<ResultOrError<Produced>>>> answers = new CompletableFuture<>();
+
+        /** Completes when the batches are in the queues of their partitions. Then the next group may begin. */
+        private final CompletableFuture<Boolean> queued = new CompletableFuture<>();
+
+        private long sizeBytes;
+
+        RequestGroup(int expectedRequests) {
+            this.expectedRequests = expectedRequests;
+        }
+
+        boolean isOpen() {
+            return closed.getCount() > 0;
+        }
+
+        CompletableFuture<List<ResultOrError<Produced>>> add(Supplier<ProduceRequest> request, int requestBytes) {
+            int index = requests.size();
+            requests.add(request);
+            sizeBytes += requestBytes;
+            if (requests.size() == expectedRequests || sizeBytes >= FULL_GROUP_BYTES) {
+                closed.countDown();
+            }
+            return answers.thenApply(all -> all.get(index));
+        }
+
+        /** Waits until the group is full, or the time is up. Then appends its requests. */
+        List<List<ResultOrError<Produced>>> append(String connectionId) {
+            try {
+                boolean unused = closed.await(maxWait.toNanos(), TimeUnit.NANOSECONDS);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+            List<ProduceRequest> all = close().stream().map(Supplier::get).toList();
+            Supplier<List<List<ResultOrError<Produced>>>> rest = tidemark.beginProduce(all, connectionId);
+            queued.complete(true);
+            return rest.get();
+        }
+
+        /** Returns the requests. No more can be added after this. */
+        List<Supplier<ProduceRequest>> close() {
+            synchronized (ProduceQueue.this) {
+                closed.countDown();
+                return requests;
+            }
+        }
     }
 }

@@ -1,0 +1,93 @@
+package io.tidemark.partition;
+
+import static io.tidemark.simulation.RawBatchBuilder.plain;
+import static io.tidemark.simulation.TopicEnvironment.produce;
+import static io.tidemark.simulation.TopicEnvironment.value;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.Tidemark;
+import io.tidemark.TidemarkSettings;
+import io.tidemark.layout.BatchReferencePage;
+import io.tidemark.maintenance.MaintenanceSettings;
+import io.tidemark.simulation.FaultInjector;
+import io.tidemark.simulation.StoreCall;
+import io.tidemark.simulation.TopicEnvironment;
+import io.tidemark.store.RuntimeEnvironment;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** Tests a process that seals in the background. Its background tasks run only when the test or an append waits. */
+final class BackgroundSealTest {
+    private final TopicEnvironment env = TopicEnvironment.inMemory(1);
+    private final FaultInjector faults = new FaultInjector();
+    private final Queue<Runnable> tasks = new ArrayDeque<>();
+
+    private final RuntimeEnvironment.Sleeper sleeper = new RuntimeEnvironment.Sleeper() {
+        @Override
+        public void sleep(Duration duration) {
+            throw new AssertionError("an append must not sleep");
+        }
+
+        @Override
+        public void await(CompletableFuture<?> future) {
+            runTasks();
+            assertThat(future).isDone();
+        }
+    };
+
+    private final Tidemark process = new Tidemark(
+            env.objects(faults),
+            env.items(faults),
+            new RuntimeEnvironment(env.clock(), new Random(1), sleeper, tasks::add),
+            new TidemarkSettings(MaintenanceSettings.USUAL, Duration.ofMinutes(1), 0, /* sealsInBackground= */ true));
+
+    @Test
+    void appendsAreAnsweredBeforeTheSealAndStartOnlyOne() {
+        append(40);
+        assertThat(env.head(0).offsets().sealed()).isZero();
+        assertThat(tasks).hasSize(1);
+
+        runTasks();
+
+        assertThat(env.head(0).offsets().sealed()).isEqualTo(40);
+        assertThat(TopicEnvironment.readFrom(env.process(), 0, 0)).hasSize(40);
+    }
+
+    @Test
+    void appendToAFullTailWaitsForTheRunningSeal() {
+        append(BatchReferencePage.MAX_REFERENCES + 1);
+
+        assertThat(tasks).isEmpty();
+        assertThat(env.head(0).tail()).hasSize(1);
+    }
+
+    @Test
+    void laterAppendStartsANewSealAfterAFailedOne() {
+        append(TailWriter.SEAL_LENGTH);
+        faults.fail(StoreCall::isWrite);
+        runTasks();
+        faults.heal();
+        assertThat(env.head(0).offsets().sealed()).isZero();
+
+        append(TailWriter.SEAL_LENGTH);
+        runTasks();
+
+        assertThat(env.head(0).tail()).isEmpty();
+    }
+
+    private void append(int batches) {
+        for (int i = 0; i < batches; i++) {
+            value(produce(process, 0, plain("a", i)));
+        }
+    }
+
+    private void runTasks() {
+        while (!tasks.isEmpty()) {
+            tasks.remove().run();
+        }
+    }
+}
