@@ -67,7 +67,7 @@ record RequestRegistryFactory(
 
     /** @param timer looks regularly for records that other processes have appended, for fetches that wait */
     RequestRegistry served(ScheduledExecutorService timer, Executor appenders, Clock clock) {
-        RequestRegistry served = new RequestRegistry(workers);
+        RequestRegistry served = new RequestRegistry(workers, servers::isSilent);
         FetchApi fetch = new FetchApi(tidemark, workers, timer, clock);
         served.add(ApiKeys.API_VERSIONS, ApiVersionsRequest.class, new ApiVersionsApi(served)::handle);
         served.add(ApiKeys.PRODUCE, ProduceRequest.class, new ProduceApi(tidemark, appenders)::handle);

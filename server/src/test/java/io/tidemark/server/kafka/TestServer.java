@@ -140,7 +140,11 @@ public final class TestServer implements AutoCloseable {
     }
 
     int port() {
-        return URI.create("kafka://" + bootstrapServers()).getPort();
+        return port(server);
+    }
+
+    static int port(KafkaServer running) {
+        return URI.create("kafka://" + running.bootstrapServers()).getPort();
     }
 
     Admin admin() {

@@ -145,7 +145,7 @@ public final class LiveServers implements AutoCloseable {
 
     /**
      * Returns whether the last heartbeat of this server is too old. If so, this server must not answer requests for
-     * groups, because other servers may have taken over these groups.
+     * groups, because other servers may have taken over these groups. It must not change transactions either.
      */
     public boolean isSilent() {
         return membership.isPresent() && System.nanoTime() - confirmedNanos > SILENT.toNanos();

@@ -14,7 +14,6 @@ import io.tidemark.topic.TopicPartition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic;
@@ -65,11 +64,7 @@ final class TransactionalCommits {
             Errors error = error(request, refused.details().error());
             return CompletableFuture.completedFuture(request.getErrorResponse(error.exception()));
         }
-        if (!source.isOpen().getAsBoolean()) {
-            // The client may have begun its next transaction on another connection. This late commit would then become
-            // a part of the next transaction.
-            throw new DisconnectException("the client has closed the connection");
-        }
+        source.checkMayChangeTransaction();
         coordinator.markers().run(groups.state(partition));
         ProducerTransaction transaction = ((ResultOrError.Success<ProducerTransaction>) joined).value();
         return groups.writer()

@@ -63,7 +63,7 @@ final class PendingRequest {
 
     private CompletableFuture<KafkaReply> handle(RequestRegistry served) {
         try {
-            return served.handle(request, new RequestSource(context, () -> !isReleased));
+            return served.handle(request, context, () -> !isReleased);
         } catch (RuntimeException | Error e) {
             return CompletableFuture.failedFuture(e);
         }

@@ -5,18 +5,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.message.ApiMessageType.ListenerType;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersionCollection;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.RequestContext;
 
 /** The kinds of requests that the server answers, with their versions and handlers. Filled once, at the start. */
 public final class RequestRegistry {
     private final Executor workers;
+    private final BooleanSupplier isSilent;
     private final Map<ApiKeys, Served<?>> served = new EnumMap<>(ApiKeys.class);
 
     private record Served<R extends AbstractRequest>(ApiVersion versions, Class<R> type, RequestHandler<R> handler) {
@@ -25,9 +27,13 @@ public final class RequestRegistry {
         }
     }
 
-    /** @param workers runs the handlers that block */
-    public RequestRegistry(Executor workers) {
+    /**
+     * @param workers runs the handlers that block
+     * @param isSilent returns whether the last heartbeat of this server is too old
+     */
+    public RequestRegistry(Executor workers, BooleanSupplier isSilent) {
         this.workers = workers;
+        this.isSilent = isSilent;
     }
 
     /** Serves all versions of a kind of request with a handler that does not block. */
@@ -47,10 +53,7 @@ public final class RequestRegistry {
                         CompletableFuture.supplyAsync(() -> KafkaReply.of(handler.apply(request)), workers));
     }
 
-    /**
-     * Like {@link #addBlocking}, but ignores a request if its client has closed the connection. The client may already
-     * write its next transaction on another connection, and the late request would change that transaction.
-     */
+    /** Like {@link #addBlocking}, but rejects late requests. See {@link RequestSource#mayChangeTransaction}. */
     public <R extends AbstractRequest> void addTransactional(
             ApiKeys api, Class<R> type, Function<R, AbstractResponse> handler) {
         add(
@@ -58,9 +61,7 @@ public final class RequestRegistry {
                 type,
                 (request, source) -> CompletableFuture.supplyAsync(
                         () -> {
-                            if (!source.isOpen().getAsBoolean()) {
-                                throw new DisconnectException("the client has closed the connection");
-                            }
+                            source.checkMayChangeTransaction();
                             return KafkaReply.of(handler.apply(request));
                         },
                         workers));
@@ -86,7 +87,8 @@ public final class RequestRegistry {
                 && version <= found.versions().maxVersion();
     }
 
-    CompletableFuture<KafkaReply> handle(AbstractRequest request, RequestSource source) {
+    CompletableFuture<KafkaReply> handle(AbstractRequest request, RequestContext context, BooleanSupplier isOpen) {
+        RequestSource source = new RequestSource(context, isOpen, isSilent);
         return Optional.ofNullable(served.get(request.apiKey())).orElseThrow().handle(request, source);
     }
 }

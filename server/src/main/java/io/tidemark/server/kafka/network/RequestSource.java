@@ -1,6 +1,7 @@
 package io.tidemark.server.kafka.network;
 
 import java.util.function.BooleanSupplier;
+import org.apache.kafka.common.errors.NotCoordinatorException;
 import org.apache.kafka.common.requests.RequestContext;
 
 /**
@@ -8,9 +9,26 @@ import org.apache.kafka.common.requests.RequestContext;
  *
  * @param context the header of the request, and what is known about the connection
  * @param isOpen whether the client still waits for the answer. It may change at any time.
+ * @param isServerSilent whether the last heartbeat of this server is too old. It may change at any time.
  */
-public record RequestSource(RequestContext context, BooleanSupplier isOpen) {
+public record RequestSource(RequestContext context, BooleanSupplier isOpen, BooleanSupplier isServerSilent) {
     public String connectionId() {
         return context.connectionId;
+    }
+
+    /**
+     * Returns whether the request may still change a transaction. A client that has closed the connection may already
+     * write its next transaction, and a late request would change that one. A silent server may have been frozen, so it
+     * does not know yet which connections are closed.
+     */
+    public boolean mayChangeTransaction() {
+        return !isServerSilent.getAsBoolean() && isOpen.getAsBoolean();
+    }
+
+    /** Throws a retriable error unless {@link #mayChangeTransaction} is true. */
+    public void checkMayChangeTransaction() {
+        if (!mayChangeTransaction()) {
+            throw new NotCoordinatorException("The request may be outdated. Send it again.");
+        }
     }
 }

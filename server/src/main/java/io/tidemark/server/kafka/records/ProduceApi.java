@@ -67,10 +67,9 @@ public final class ProduceApi {
         checked.forEach(batch -> batch.map(batches::add));
         Optional<String> transactionalId = Optional.ofNullable(request.transactionalId());
         boolean addsPartitions = ProduceRequest.isTransactionV2Requested(request.version());
-        // A client that has closed its connection may already write its next transaction. A batch that is appended late
-        // would become a part of the next transaction.
-        CommitDeadline deadline =
-                transactionalId.isPresent() ? CommitDeadline.whileWanted(source.isOpen()) : CommitDeadline.NONE;
+        CommitDeadline deadline = transactionalId.isPresent()
+                ? CommitDeadline.whileWanted(source::mayChangeTransaction)
+                : CommitDeadline.NONE;
         return new io.tidemark.produce.ProduceRequest(transactionalId, batches, addsPartitions, deadline);
     }
 

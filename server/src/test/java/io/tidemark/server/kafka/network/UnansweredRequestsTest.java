@@ -41,7 +41,7 @@ final class UnansweredRequestsTest {
     private final UnansweredRequests connection = new UnansweredRequests(served(), () -> {}, 0);
 
     private RequestRegistry served() {
-        RequestRegistry served = new RequestRegistry(Runnable::run);
+        RequestRegistry served = new RequestRegistry(Runnable::run, () -> false);
         served.add(ApiKeys.PRODUCE, ProduceRequest.class, (request, context) -> start());
         served.add(ApiKeys.METADATA, MetadataRequest.class, (request, context) -> start());
         return served;
@@ -101,7 +101,7 @@ final class UnansweredRequestsTest {
     void transactionalRequestIsIgnoredIfItsClientHasClosedTheConnection() {
         List<Runnable> workers = new ArrayList<>();
         List<MetadataRequest> handled = new ArrayList<>();
-        RequestRegistry transactional = new RequestRegistry(workers::add);
+        RequestRegistry transactional = new RequestRegistry(workers::add, () -> false);
         transactional.addTransactional(ApiKeys.METADATA, MetadataRequest.class, request -> {
             handled.add(request);
             return new MetadataResponse(new MetadataResponseData(), VERSION);
