@@ -4,7 +4,11 @@
 #   docker run -p 8080:8080 -p 9092:9092 -v tidemark:/data tidemark
 #
 # The server has no logins. Everybody who can reach its ports can read and write all data. It tells Kafka clients to connect
-# to 127.0.0.1:9092, so they must run on the machine that publishes the port.
+# to 127.0.0.1:9092, so they must run on the machine that publishes the port. For clients on other machines or in other
+# containers, add --advertise. The address must also work inside this container: the web page reads consumer groups there.
+#
+#   docker run -p 8080:8080 -p 9092:9092 -v tidemark:/data tidemark \
+#       local --host 0.0.0.0 --data /data --advertise HOST:9092
 
 FROM eclipse-temurin:25-jdk AS build
 WORKDIR /source

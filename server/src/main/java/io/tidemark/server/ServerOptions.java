@@ -20,8 +20,8 @@ import java.util.stream.Stream;
  *
  * @param port the port for the HTTP API; 0 for any free port
  * @param kafkaPort the port for Kafka clients; 0 for any free port
- * @param advertised the address at which clients and other servers reach the Kafka port; empty if this server shares no
- *     consumer groups with other servers
+ * @param advertised the address at which clients and other servers reach the Kafka port; empty for the address on
+ *     which it listens
  * @param maxTransactionTimeout longest timeout that a producer can request for its transactions
  * @param maintenanceInterval time between two maintenance runs; absent if maintenance never runs
  */
@@ -37,8 +37,8 @@ record ServerOptions(
     static final String USAGE = """
         usage: tidemark local [--port PORT] [--kafka-port PORT] [--host HOST] [--log-level LEVEL]
                               [--maintenance-interval SECONDS | off] [--max-transaction-timeout SECONDS]
-                              [--data DIR | --in-memory |
-                               --table TABLE --bucket BUCKET [--endpoint URL] [--advertise HOST:PORT]]
+                              [--advertise HOST:PORT] [--data DIR | --in-memory |
+                               --table TABLE --bucket BUCKET [--endpoint URL]]
 
           --port PORT        port for the web page and the HTTP API, 0 for a free one (default 8080)
           --kafka-port PORT  port for Kafka clients, 0 for a free one (default 9092)
@@ -52,9 +52,9 @@ record ServerOptions(
           --bucket BUCKET    S3 bucket of the deployment
           --endpoint URL     endpoint of both, such as LocalStack
           --advertise HOST:PORT
-                             address at which Kafka clients reach this server. Servers with this option share the
-                             consumer groups of the table; without it, there are no groups. Other machines can
-                             reach the server only with --host
+                             address at which Kafka clients, and the server itself, reach the Kafka port
+                             (default: the address of --host, or 127.0.0.1 for 0.0.0.0). With --table, servers
+                             with this option share the consumer groups; without it, they have no groups
           --maintenance-interval SECONDS
                              time between two maintenance runs, or off
                              (default 30; off for a deployment on AWS, which runs its own)
@@ -113,9 +113,6 @@ record ServerOptions(
             }
         }
         options = options.withLocation(DataLocation.of(location));
-        if (options.advertised.isPresent() && options.brokerSettings().isAlone()) {
-            throw new IllegalArgumentException("--advertise needs --table and --bucket, which servers can share");
-        }
         if (options.advertised.filter(address -> !isLoopback(address)).isPresent() && options.isForThisMachineOnly()) {
             throw new IllegalArgumentException(
                     "--advertise " + options.advertised.get().getHostString()

@@ -32,13 +32,15 @@ class ServerOptionsTest {
     }
 
     @Test
-    void advertisedAddressIsAcceptedOnlyWithATableAndABucket() {
+    void advertisedAddressIsAcceptedWithAndWithoutATable() {
         InetSocketAddress address = InetSocketAddress.createUnresolved("10.0.0.5", 9092);
         assertThat(parse("--table", "t", "--bucket", "b", "--advertise", "10.0.0.5:9092", "--host", "0.0.0.0"))
                 .map(options -> options.brokerSettings().advertised())
                 .contains(Optional.of(address));
 
-        assertThatThrownBy(() -> parse("--advertise", "10.0.0.5:9092")).hasMessageContaining("needs --table");
+        assertThat(parse("--advertise", "10.0.0.5:9092", "--host", "0.0.0.0"))
+                .map(ServerOptions::brokerSettings)
+                .contains(new BrokerSettings(true, Duration.ofMinutes(15), Map.of(), true, Optional.of(address)));
         assertThatThrownBy(() -> parse("--table", "t", "--bucket", "b", "--advertise", "10.0.0.5:9092"))
                 .hasMessageContaining("--advertise 10.0.0.5 is an address for other machines. Add --host 0.0.0.0");
         for (String wrong : List.of("10.0.0.5", ":9092", "host:0", "host:port")) {

@@ -124,11 +124,11 @@ public final class KafkaServer implements AutoCloseable {
         }
         InetSocketAddress advertised = settings.advertised().get();
         int port = advertised.getPort() == 0 ? local.getPort() : advertised.getPort();
-        return LiveServers.join(
-                tidemark.servers(),
-                new Broker(clusterId, BROKER_ID, advertised.getHostString(), port),
-                start,
-                () -> PortCheck.answers(local));
+        Broker self = new Broker(clusterId, BROKER_ID, advertised.getHostString(), port);
+        if (settings.isAlone()) {
+            return LiveServers.alone(self, start);
+        }
+        return LiveServers.join(tidemark.servers(), self, start, () -> PortCheck.answers(local));
     }
 
     private static Thread daemon(Runnable task, String name) {

@@ -13,8 +13,8 @@ import java.util.TreeMap;
  * @param maxTransactionTimeout longest timeout that a producer can request (transaction.max.timeout.ms)
  * @param groups settings of Kafka's group coordinator, by name. Missing settings have Kafka's defaults.
  * @param isAlone whether no other server can use the same stores
- * @param advertised the address at which clients and other servers reach this server. Empty if it shares no consumer
- *     groups with other servers.
+ * @param advertised the address at which clients and other servers reach this server. If it is empty, clients get
+ *     the address on which the server listens.
  */
 public record BrokerSettings(
         boolean createsTopics,

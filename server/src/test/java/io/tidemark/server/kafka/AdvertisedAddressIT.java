@@ -1,0 +1,39 @@
+package io.tidemark.server.kafka;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.cluster.ServerDirectory;
+import io.tidemark.layout.ServerItem;
+import io.tidemark.server.kafka.admin.BrokerSettings;
+import io.tidemark.simulation.StoreInterceptor;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.requests.MetadataRequest;
+import org.apache.kafka.common.requests.MetadataResponse;
+import org.junit.jupiter.api.Test;
+
+/** Tests a server that has an advertised address, but does not share its stores. */
+final class AdvertisedAddressIT {
+    @Test
+    void loneServerAdvertisesItsAddressAndIgnoresCrashedServers() throws Exception {
+        Optional<InetSocketAddress> address = Optional.of(InetSocketAddress.createUnresolved("log.example.com", 0));
+        BrokerSettings settings = new BrokerSettings(true, Duration.ofMinutes(15), Map.of(), true, address);
+        try (TestServer store = new TestServer()) {
+            ServerDirectory directory = store.process().servers();
+            ServerItem crashed = directory.join("old.example.com", 9092, "crashed");
+
+            try (KafkaServer server = store.another(settings, StoreInterceptor.NONE);
+                    RawClient client = new RawClient(TestServer.port(server))) {
+                MetadataRequest request = MetadataRequest.Builder.allTopics().build();
+                MetadataResponse metadata = (MetadataResponse) client.call(request);
+
+                assertThat(metadata.brokers()).extracting(Node::host).containsExactly("log.example.com");
+                // The server adds no entry, so its next start has no heartbeat to wait for.
+                assertThat(directory.all()).containsExactly(crashed);
+            }
+        }
+    }
+}
