@@ -14,13 +14,14 @@ import java.util.Set;
 record AuditOptions(DataLocation location, AuditScope scope) {
     static final String USAGE = """
         usage: tidemark audit [--deep] [--topic TOPIC]... [--garbage-days N]
-                              [--data DIR | --table TABLE --bucket BUCKET [--endpoint URL]]
+                              [--data DIR | --table TABLE --bucket BUCKET [--region REGION] [--endpoint URL]]
 
           Checks the stored data for errors. Changes nothing.
 
           --data DIR         data directory; no server may be using it (default ./.tidemark)
-          --table TABLE      DynamoDB table; region and credentials come from the environment
+          --table TABLE      DynamoDB table; credentials come from the environment
           --bucket BUCKET    S3 bucket
+          --region REGION    AWS region of both (default: from the environment)
           --endpoint URL     endpoint of both, such as LocalStack
           --deep             read every byte of every batch; otherwise only check that its object exists
           --topic TOPIC      check only this topic; may be repeated
@@ -54,7 +55,7 @@ record AuditOptions(DataLocation location, AuditScope scope) {
                 case "--deep" -> deep = true;
                 case "--garbage-days" -> garbageAge = Duration.ofDays(rest.numberOf(name, 1, MAX_GARBAGE_DAYS));
                 case "--topic" -> topics.add(new TopicName(rest.valueOf(name)));
-                case "--data", "--table", "--bucket", "--endpoint" -> location.put(name, rest.valueOf(name));
+                case "--data", "--table", "--bucket", "--endpoint", "--region" -> location.put(name, rest.valueOf(name));
                 default -> throw new IllegalArgumentException("unknown option " + name);
             }
         }

@@ -5,10 +5,10 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeSet;
 
 /** Where the server stores the data, or where an audit reads it. */
@@ -21,29 +21,29 @@ sealed interface DataLocation {
     /** The data is in the memory of the process, and is lost when the process ends. */
     record Memory() implements DataLocation {}
 
-    /**
-     * The data is in an emulator of DynamoDB and S3, such as LocalStack. The region comes from the variable AWS_REGION.
-     */
-    record Endpoint(URI url, String table, String bucket) implements DataLocation {
+    /** The data is in an emulator of DynamoDB and S3, such as LocalStack. The default region is AWS_REGION. */
+    record Endpoint(URI url, String table, String bucket, Optional<String> region) implements DataLocation {
         private static final String DEFAULT_REGION = "us-east-1";
 
         AwsSettings settings() {
-            String region = Optional.ofNullable(System.getenv("AWS_REGION")).orElse(DEFAULT_REGION);
-            return AwsSettings.of(table, bucket).withEndpoint(url).withRegion(region);
+            String fallback = Optional.ofNullable(System.getenv("AWS_REGION")).orElse(DEFAULT_REGION);
+            return AwsSettings.of(table, bucket).withEndpoint(url).withRegion(region.orElse(fallback));
         }
     }
 
-    /** The data is in DynamoDB and S3 on AWS. The AWS SDK takes the account and region from the environment. */
-    record Aws(String table, String bucket) implements DataLocation {
+    /** The data is in DynamoDB and S3 on AWS. The AWS SDK takes the account and default region from the environment. */
+    record Aws(String table, String bucket, Optional<String> region) implements DataLocation {
         AwsSettings settings() {
-            return AwsSettings.of(table, bucket);
+            AwsSettings settings = AwsSettings.of(table, bucket);
+            return region.map(settings::withRegion).orElse(settings);
         }
     }
 
     /**
      * Returns the location that the options of a command select; the default directory if there are no options.
      *
-     * @param options {@code --data}, {@code --in-memory}, {@code --table}, {@code --bucket} and {@code --endpoint}
+     * @param options {@code --data}, {@code --in-memory}, {@code --table}, {@code --bucket}, {@code --region} and
+     *     {@code --endpoint}
      * @throws IllegalArgumentException with the reason if an option is wrong or missing
      */
     static DataLocation of(Map<String, String> options) {
@@ -56,8 +56,8 @@ sealed interface DataLocation {
                 return single.equals("--data") ? directory(options.getOrDefault(single, "")) : new Memory();
             }
         }
-        if (options.keySet().equals(Set.of("--endpoint"))) {
-            throw new IllegalArgumentException("--endpoint also needs --table and --bucket");
+        if (!options.containsKey("--table") && !options.containsKey("--bucket")) {
+            throw new IllegalArgumentException(Collections.min(options.keySet()) + " also needs --table and --bucket");
         }
         if (!options.containsKey("--table") || !options.containsKey("--bucket")) {
             throw new IllegalArgumentException("--table and --bucket must be given together");
@@ -65,7 +65,10 @@ sealed interface DataLocation {
         String table = options.getOrDefault("--table", "");
         String bucket = options.getOrDefault("--bucket", "");
         Optional<URI> endpoint = Optional.ofNullable(options.get("--endpoint")).map(DataLocation::url);
-        return endpoint.isPresent() ? new Endpoint(endpoint.get(), table, bucket) : new Aws(table, bucket);
+        Optional<String> region = Optional.ofNullable(options.get("--region"));
+        return endpoint.isPresent()
+                ? new Endpoint(endpoint.get(), table, bucket, region)
+                : new Aws(table, bucket, region);
     }
 
     private static void rejectOthers(String option, Map<String, String> options) {

@@ -38,7 +38,7 @@ record ServerOptions(
         usage: tidemark local [--port PORT] [--kafka-port PORT] [--host HOST] [--log-level LEVEL]
                               [--maintenance-interval SECONDS | off] [--max-transaction-timeout SECONDS]
                               [--advertise HOST:PORT] [--data DIR | --in-memory |
-                               --table TABLE --bucket BUCKET [--endpoint URL]]
+                               --table TABLE --bucket BUCKET [--region REGION] [--endpoint URL]]
 
           --port PORT        port for the web page and the HTTP API, 0 for a free one (default 8080)
           --kafka-port PORT  port for Kafka clients, 0 for a free one (default 9092)
@@ -48,8 +48,9 @@ record ServerOptions(
           --allow-origin URL web pages from this address can use the API, such as https://example.com
           --data DIR         directory for the data (default ./.tidemark)
           --in-memory        keep the data in memory; it is lost when the server stops
-          --table TABLE      DynamoDB table of a deployment; region and credentials come from the environment
+          --table TABLE      DynamoDB table of a deployment; credentials come from the environment
           --bucket BUCKET    S3 bucket of the deployment
+          --region REGION    AWS region of both (default: from the environment)
           --endpoint URL     endpoint of both, such as LocalStack
           --advertise HOST:PORT
                              address at which Kafka clients, and the server itself, reach the Kafka port
@@ -103,7 +104,7 @@ record ServerOptions(
                             Duration.ofSeconds(rest.numberOf(name, 1, MAX_TRANSACTION_SECONDS)));
                 case "--advertise" -> options = options.withAdvertised(address(rest.valueOf(name)));
                 case "--in-memory" -> location.put(name, "");
-                case "--data", "--endpoint", "--table", "--bucket" -> location.put(name, rest.valueOf(name));
+                case "--data", "--endpoint", "--table", "--bucket", "--region" -> location.put(name, rest.valueOf(name));
                 case "--maintenance-interval" ->
                     options = options.withMaintenanceInterval(interval(rest.valueOf(name)));
                 case "--log-level" -> options = options.withLogLevel(logLevel(rest.valueOf(name)));

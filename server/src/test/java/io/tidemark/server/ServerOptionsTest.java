@@ -61,13 +61,27 @@ class ServerOptionsTest {
     @Test
     void serverCanStoreDataInMemoryOrOnAws() {
         assertThat(parse("--in-memory")).contains(ServerOptions.DEFAULT.withLocation(new DataLocation.Memory()));
-        ServerOptions onAws = ServerOptions.DEFAULT.withLocation(new DataLocation.Aws("t", "b"));
+        ServerOptions onAws = ServerOptions.DEFAULT.withLocation(new DataLocation.Aws("t", "b", Optional.empty()));
         assertThat(parse("--table", "t", "--bucket", "b")).contains(onAws.withMaintenanceInterval(Optional.empty()));
         assertThat(parse("--table", "t", "--bucket", "b", "--maintenance-interval", "30"))
                 .contains(onAws);
         assertThat(parse("--endpoint", "http://127.0.0.1:4566", "--table", "t", "--bucket", "b"))
                 .contains(ServerOptions.DEFAULT.withLocation(
-                        new DataLocation.Endpoint(URI.create("http://127.0.0.1:4566"), "t", "b")));
+                        new DataLocation.Endpoint(URI.create("http://127.0.0.1:4566"), "t", "b", Optional.empty())));
+    }
+
+    @Test
+    void regionIsUsedForAwsAndForAnEndpoint() {
+        ServerOptions aws =
+                parse("--table", "t", "--bucket", "b", "--region", "eu-north-1").orElseThrow();
+        ServerOptions emulator = parse(
+                        "--table", "t", "--bucket", "b", "--region", "eu-north-1", "--endpoint", "http://x")
+                .orElseThrow();
+
+        assertThat(((DataLocation.Aws) aws.location()).settings().region()).contains("eu-north-1");
+        assertThat(((DataLocation.Endpoint) emulator.location()).settings().region())
+                .contains("eu-north-1");
+        assertRejected("--region also needs --table and --bucket", "--region", "eu-north-1");
     }
 
     @Test
