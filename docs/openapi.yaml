@@ -20,6 +20,10 @@ info:
 
     **Errors.** For errors that Kafka also has, `kafka_error` and `kafka_error_code` contain Kafka's name and number.
     Status 503 with `Retry-After` means that a retry may succeed.
+
+    **CORS.** Web pages of other sites can call the server if it was started with `--allow-origin URL` for their origin.
+    It then answers their `OPTIONS` preflight requests with status 204, and adds `Access-Control-Allow-Origin` to its
+    answers. The pages can read `Retry-After` and the `Tidemark-` headers of a fetch. By default, no origin is allowed.
 servers:
   - url: http://127.0.0.1:8080
     description: the local server
