@@ -7,7 +7,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -33,6 +35,7 @@ class FullDiskIT {
 
     private final AtomicLong acknowledged = new AtomicLong();
     private final AtomicInteger rejectedByDisk = new AtomicInteger();
+    private final Set<Integer> statusesOfRejected = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean stopped = new AtomicBoolean();
 
     @Test
@@ -52,6 +55,7 @@ class FullDiskIT {
             ConditionWaiter.holds(
                     "writes are rejected with an error that names the disk",
                     () -> rejectedByDisk.get() >= RECORDS_PER_PHASE);
+            assertThat(statusesOfRejected).as("clients may retry").containsOnly(503);
             long stored = acknowledged.get();
             assertThat(end(api)).isGreaterThanOrEqualTo(stored);
             assertThat(api.get("/topics/t/partitions/0/records?offset=0").json().path("data"))
@@ -75,6 +79,7 @@ class FullDiskIT {
                 } else if (answer.body().contains("disk")) {
                     // Count only errors which say that the disk is full. After any other error, the record may be
                     // stored.
+                    statusesOfRejected.add(answer.status());
                     rejectedByDisk.incrementAndGet();
                 }
             } catch (IOException e) {

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsResult;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -87,6 +88,29 @@ final class ConsumerGroupsIT {
             server.restart();
             producer.commitTransaction();
             assertThat(committed()).isEqualTo(30);
+        }
+    }
+
+    @Test
+    void offsetsOfATransactionAreDroppedIfItAbortsAfterTheLeaderHasChanged() throws Exception {
+        produce("input", 0, 30);
+        try (KafkaProducer<String, String> producer =
+                server.producer(Map.of("transactional.id", "copier", "transaction.timeout.ms", 600_000))) {
+            producer.initTransactions();
+            commit(producer, 10);
+            producer.commitTransaction();
+            commit(producer, 20);
+
+            server.restart();
+            try (Admin admin = server.admin()) {
+                // This call does not wait for the transaction. So the new leader loads the group before the abort.
+                ListConsumerGroupOffsetsResult loaded = admin.listConsumerGroupOffsets("copiers");
+                assertThat(loaded.partitionsToOffsetAndMetadata().get())
+                        .containsEntry(INPUT, new OffsetAndMetadata(10));
+            }
+            producer.abortTransaction();
+
+            assertThat(committed()).isEqualTo(10);
         }
     }
 

@@ -5,9 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import io.tidemark.server.groups.LagMonitor;
+import io.tidemark.simulation.ManualClock;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -41,5 +47,50 @@ final class GroupLagIT {
             assertThat(point.getLabels().get("topic")).isEqualTo("orders");
             assertThat(point.getValue()).isEqualTo(3);
         });
+    }
+
+    @Test
+    void groupWithLagAndNoNewCommitForFiveMinutesIsLoggedOnce() throws Exception {
+        ManualClock clock = ManualClock.atSystemTime();
+        List<String> lines = new CopyOnWriteArrayList<>();
+        Logger logger = Logger.getLogger(LagMonitor.class.getName());
+        logger.setLevel(Level.WARNING);
+        logger.setFilter(record -> {
+            lines.add(new SimpleFormatter().formatMessage(record));
+            return false;
+        });
+        try (TestServer server = new TestServer();
+                Admin admin = server.admin();
+                KafkaProducer<String, String> producer = server.producer(Map.of())) {
+            for (int i = 0; i < 5; i++) {
+                producer.send(new ProducerRecord<>("orders", "record")).get();
+            }
+            commit(admin, "stuck", 2);
+            commit(admin, "slow", 2);
+            commit(admin, "done", 5);
+            LagMonitor monitor = new LagMonitor(admin, clock, new PrometheusRegistry());
+            monitor.run();
+            clock.advance(Duration.ofMinutes(4));
+            monitor.run();
+            assertThat(lines).isEmpty();
+
+            commit(admin, "slow", 3);
+            clock.advance(Duration.ofMinutes(1));
+            monitor.run();
+            monitor.run();
+        } finally {
+            logger.setFilter(null);
+            logger.setLevel(null);
+        }
+
+        assertThat(lines)
+                .containsExactly(
+                        "a consumer group stands still, group=stuck partition=orders-0 offset=2 lag=3 member=none");
+    }
+
+    private static void commit(Admin admin, String group, long offset) throws Exception {
+        admin.alterConsumerGroupOffsets(group, Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(offset)))
+                .all()
+                .get();
     }
 }
