@@ -14,6 +14,7 @@ import io.tidemark.topic.TopicName;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Creates, deletes, describes, lists and configures topics, like Kafka's admin requests. Reads from the store and
@@ -176,6 +177,16 @@ public final class TopicAdmin {
      *     twice, REQUEST_TIMED_OUT
      */
     public ResultOrError<Topic> alterConfigs(TopicName name, List<TopicConfigChange> changes) {
+        return alterConfigs(name, topic -> ResultOrError.of(changes));
+    }
+
+    /**
+     * Applies changes that depend on the current configs, such as a new element of a list.
+     *
+     * @param changes computes the changes. It is called again if another request changes the topic first.
+     */
+    public ResultOrError<Topic> alterConfigs(
+            TopicName name, Function<Topic, ResultOrError<List<TopicConfigChange>>> changes) {
         ResultOrError<Topic> answer = changeable(name).then(valid -> alteration.alter(valid, changes));
         cache.forget(name);
         return answer;

@@ -16,6 +16,7 @@ import io.tidemark.topic.TopicName;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.Function;
 
 /** Changes the configs of a topic. Applies all given changes or none. Thread-safe. */
 final class TopicConfigAlteration {
@@ -37,11 +38,11 @@ final class TopicConfigAlteration {
         this.topics = new UncachedTopicReader(items, environment.executor());
     }
 
-    ResultOrError<Topic> alter(TopicName name, List<TopicConfigChange> changes) {
+    ResultOrError<Topic> alter(TopicName name, Function<Topic, ResultOrError<List<TopicConfigChange>>> changes) {
         for (int i = 0; i < MAX_TRIES; i++) {
             ResultOrError<TopicItem> found = topics.findLive(name);
             ResultOrError<TopicConfig> altered =
-                    found.then(item -> item.topic().config().altered(changes));
+                    found.then(item -> changes.apply(item.topic()).then(item.topic().config()::altered));
             if (altered instanceof ResultOrError.Failure<TopicConfig> refused) {
                 return ResultOrError.failure(refused.details());
             }

@@ -119,10 +119,9 @@ public final class AlterConfigsApi {
         }
         ResultOrError<?> altered = TopicName.parse(name)
                 .then(topics::describe)
-                .then(topic -> wanted.changes(topic)
-                        .then(changes -> validateOnly
-                                ? topic.config().altered(changes).map(topic::withConfig)
-                                : topics.alterConfigs(topic.name(), changes)));
+                .then(topic -> validateOnly
+                        ? wanted.changes(topic).then(topic.config()::altered).map(topic::withConfig)
+                        : topics.alterConfigs(topic.name(), wanted::changes));
         return altered instanceof ResultOrError.Failure<?> refused ? Optional.of(refused.details()) : Optional.empty();
     }
 }

@@ -1,0 +1,123 @@
+package io.tidemark.server.kafka;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tidemark.admin.TopicAdmin;
+import io.tidemark.server.kafka.network.NetworkLimits;
+import io.tidemark.simulation.StoreCall;
+import io.tidemark.simulation.StoreInterceptor;
+import io.tidemark.topic.TopicConfigChange;
+import io.tidemark.topic.TopicName;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AlterConfigsRequest;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Changes the configs of a topic with Kafka's protocol. */
+final class AlterConfigsIT {
+    private static final ConfigResource TOPIC = new ConfigResource(ConfigResource.Type.TOPIC, "orders");
+    private static final String POLICY = "cleanup.policy";
+
+    private final BeforeUpdate beforeUpdate = new BeforeUpdate();
+    private final TestServer server = new TestServer(NetworkLimits.DEFAULT, beforeUpdate);
+    private final Admin admin = server.admin();
+
+    /** Runs an action once, before the server's next update of an item. */
+    private static final class BeforeUpdate implements StoreInterceptor {
+        private final AtomicReference<Runnable> next = new AtomicReference<>(() -> {});
+
+        @Override
+        public <T> T intercept(StoreCall call, Supplier<T> action) {
+            if (call.kind() == StoreCall.Kind.UPDATE) {
+                next.getAndSet(() -> {}).run();
+            }
+            return action.get();
+        }
+    }
+
+    @AfterEach
+    void stop() {
+        admin.close();
+        server.close();
+    }
+
+    @Test
+    void incrementalOperationsChangeOnlyTheirConfig() throws Exception {
+        create(Map.of("retention.ms", "5000"));
+
+        alter(OpType.SET, "segment.ms", "7000");
+        alter(OpType.APPEND, POLICY, "compact");
+        assertThat(overrides())
+                .isEqualTo(Map.of("retention.ms", "5000", "segment.ms", "7000", POLICY, "delete,compact"));
+
+        alter(OpType.SUBTRACT, POLICY, "delete");
+        alter(OpType.DELETE, "retention.ms", "");
+        assertThatThrownBy(() -> alter(OpType.SET, "segment.ms", "soon"))
+                .hasCauseInstanceOf(InvalidConfigurationException.class);
+        assertThat(overrides()).isEqualTo(Map.of("segment.ms", "7000", POLICY, "compact"));
+    }
+
+    @Test
+    void appendKeepsAnElementThatAnotherProcessAddsAtTheSameTime() throws Exception {
+        create(Map.of(POLICY, ""));
+        TopicAdmin other = server.process().topics();
+        List<TopicConfigChange> changes = List.of(TopicConfigChange.set(POLICY, "delete"));
+        beforeUpdate.next.set(() -> other.alterConfigs(new TopicName(TOPIC.name()), changes));
+
+        alter(OpType.APPEND, POLICY, "compact");
+
+        assertThat(overrides()).isEqualTo(Map.of(POLICY, "delete,compact"));
+    }
+
+    @Test
+    void alterConfigsReplacesAllConfigsUnlessItOnlyValidates() throws Exception {
+        create(Map.of("retention.ms", "5000"));
+
+        replace("segment.ms", "7000", true);
+        assertThat(overrides()).isEqualTo(Map.of("retention.ms", "5000"));
+
+        replace("segment.ms", "7000", false);
+        assertThat(overrides()).isEqualTo(Map.of("segment.ms", "7000"));
+    }
+
+    private void create(Map<String, String> configs) throws Exception {
+        NewTopic topic = new NewTopic(TOPIC.name(), 1, (short) 1).configs(configs);
+        admin.createTopics(List.of(topic)).all().get();
+    }
+
+    private void alter(OpType operation, String name, String value) throws Exception {
+        AlterConfigOp change = new AlterConfigOp(new ConfigEntry(name, value), operation);
+        admin.incrementalAlterConfigs(Map.of(TOPIC, List.of(change))).all().get();
+    }
+
+    /** Sends AlterConfigs, which Kafka's admin client no longer has. */
+    private void replace(String name, String value, boolean validateOnly) throws IOException {
+        AlterConfigsRequest.Config config =
+                new AlterConfigsRequest.Config(List.of(new AlterConfigsRequest.ConfigEntry(name, value)));
+        AlterConfigsRequest request = new AlterConfigsRequest.Builder(Map.of(TOPIC, config), validateOnly).build();
+        try (RawClient client = new RawClient(server.port())) {
+            assertThat(client.call(request).errorCounts()).containsOnlyKeys(Errors.NONE);
+        }
+    }
+
+    private Map<String, String> overrides() throws Exception {
+        return admin.describeConfigs(List.of(TOPIC)).all().get().values().stream()
+                .flatMap(config -> config.entries().stream())
+                .filter(entry -> !entry.isDefault())
+                .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value));
+    }
+}
