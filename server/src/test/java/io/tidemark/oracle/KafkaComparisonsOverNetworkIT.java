@@ -80,6 +80,50 @@ class KafkaComparisonsOverNetworkIT {
         }
     }
 
+    /**
+     * The reads use the network. The transactions are written directly, because they use the producer ids of the
+     * broker, which the server would reject. {@link RandomTransactions} also writes over the network.
+     */
+    @Nested
+    class TransactionReads extends TransactionReadsMatchKafkaIT {
+        @Override
+        TestStores stores() {
+            return overNetwork();
+        }
+    }
+
+    @Nested
+    class RandomTransactions extends RandomTransactionsMatchKafkaIT {
+        @Override
+        TestStores stores() {
+            return overNetwork();
+        }
+    }
+
+    @Nested
+    class TopicCreation extends TopicCreationMatchesKafkaIT {
+        @Override
+        TestStores stores() {
+            return overNetwork();
+        }
+    }
+
+    @Nested
+    class Retention extends RetentionMatchesKafkaIT {
+        @Override
+        TestStores stores() {
+            return overNetwork();
+        }
+    }
+
+    @Nested
+    class Compaction extends CompactionMatchesKafkaIT {
+        @Override
+        TestStores stores() {
+            return overNetwork();
+        }
+    }
+
     @Test
     void randomRequestsReturnTheSameAnswersAsKafkaAndModel() throws InterruptedException {
         try (KafkaLog broker = new KafkaLog(KafkaBroker.running().connect())) {

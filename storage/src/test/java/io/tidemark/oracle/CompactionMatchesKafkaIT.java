@@ -25,7 +25,7 @@ class CompactionMatchesKafkaIT {
 
     private static final AtomicInteger TOPICS = new AtomicInteger();
 
-    private final KafkaAndTidemarkLog both = new KafkaAndTidemarkLog(TestStores.inMemory());
+    private final KafkaAndTidemarkLog both = new KafkaAndTidemarkLog(stores());
 
     @Tag("D81")
     @Test
@@ -242,5 +242,10 @@ class CompactionMatchesKafkaIT {
         }
         return BatchWriter.write(
                 batch, codec, sequence.map(first -> new ProducerIdAndSequence(7_000, (short) 0, first)), false);
+    }
+
+    /** Returns new stores for Tidemark. A subclass overrides this method to run the tests over the network. */
+    TestStores stores() {
+        return TestStores.inMemory();
     }
 }

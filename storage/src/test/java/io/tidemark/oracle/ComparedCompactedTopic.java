@@ -50,7 +50,7 @@ final class ComparedCompactedTopic {
                 "message.timestamp.after.max.ms",
                 Long.toString(Long.MAX_VALUE)));
         all.putAll(configs);
-        assertThat(both.tidemark().createTopic(topic, 1, all)).isEqualTo(Errors.NONE);
+        assertThat(both.compared().createTopic(topic, 1, all)).isEqualTo(Errors.NONE);
         all.put("internal.segment.bytes", Integer.toString(segmentSizeBytes));
         assertThat(both.broker().createTopic(topic, 1, all)).isEqualTo(Errors.NONE);
     }
@@ -105,7 +105,7 @@ final class ComparedCompactedTopic {
      */
     List<String> left() {
         List<String> brokers = shapes(both.broker());
-        assertThat(shapes(both.tidemark()))
+        assertThat(shapes(both.compared()))
                 .as("Tidemark compared with the broker, topic %s", topic)
                 .isEqualTo(brokers);
         return brokers;
@@ -117,7 +117,7 @@ final class ComparedCompactedTopic {
      */
     List<String> placesLeft() {
         List<String> brokers = places(both.broker());
-        assertThat(places(both.tidemark())).isEqualTo(brokers);
+        assertThat(places(both.compared())).isEqualTo(brokers);
         return brokers;
     }
 
@@ -132,7 +132,7 @@ final class ComparedCompactedTopic {
      * may also find nothing, because it searches only one segment, and compaction may have removed the match there.
      */
     void assertFound(long... timestamps) {
-        List<StoredRecord> left = batches(both.tidemark()).stream()
+        List<StoredRecord> left = batches(both.compared()).stream()
                 .flatMap(batch -> batch.records().stream())
                 .toList();
         long max = left.stream().mapToLong(StoredRecord::timestampMs).max().orElseThrow();
@@ -142,7 +142,7 @@ final class ComparedCompactedTopic {
                     .findFirst()
                     .map(record -> Listed.of(record.offset(), record.timestampMs()))
                     .orElse(Listed.NO_MATCH);
-            assertThat(both.tidemark().listOffset(topic, asked))
+            assertThat(both.compared().listOffset(topic, asked))
                     .as("%d in %s", asked, topic)
                     .isEqualTo(expected);
             assertThat(both.broker().listOffset(topic, asked))

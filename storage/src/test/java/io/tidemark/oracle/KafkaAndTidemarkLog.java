@@ -8,6 +8,7 @@ import io.tidemark.simulation.ManualClock;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -41,6 +42,16 @@ final class KafkaAndTidemarkLog implements ComparedLog {
 
     TidemarkLog tidemark() {
         return tidemark;
+    }
+
+    /** Returns Tidemark as the test reaches it: directly or over the network. */
+    ComparedLog compared() {
+        return compared;
+    }
+
+    /** Returns the connection to Tidemark's server; empty if the test calls Tidemark directly. */
+    Optional<KafkaConnection> connection() {
+        return compared instanceof KafkaLog remote ? Optional.of(remote.connection()) : Optional.empty();
     }
 
     /** Returns the item store and the object store in which Tidemark keeps its data. */

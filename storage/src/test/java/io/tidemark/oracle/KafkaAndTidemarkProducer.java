@@ -33,7 +33,7 @@ final class KafkaAndTidemarkProducer {
     KafkaAndTidemarkProducer(KafkaAndTidemarkLog logs) {
         this.logs = logs;
         this.broker = new KafkaTransactions(KafkaBroker.running().connect());
-        this.tidemark = new TidemarkTransactions(logs.stores(), logs.tidemark(), logs.clock());
+        this.tidemark = new TidemarkTransactions(logs);
     }
 
     /** Creates another producer, with its own transactional id. It writes to the same two logs as this producer. */

@@ -68,6 +68,10 @@ final class KafkaLog implements ComparedLog, AutoCloseable {
         this.wire = wire;
     }
 
+    KafkaConnection connection() {
+        return wire;
+    }
+
     /** Creates the topic, and waits until the broker accepts requests for all its partitions. */
     @Override
     public Errors createTopic(String topic, int partitions, Map<String, String> configs) {

@@ -50,8 +50,15 @@ final class RandomTransactionalProducer {
         this.random = random;
         this.broker = new ProducerOfOneLog(
                 new KafkaProducerCalls(KafkaBroker.running().connect()));
-        this.tidemark = new ProducerOfOneLog(
-                new TidemarkProducerCalls(both.stores().tidemark(both.clock(), random.nextLong())));
+        this.tidemark = new ProducerOfOneLog(tidemarkCalls(both, random.nextLong()));
+    }
+
+    private static ComparedProducer tidemarkCalls(KafkaAndTidemarkLog both, long seed) {
+        Optional<KafkaConnection> connection = both.connection();
+        if (connection.isPresent()) {
+            return new KafkaProducerCalls(connection.get());
+        }
+        return new TidemarkProducerCalls(both.stores().tidemark(both.clock(), seed));
     }
 
     boolean has(long producerId, boolean brokers) {

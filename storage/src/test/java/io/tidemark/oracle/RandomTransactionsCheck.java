@@ -43,7 +43,7 @@ final class RandomTransactionsCheck {
         this.both = both;
         this.topic = both.topic("segment.ms", ANY, "message.timestamp.after.max.ms", ANY);
         this.broker = new KafkaTransactions(KafkaBroker.running().connect());
-        this.tidemark = new TidemarkTransactions(both.stores(), both.tidemark(), both.clock());
+        this.tidemark = new TidemarkTransactions(both);
         this.times = new RandomRecordTimes(random);
         this.deletes = random.nextInt(3) == 0;
         for (int i = 0; i <= random.nextInt(MAX_PRODUCERS); i++) {
@@ -110,7 +110,7 @@ final class RandomTransactionsCheck {
             same(
                     "all from " + offset,
                     shape(both.broker().fetch(topic, 0, offset, sizeBytes), true),
-                    shape(both.tidemark().fetch(topic, 0, offset, sizeBytes), false));
+                    shape(both.compared().fetch(topic, 0, offset, sizeBytes), false));
         }
         // After DeleteRecords, lookups in a broker can miss records. Also, its last stable offset is out of date until
         // the next append. So a test that deletes records compares only the log start (-2).

@@ -10,7 +10,12 @@ import org.junit.jupiter.api.Test;
 class RandomTransactionsMatchKafkaIT {
     @Test
     void randomTransactionsGetTheSameAnswersFromTidemarkAndKafka() throws InterruptedException {
-        KafkaAndTidemarkLog both = new KafkaAndTidemarkLog(TestStores.inMemory());
+        KafkaAndTidemarkLog both = new KafkaAndTidemarkLog(stores());
         SeededTestRunner.forEach(3, 12, seed -> new RandomTransactionsCheck(seed, both).run());
+    }
+
+    /** Returns new stores for Tidemark. A subclass overrides this method to run the tests over the network. */
+    TestStores stores() {
+        return TestStores.inMemory();
     }
 }

@@ -27,7 +27,7 @@ class RetentionMatchesKafkaIT {
     private static final long LIMIT_MS = 50_000;
     private static final int SEEDS = 6;
 
-    private final KafkaAndTidemarkLog both = new KafkaAndTidemarkLog(TestStores.inMemory());
+    private final KafkaAndTidemarkLog both = new KafkaAndTidemarkLog(stores());
     private final String topic = "retained-" + TOPICS.incrementAndGet();
 
     private ComparedRetentionTopic pair(String... configs) {
@@ -147,5 +147,10 @@ class RetentionMatchesKafkaIT {
         assertThat(both.produce(small, ComparedRetentionTopic.batch(100, (1 << 20) + 1))
                         .error())
                 .isEqualTo(Errors.RECORD_LIST_TOO_LARGE);
+    }
+
+    /** Returns new stores for Tidemark. A subclass overrides this method to run the tests over the network. */
+    TestStores stores() {
+        return TestStores.inMemory();
     }
 }

@@ -31,14 +31,18 @@ import java.util.Random;
  */
 final class TidemarkTransactions {
     private final TidemarkLog log;
+    private final Optional<KafkaTransactions> overNetwork;
     private final Append append;
     private final TransactionMarkerWriter markers;
     private final TopicCache topics;
 
-    TidemarkTransactions(TestStores stores, TidemarkLog log, Clock clock) {
+    TidemarkTransactions(KafkaAndTidemarkLog both) {
+        TestStores stores = both.stores();
+        Clock clock = both.clock();
         RuntimeEnvironment environment = new RuntimeEnvironment(clock, new Random(2), pause -> {}, Runnable::run);
         TailWriter tails = new TailWriter(new PartitionHeadStore(stores.items()), environment);
-        this.log = log;
+        this.log = both.tidemark();
+        this.overNetwork = both.connection().map(KafkaTransactions::new);
         this.topics = new TopicCache(stores.items(), clock);
         this.append = new Append(
                 stores.objects(), new PartitionFinder(topics), tails, TransactionWritingProcess.ALLOW_ALL, environment);
@@ -62,6 +66,9 @@ final class TidemarkTransactions {
     }
 
     Listed listCommitted(String topic, long timestamp) {
+        if (overNetwork.isPresent()) {
+            return overNetwork.get().listCommitted(topic, timestamp);
+        }
         return log.listOffsets(
                         IsolationLevel.READ_COMMITTED,
                         List.of(new ListOffsetsRequest.Entry(
@@ -70,6 +77,9 @@ final class TidemarkTransactions {
     }
 
     ReadCommittedResult fetchCommitted(String topic, long offset, int maxSizeBytes) {
+        if (overNetwork.isPresent()) {
+            return overNetwork.get().fetchCommitted(topic, offset, maxSizeBytes);
+        }
         FetchRequest request = new FetchRequest(
                 TidemarkLog.partition(topic, 0),
                 offset,

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -13,7 +14,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that Tidemark accepts and rejects the names and configs of new topics like a Kafka broker. */
 class TopicCreationMatchesKafkaIT {
-    private static final KafkaAndTidemarkLog BOTH = new KafkaAndTidemarkLog(TestStores.inMemory());
+    private static final AtomicInteger TOPICS = new AtomicInteger();
+
+    private final KafkaAndTidemarkLog both = new KafkaAndTidemarkLog(stores());
 
     @Tag("D93")
     @ParameterizedTest
@@ -88,45 +91,47 @@ class TopicCreationMatchesKafkaIT {
     @ParameterizedTest
     @ValueSource(strings = {"", ".", "..", "with space", "with/slash", "ünicode"})
     void invalidTopicNameIsRejected(String name) {
-        assertThat(BOTH.createTopic(name, 1, Map.of())).isEqualTo(Errors.INVALID_TOPIC_EXCEPTION);
+        assertThat(both.createTopic(name, 1, Map.of())).isEqualTo(Errors.INVALID_TOPIC_EXCEPTION);
     }
 
     @Tag("D93")
     @Test
     void topicNameLongerThan249CharactersIsRejected() {
-        assertThat(BOTH.createTopic("n".repeat(250), 1, Map.of())).isEqualTo(Errors.INVALID_TOPIC_EXCEPTION);
-        assertThat(BOTH.createTopic("n".repeat(249), 1, Map.of())).isEqualTo(Errors.NONE);
+        assertThat(both.createTopic("n".repeat(250), 1, Map.of())).isEqualTo(Errors.INVALID_TOPIC_EXCEPTION);
+        assertThat(both.createTopic("n".repeat(249), 1, Map.of())).isEqualTo(Errors.NONE);
     }
 
     @Tag("D93")
     @Test
     void topicNameThatDiffersFromAnotherOnlyInDotsAndUnderscoresIsRejected() {
-        assertThat(BOTH.createTopic("collides.with_me", 1, Map.of())).isEqualTo(Errors.NONE);
+        assertThat(both.createTopic("collides.with_me", 1, Map.of())).isEqualTo(Errors.NONE);
         for (String other : List.of("collides_with.me", "collides.with.me", "collides_with_me")) {
-            assertThat(BOTH.createTopic(other, 1, Map.of())).isEqualTo(Errors.INVALID_TOPIC_EXCEPTION);
+            assertThat(both.createTopic(other, 1, Map.of())).isEqualTo(Errors.INVALID_TOPIC_EXCEPTION);
         }
-        assertThat(BOTH.createTopic("collides.with-me", 1, Map.of())).isEqualTo(Errors.NONE);
+        assertThat(both.createTopic("collides.with-me", 1, Map.of())).isEqualTo(Errors.NONE);
     }
 
     @Tag("D93")
     @Test
     void partitionCountMustBePositiveOrMinusOneForTheDefault() {
-        assertThat(BOTH.createTopic("no-partitions", 0, Map.of())).isEqualTo(Errors.INVALID_PARTITIONS);
-        assertThat(BOTH.createTopic("no-partitions", -2, Map.of())).isEqualTo(Errors.INVALID_PARTITIONS);
-        assertThat(BOTH.createTopic("default-partitions", -1, Map.of())).isEqualTo(Errors.NONE);
+        assertThat(both.createTopic("no-partitions", 0, Map.of())).isEqualTo(Errors.INVALID_PARTITIONS);
+        assertThat(both.createTopic("no-partitions", -2, Map.of())).isEqualTo(Errors.INVALID_PARTITIONS);
+        assertThat(both.createTopic("default-partitions", -1, Map.of())).isEqualTo(Errors.NONE);
     }
 
     @Tag("D93")
     @Test
     void existingTopicNameIsRejected() {
-        assertThat(BOTH.createTopic("once-only", 1, Map.of())).isEqualTo(Errors.NONE);
-        assertThat(BOTH.createTopic("once-only", 3, Map.of())).isEqualTo(Errors.TOPIC_ALREADY_EXISTS);
+        assertThat(both.createTopic("once-only", 1, Map.of())).isEqualTo(Errors.NONE);
+        assertThat(both.createTopic("once-only", 3, Map.of())).isEqualTo(Errors.TOPIC_ALREADY_EXISTS);
     }
 
-    private static int topics;
+    private Errors create(String prefix, Map<String, String> configs) {
+        return both.createTopic(prefix + "-" + TOPICS.incrementAndGet(), 1, configs);
+    }
 
-    private static Errors create(String prefix, Map<String, String> configs) {
-        topics++;
-        return BOTH.createTopic(prefix + "-" + topics, 1, configs);
+    /** Returns new stores for Tidemark. A subclass overrides this method to run the tests over the network. */
+    TestStores stores() {
+        return TestStores.inMemory();
     }
 }
