@@ -1,12 +1,41 @@
-// Uses kafkajs, a client for Node.js: topics, idempotent writing, lookup by time, transactions,
-// and consumer groups.
+// Uses kafkajs, a client for Node.js: topics, every codec and kind of acks, idempotent writing, lookup by time,
+// transactions, and consumer groups.
 // usage: kafkajs.js HOST:PORT
 const assert = require("assert");
-const { Kafka, logLevel } = require("kafkajs");
+const zstd = require("@bokuweb/zstd-wasm");
+const { CompressionCodecs, CompressionTypes, Kafka, logLevel } = require("kafkajs");
+const lz4 = require("lz4-napi");
+
+// kafkajs itself has only gzip. These packages need no compiler.
+const codecOf = (compress, decompress) => () => ({
+  compress: async (encoder) => Buffer.from(await compress(encoder.buffer)),
+  decompress: async (buffer) => Buffer.from(await decompress(buffer)),
+});
+CompressionCodecs[CompressionTypes.Snappy] = require("kafkajs-snappy");
+CompressionCodecs[CompressionTypes.LZ4] = codecOf(lz4.compressFrame, lz4.decompressFrame);
+CompressionCodecs[CompressionTypes.ZSTD] = codecOf(zstd.compress, zstd.decompress);
 
 const topic = "kafkajs";
+const waitMs = 300_000;
 // kafkajs logs each rebalance of a group as an error. Real errors end this script.
-const kafka = new Kafka({ brokers: [process.argv[2]], logLevel: logLevel.NOTHING });
+const kafka = new Kafka({ brokers: [process.argv[2]], logLevel: logLevel.NOTHING, connectionTimeout: waitMs });
+
+// Writes one record with each codec and kind of acks. Returns the values.
+async function writeWithEachCodec() {
+  await zstd.init();
+  const producer = kafka.producer();
+  await producer.connect();
+  const values = [];
+  for (const [name, compression] of Object.entries(CompressionTypes)) {
+    for (const acks of [0, 1, -1]) {
+      const value = `${name} ${acks} `.repeat(50);
+      await producer.send({ topic, acks, compression, messages: [{ value, partition: 0 }] });
+      values.push(value);
+    }
+  }
+  await producer.disconnect();
+  return values;
+}
 
 // Writes 20 transactions, and aborts every third one. Returns the committed values.
 async function writeTransactions() {
@@ -31,7 +60,7 @@ async function writeTransactions() {
 
 // Starts a member of a group. It adds what it reads to the maps, one for each partition, from offsets to values.
 async function join(records) {
-  const consumer = kafka.consumer({ groupId: "trio", heartbeatInterval: 500, maxWaitTimeInMs: 100 });
+  const consumer = kafka.consumer({ groupId: topic, heartbeatInterval: 500, maxWaitTimeInMs: 100 });
   const member = { consumer, partitions: 0 };
   consumer.on(consumer.events.GROUP_JOIN, (event) => {
     member.partitions = (event.payload.memberAssignment[topic] || []).length;
@@ -47,15 +76,15 @@ async function join(records) {
 }
 
 async function until(what, condition) {
-  const end = Date.now() + 60_000;
-  while (!condition()) {
+  const end = Date.now() + waitMs;
+  while (!(await condition())) {
     assert(Date.now() < end, `not yet true: ${what}`);
     await new Promise((resolve) => setTimeout(resolve, 50));
   }
 }
 
 // A group of three: one member comes later, and one goes.
-async function useGroup(admin, committed) {
+async function useGroup(admin, compressed, committed) {
   const records = [new Map(), new Map(), new Map()];
   const members = [await join(records), await join(records)];
   const share = (...counts) =>
@@ -70,21 +99,27 @@ async function useGroup(admin, committed) {
   await producer.connect();
   await producer.send({ topic, messages: Array.from({ length: 20 }, () => ({ value: "new", partition: 0 })) });
   await producer.disconnect();
-  await until("all records are read", () => `${records.map((each) => each.size)}` === `20,10,${committed.length}`);
-  assert.deepStrictEqual([...records[2].keys()].sort((a, b) => a - b).map((offset) => records[2].get(offset)), committed);
+  const ends = `${compressed.length + 20},10`;
+  await until("all records are read", () => `${records.map((each) => each.size)}` === `${ends},${committed.length}`);
+  const valuesOf = (partition) => [...records[partition]].sort(([a], [b]) => a - b).map(([, value]) => value);
+  assert.deepStrictEqual(valuesOf(0).slice(0, compressed.length), compressed);
+  assert.deepStrictEqual(valuesOf(2), committed);
 
+  await until("the offsets are committed", async () => {
+    const [{ partitions }] = await admin.fetchOffsets({ groupId: topic, topics: [topic] });
+    const offsetOf = (partition) => partitions.find((each) => each.partition === partition).offset;
+    return `${offsetOf(0)},${offsetOf(1)}` === ends;
+  });
   for (const member of members) {
     await member.consumer.disconnect();
   }
-  const [{ partitions }] = await admin.fetchOffsets({ groupId: "trio", topics: [topic] });
-  const offsetOf = (partition) => partitions.find((each) => each.partition === partition).offset;
-  assert.deepStrictEqual([offsetOf(0), offsetOf(1)], ["20", "10"]);
 }
 
 async function main() {
   const admin = kafka.admin();
   await admin.connect();
-  await admin.createTopics({ topics: [{ topic, numPartitions: 2, replicationFactor: 1 }] });
+  const configEntries = [{ name: "retention.ms", value: "-1" }];
+  await admin.createTopics({ topics: [{ topic, numPartitions: 2, replicationFactor: 1, configEntries }] });
   await admin.createPartitions({ topicPartitions: [{ topic, count: 3 }] });
   const metadata = await admin.fetchTopicMetadata({ topics: [topic] });
   assert.strictEqual(metadata.topics[0].partitions.length, 3);
@@ -99,7 +134,7 @@ async function main() {
   const found = await admin.fetchTopicOffsetsByTimestamp(topic, 1003);
   assert.strictEqual(found.find((each) => each.partition === 1).offset, "3");
   await producer.disconnect();
-  await useGroup(admin, await writeTransactions());
+  await useGroup(admin, await writeWithEachCodec(), await writeTransactions());
   await admin.disconnect();
   console.log(`kafkajs ${require("kafkajs/package.json").version}`);
 }
