@@ -19,7 +19,9 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.Uuid;
@@ -32,21 +34,25 @@ import org.apache.kafka.coordinator.group.GroupCoordinatorRecordSerde;
 import org.apache.kafka.coordinator.group.OffsetAndMetadata;
 import org.junit.jupiter.api.Test;
 
-/** Tests how a server starts if it must first read many committed offsets. */
+/**
+ * Tests how a server starts if it must first read many committed offsets. Prints the time for docs/benchmarks.md;
+ * {@code -Dtidemark.commits=100000} sets the number of commits.
+ */
 final class LoadGroupsIT {
     private static final TopicPartition OFFSETS = new TopicPartition(new TopicName("__consumer_offsets"), 0);
     private static final BrokerSettings WITHOUT_GROUPS =
             new BrokerSettings(true, Duration.ofMinutes(15), Map.of(), false, Optional.empty());
 
-    private static final int COMMITS = 5_000;
+    private static final int COMMITS = Integer.getInteger("tidemark.commits", 5_000);
 
-    /** Counts the store calls of a server. */
+    /** Counts the store calls of a server, and delays them like S3 and DynamoDB. */
     private static final class Counter implements StoreInterceptor {
         private final AtomicInteger calls = new AtomicInteger();
 
         @Override
         public <T> T intercept(StoreCall call, Supplier<T> action) {
             calls.incrementAndGet();
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(call.isForObjects() ? 25 : 5));
             return action.get();
         }
     }
@@ -57,6 +63,7 @@ final class LoadGroupsIT {
         // This server coordinates no groups, so it does not load the offsets.
         try (TestServer server = new TestServer(WITHOUT_GROUPS)) {
             fill(server.process());
+            long start = System.nanoTime();
             try (KafkaServer loading = server.another(SharedGroupsIT.SHARED, counter);
                     KafkaConsumer<String, String> consumer = server.consumer(
                             Map.of("group.id", "group", "bootstrap.servers", loading.bootstrapServers()))) {
@@ -64,6 +71,8 @@ final class LoadGroupsIT {
                         new org.apache.kafka.common.TopicPartition("orders", 0);
                 assertThat(consumer.committed(Set.of(partition)))
                         .containsEntry(partition, new org.apache.kafka.clients.consumer.OffsetAndMetadata(COMMITS - 1));
+                long ms = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
+                System.out.println("Loaded " + COMMITS + " commits in " + ms + " ms, store calls: " + counter.calls);
             }
             assertThat(counter.calls.get()).isLessThan(COMMITS / 10);
         }
