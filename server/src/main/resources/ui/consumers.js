@@ -48,12 +48,15 @@ export async function showGroup(main, isCurrent, group) {
   main.replaceChildren(
     h('h1', {}, h('a', { href: '#/groups', class: 'up' }, 'Consumer groups'), h('span', { 'aria-hidden': 'true' }, ' / '), group),
     h('p', { class: 'quiet subtitle' }, `${label(described.state)} · ${count(consumers.data.length, 'member')}`),
-    h('table', { class: 'card' },
-      h('thead', {}, h('tr', {}, ['Topic', 'Partition', 'Position', 'End', 'Lag', 'Member'].map((name) => h('th', { scope: 'col' }, name)))),
+    h('div', { class: 'card wide', tabindex: 0 }, h('table', {},
+      h('thead', {}, h('tr', {},
+        h('th', { scope: 'col' }, 'Topic'),
+        ['Partition', 'Position', 'End', 'Lag'].map((name) => h('th', { scope: 'col', class: 'number' }, name)),
+        h('th', { scope: 'col' }, 'Member'))),
       h('tbody', {}, lags.data.map((lag) => h('tr', {},
         h('th', { scope: 'row' }, h('a', { href: `#${topicPath(lag.topic_name)}` }, lag.topic_name)),
         [lag.partition_id, lag.current_offset, lag.log_end_offset, lag.lag].map((value) => h('td', { class: 'number' }, number(value))),
-        h('td', {}, lag.client_id || '–'))))));
+        h('td', {}, lag.client_id || '–')))))));
 }
 
 /**

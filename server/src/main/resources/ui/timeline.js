@@ -81,7 +81,7 @@ export class Timeline {
   }
 
   #drawAxis() {
-    const isByDay = this.times.at(-1) - this.times[0] > 3 * 86_400_000;
+    const isByDay = this.times.at(-1) - this.times[0] > 1.5 * 86_400_000;
     const places = this.element.clientWidth < 560 ? 3 : 5;
     const labels = Array.from({ length: places }, (_, i) => {
       const time = this.times[Math.round((i * (this.times.length - 1)) / (places - 1))];
