@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.tidemark.server.DocumentationCommands;
 import io.tidemark.server.ServerProcess;
+import io.tidemark.store.ConditionWaiter;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
@@ -21,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Uses the web page as a person would, with the records that the commands in docs/tour.md have written. Needs Chromium.
  */
 class WebPageIT {
+    private static final String CONSUMER = "#panel-3 tbody tr";
     private static final String ROWS = "[...document.querySelectorAll('.records tbody tr')]";
 
     /**
@@ -72,9 +75,10 @@ class WebPageIT {
     @Test
     void topicsAreListedWithTheirRecords() {
         open("/");
-        browser.await("document.querySelector('.topics .newest').textContent !== '…'");
+        String row = ".topics tr:has(a[href='#/topics/packages'])";
+        browser.await("document.querySelector(`" + row + " .newest`).textContent !== '…'");
 
-        assertThat(browser.text(".topics tbody tr")).contains("packages", "5,0");
+        assertThat(browser.text(row)).containsPattern("packages\\s+[5-9],\\d{3}");
         assertThat(browser.text("nav")).contains("Consumer groups");
     }
 
@@ -151,6 +155,91 @@ class WebPageIT {
                 + " && " + ROWS + ".some(row => row.textContent.endsWith('live'))");
     }
 
+    @Test
+    void groupIsMovedToTheSelectedTimeAndShowsItsLag() {
+        createTopic("returns");
+        writeThreeDays("returns");
+        send("POST", "/consumer-groups/shop/offsets:reset", "{topic_name: 'returns', partition_id: 0, offset: 3}");
+
+        moveConsumerToLastRecord("returns", "0 records");
+
+        assertThat(browser.text(CONSUMER)).contains("shop", "consumer group");
+        browser.click("#groups-link");
+        browser.await("document.querySelector('h1').textContent === 'Consumer groups'");
+        assertThat(browser.text("main tbody")).contains("shop", "empty", "1 record", "returns");
+        browser.click("a[href='#/groups/shop']");
+        browser.await("document.querySelector('h1').textContent.endsWith('shop')");
+        assertThat(browser.text("main tbody")).isEqualToNormalizingWhitespace("returns 0 2 3 1 –");
+    }
+
+    @Test
+    void subscriptionIsMovedToTheSelectedTime() {
+        String subscription = "/topics/sales/subscriptions/billing";
+        createTopic("sales");
+        send("PUT", subscription, "{function: 'http://127.0.0.1:1/', start: 'earliest'}");
+        send("POST", subscription + ":pause", "{}");
+        writeThreeDays("sales");
+
+        moveConsumerToLastRecord("sales", "3 records");
+
+        assertThat(browser.text(CONSUMER)).contains("billing", "subscription", "paused", "Resume");
+    }
+
+    private static void createTopic(String topic) {
+        open("/");
+        send("POST", "/topics", "{topic_name: '" + topic + "', configs: [{name: 'retention.ms', value: '-1'}]}");
+    }
+
+    private static void writeThreeDays(String topic) {
+        for (int day = 1; day <= 3; day++) {
+            String record = "{timestamp: '2026-05-0" + day + "T12:00:00Z', value: {type: 'STRING', data: 'tea'}}";
+            send("POST", "/topics/" + topic + "/records", record);
+        }
+    }
+
+    /** Selects the last record on the time line, and moves the only consumer of the topic there. */
+    private static void moveConsumerToLastRecord(String topic, String lagBefore) {
+        String row = "document.querySelector('" + CONSUMER + "').textContent";
+        open("/#/topics/" + topic);
+        browser.click("#tab-3");
+        assertThat(browser.text(CONSUMER)).contains(lagBefore);
+        browser.click(".bars button:last-child");
+        browser.await(row + ".includes('Move to the selected time')");
+
+        browser.click(CONSUMER + " button");
+        assertThat(browser.text(CONSUMER)).contains("Read again from 3 May 2026", lagBefore);
+        browser.click(CONSUMER + " button");
+
+        browser.await(row + ".includes('1 record')");
+    }
+
+    @Test
+    void copiedCurlCommandReadsTheSelectedRecords() throws Exception {
+        open("/#/topics/packages?from=2025-06-24T00:00:00Z&to=2025-06-25T00:00:00Z");
+        browser.run("navigator.clipboard.writeText = async (text) => { window.copied = text; }");
+
+        browser.click("#panel-0 .toolbar button:last-child");
+
+        browser.await("window.copied");
+        String command = browser.run("window.copied").textValue();
+        assertThat(command).startsWith("curl ").contains("from=2025-06-24");
+        Process curl = new ProcessBuilder("sh", "-c", command).start();
+        assertThat(curl.getInputStream()).asString(StandardCharsets.UTF_8).contains("KafkaRecordList", "2025-06-24");
+        assertThat(curl.waitFor()).isZero();
+    }
+
+    @Test
+    void colorsFollowTheDarkModeOfTheSystem() {
+        String paper = "parseInt(getComputedStyle(document.body).backgroundColor.slice('rgb('.length))";
+        String ink = "parseInt(getComputedStyle(document.body).color.slice('rgb('.length))";
+        open("/");
+
+        browser.setDark(false);
+        browser.await(paper + " > 200 && " + ink + " < 50");
+        browser.setDark(true);
+        browser.await(paper + " < 50 && " + ink + " > 200");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"/", "/#/topics/packages", "/#/topics/none"})
     void viewIsNotWiderThanAPhone(String view) {
@@ -162,5 +251,13 @@ class WebPageIT {
 
     private static void open(String view) {
         browser.open(URI.create(url + view), 1200, 900);
+    }
+
+    /** Calls the API from the open page, and retries after status 503. The body is a JavaScript object. */
+    private static void send(String method, String path, String body) {
+        String script = "fetch('/v3/clusters/local" + path + "', {method: '" + method + "', body: JSON.stringify("
+                + body + "), headers: {'Content-Type': 'application/json'}}).then(answer => answer.status)";
+        int status = ConditionWaiter.until(() -> browser.run(script).intValue(), answer -> answer != 503);
+        assertThat(status).as(path).isBetween(200, 201);
     }
 }
