@@ -55,7 +55,8 @@ record AuditOptions(DataLocation location, AuditScope scope) {
                 case "--deep" -> deep = true;
                 case "--garbage-days" -> garbageAge = Duration.ofDays(rest.numberOf(name, 1, MAX_GARBAGE_DAYS));
                 case "--topic" -> topics.add(new TopicName(rest.valueOf(name)));
-                case "--data", "--table", "--bucket", "--endpoint", "--region" -> location.put(name, rest.valueOf(name));
+                case "--data", "--table", "--bucket", "--endpoint", "--region" ->
+                    location.put(name, rest.valueOf(name));
                 default -> throw new IllegalArgumentException("unknown option " + name);
             }
         }

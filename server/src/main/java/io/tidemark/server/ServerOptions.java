@@ -104,7 +104,8 @@ record ServerOptions(
                             Duration.ofSeconds(rest.numberOf(name, 1, MAX_TRANSACTION_SECONDS)));
                 case "--advertise" -> options = options.withAdvertised(address(rest.valueOf(name)));
                 case "--in-memory" -> location.put(name, "");
-                case "--data", "--endpoint", "--table", "--bucket", "--region" -> location.put(name, rest.valueOf(name));
+                case "--data", "--endpoint", "--table", "--bucket", "--region" ->
+                    location.put(name, rest.valueOf(name));
                 case "--maintenance-interval" ->
                     options = options.withMaintenanceInterval(interval(rest.valueOf(name)));
                 case "--log-level" -> options = options.withLogLevel(logLevel(rest.valueOf(name)));

@@ -45,7 +45,8 @@ class AuditOptionsTest {
                 .contains(new AuditOptions(new DataLocation.Aws("t", "b", Optional.empty()), AuditScope.quick()));
         assertThat(parse("--endpoint", "http://127.0.0.1:4566", "--table", "t", "--bucket", "b"))
                 .contains(new AuditOptions(
-                        new DataLocation.Endpoint(URI.create("http://127.0.0.1:4566"), "t", "b", Optional.empty()), AuditScope.quick()));
+                        new DataLocation.Endpoint(URI.create("http://127.0.0.1:4566"), "t", "b", Optional.empty()),
+                        AuditScope.quick()));
     }
 
     @Test

@@ -41,8 +41,8 @@ final class TopicConfigAlteration {
     ResultOrError<Topic> alter(TopicName name, Function<Topic, ResultOrError<List<TopicConfigChange>>> changes) {
         for (int i = 0; i < MAX_TRIES; i++) {
             ResultOrError<TopicItem> found = topics.findLive(name);
-            ResultOrError<TopicConfig> altered =
-                    found.then(item -> changes.apply(item.topic()).then(item.topic().config()::altered));
+            ResultOrError<TopicConfig> altered = found.then(
+                    item -> changes.apply(item.topic()).then(item.topic().config()::altered));
             if (altered instanceof ResultOrError.Failure<TopicConfig> refused) {
                 return ResultOrError.failure(refused.details());
             }
