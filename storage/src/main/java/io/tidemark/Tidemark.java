@@ -140,7 +140,8 @@ public final class Tidemark {
      * Puts batches into the queues of their partitions, behind those of earlier calls. Appends nothing yet. So a client
      * can send several requests without waiting for answers.
      *
-     * @param requests requests in the order in which they arrived. They share one object and their head updates.
+     * @param requests requests in the order in which they arrived. Their batches are stored in one object, and can be
+     *     committed together.
      * @param source the source of the requests, such as a connection. The batches of a source are appended in the order
      *     of the calls.
      * @return a function that appends the batches, and returns the answers of each request. It must be called, because
@@ -171,7 +172,7 @@ public final class Tidemark {
     }
 
     /**
-     * Appends single records. Combines the records of each partition into one batch.
+     * Appends records that are not in batches yet. Combines the records of each partition into one batch.
      *
      * <p>If some records are invalid, the valid ones are still appended. But an idempotent request appends all of its
      * records or none.
@@ -326,8 +327,7 @@ public final class Tidemark {
      * Runs all maintenance tasks that are due. It is safe to start several runs at the same time. A crash during a run
      * does no damage.
      *
-     * @return a report of what the run did. If the run has failed for a partition or has skipped it, the next run
-     *     handles this partition again.
+     * @return a report of what the run did. The next run retries the partitions that failed or were skipped.
      */
     public MaintenanceReport maintain(MaintenanceRequest request) {
         return maintenance.run(request);

@@ -11,7 +11,7 @@ import java.time.Duration;
  *     {@code transaction.max.timeout.ms}
  * @param cacheBytes how many bytes of its newest batches the process keeps in memory for readers
  * @param sealsInBackground whether another thread seals long tails, so that appends do not wait for it. A Lambda
- *     function cannot do this, because Lambda freezes it after its answer.
+ *     function cannot do this, because Lambda freezes the process between requests.
  */
 public record TidemarkSettings(
         MaintenanceSettings maintenance, Duration maxTransactionTimeout, long cacheBytes, boolean sealsInBackground) {

@@ -60,10 +60,7 @@ class ArchitectureTest {
             .map(name -> ROOT + ".store." + name)
             .toList();
 
-    /**
-     * Production classes that may read the clock, use random numbers or sleep. Each class name has the reason as its
-     * value.
-     */
+    /** Production classes that may read the clock, use random numbers or sleep. Maps each class name to the reason. */
     private static final Map<String, String> UNPREDICTABLE_BY_DESIGN = Map.of();
 
     /**
@@ -101,7 +98,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void everyClassInTheExceptionListExists() {
+    void everyClassThatIsAllowedToUseClockOrRandomnessExists() {
         assertThat(UNPREDICTABLE_BY_DESIGN.keySet()).allSatisfy(name -> Class.forName(name));
     }
 

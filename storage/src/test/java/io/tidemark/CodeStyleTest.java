@@ -71,7 +71,7 @@ class CodeStyleTest {
     }
 
     @Test
-    void vagueWordDataIsAcceptedAsPartOfDatabaseOrMetadata() {
+    void namesContainingDatabaseOrMetadataAreNotRejectedAsVague() {
         assertThat(violatedRules("class Database { Metadata metadata; class Metadata {} }"))
                 .isEmpty();
     }

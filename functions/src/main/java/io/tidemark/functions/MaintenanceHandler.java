@@ -25,7 +25,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Lambda handler that runs maintenance. With an empty event, it runs all steps for all partitions that need
+ * Lambda handler that runs maintenance. If its input event is empty, it runs all steps for all partitions that need
  * maintenance. An operator can send an event with lists of {@code topics} and {@code steps}, to run only these.
  *
  * <p>If maintenance of a partition fails, the run continues with the other partitions. At its end, the invocation

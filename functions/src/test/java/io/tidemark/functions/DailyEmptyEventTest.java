@@ -61,7 +61,7 @@ class DailyEmptyEventTest {
     @Test
     void maintenanceWithoutWorkCausesNoLogLineAndNoMetric() {
         MaintenanceHandler maintenance = new MaintenanceHandler(service);
-        // The first run does the daily sweep, which writes log lines. The second run has nothing to do, so it must
+        // The first run does the daily cleanup, which writes log lines. The second run has nothing to do, so it must
         // write none.
         maintenance.handleRequest(Map.of(), FixedLambdaContext.with(Duration.ofMinutes(1)));
         List<String> logged =

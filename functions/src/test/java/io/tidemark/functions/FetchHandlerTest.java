@@ -200,7 +200,7 @@ class FetchHandlerTest {
     }
 
     @Test
-    void fetchFromNextOffsetContinuesAfterAnswerOfMaximumSize() {
+    void fetchCutOffBySizeLimitCanBeContinuedAtNextOffset() {
         String value = "\\\"".repeat(100_000);
         for (int i = 0; i < 6; i++) {
             produce(("{\"value\":{\"type\":\"STRING\",\"data\":\"" + value + "\"}}").repeat(4));
@@ -291,7 +291,7 @@ class FetchHandlerTest {
     }
 
     @Test
-    void largestBinaryBodyHasExactlyTheMaximumSizeInBase64() {
+    void binaryBodyLimitEqualsPayloadLimitAfterBase64Encoding() {
         assertThat((HttpLimits.MAX_BINARY_BYTES + 2L) / 3 * 4).isEqualTo(HttpLimits.MAX_CARRIED_BYTES);
     }
 

@@ -41,7 +41,7 @@ class MaintenanceHandlerTest {
     }
 
     @Test
-    void maintenanceHandlesOnlyTheTopicsAndStepsInTheEvent() {
+    void maintenanceHandlesOnlyTheRequestedTopicsAndSteps() {
         produce();
 
         Map<String, Object> report = later.handleRequest(

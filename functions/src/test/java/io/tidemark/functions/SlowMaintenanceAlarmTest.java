@@ -86,7 +86,9 @@ class SlowMaintenanceAlarmTest {
                 new RuntimeEnvironment(clock, new Random(1), pause -> {}, Runnable::run));
     }
 
-    /** A clock that moves forward by {@code perReading} at each reading. So a maintenance run seems to take long. */
+    /**
+     * A clock that moves forward by {@code perReading} each time it is read. So a maintenance run seems to take long.
+     */
     private static final class PassingTime extends Clock {
         private Instant now = Instant.parse("2026-05-01T12:00:00Z");
         private Duration perReading = Duration.ZERO;

@@ -241,7 +241,7 @@ public final class LocalServer implements AutoCloseable {
         stores.close();
     }
 
-    /** Waits for store calls that continue after an answer, such as seals. */
+    /** Waits for background store calls, such as seals, that continue after their request was answered. */
     private static void awaitStoreCalls(ExecutorService threads) {
         threads.shutdown();
         try {

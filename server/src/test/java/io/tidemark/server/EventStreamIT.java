@@ -117,7 +117,7 @@ class EventStreamIT {
     }
 
     @Test
-    void onlyPagesOfAllowedOriginsCanReadAnswers() throws Exception {
+    void corsHeadersAreSentOnlyToAllowedOrigins() throws Exception {
         HttpRequest.Builder clusters = HttpRequest.newBuilder(server.url().resolve("/v3/clusters"));
 
         assertThat(allowedOrigin(clusters.copy().header("Origin", ORIGIN))).isEqualTo(ORIGIN);

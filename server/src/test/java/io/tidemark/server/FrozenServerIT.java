@@ -28,7 +28,7 @@ final class FrozenServerIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"classic", "consumer"})
-    void recordsAreCopiedOnceAlthoughTheFrozenServerContinues(String protocol) throws Exception {
+    void recordsAreCopiedExactlyOnceIfFrozenCoordinatorResumes(String protocol) throws Exception {
         AwsSettings stores = AwsTestEndpoint.newStores();
         int firstPort = ServerProcess.freePort();
         int secondPort = ServerProcess.freePort();

@@ -47,7 +47,7 @@ class ProduceSampleLogFileIT {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
-    void lookupByTimestampFindsFirstLaterLineOfSampleFile(int partitions) throws Exception {
+    void lookupByTimestampFindsSameLineAsScanOfSampleFile(int partitions) throws Exception {
         List<Line> lines = SampleLogFile.lines();
         assertThat(lines).hasSizeGreaterThanOrEqualTo(5000);
         List<List<Line>> expected = IntStream.range(0, partitions)

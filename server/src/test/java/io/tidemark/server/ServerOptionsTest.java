@@ -32,7 +32,7 @@ class ServerOptionsTest {
     }
 
     @Test
-    void advertisedAddressIsAcceptedWithAndWithoutATable() {
+    void advertiseOptionIsAcceptedWithAwsOrLocalStorage() {
         InetSocketAddress address = InetSocketAddress.createUnresolved("10.0.0.5", 9092);
         assertThat(parse("--table", "t", "--bucket", "b", "--advertise", "10.0.0.5:9092", "--host", "0.0.0.0"))
                 .map(options -> options.brokerSettings().advertised())
@@ -71,7 +71,7 @@ class ServerOptionsTest {
     }
 
     @Test
-    void regionIsUsedForAwsAndForAnEndpoint() {
+    void regionOptionAppliesToAwsAndToEmulators() {
         ServerOptions aws =
                 parse("--table", "t", "--bucket", "b", "--region", "eu-north-1").orElseThrow();
         ServerOptions emulator = parse(

@@ -61,7 +61,7 @@ public final class ServerProcess implements AutoCloseable {
                 "-Xmx768m",
                 "-XX:+UseSerialGC",
                 "-Xmn128m",
-                // the fast compiler alone saves a third of the processor time of a start
+                // Using only the C1 compiler saves a third of the CPU time at startup.
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
                 System.getProperty("java.class.path"),

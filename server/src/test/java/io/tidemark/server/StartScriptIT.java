@@ -119,7 +119,7 @@ class StartScriptIT {
     }
 
     @Test
-    void archiveRunsTheServerWithoutBuildingIt() throws Exception {
+    void serverStartsFromReleaseArchiveWithoutABuild() throws Exception {
         File[] archives = new File("target").listFiles((folder, name) -> name.endsWith(".tar.gz"));
         assertThat(archives).as("archives in target: run ./mvnw package first").hasSize(1);
         run(List.of("tar", "-xzf", archives[0].getAbsolutePath(), "--strip-components=1"), "");

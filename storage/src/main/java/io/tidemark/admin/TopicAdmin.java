@@ -28,7 +28,7 @@ public final class TopicAdmin {
     private final TopicCreation creation;
     private final TopicDeletion deletion;
     private final TopicConfigAlteration alteration;
-    private final PartitionGrowth growth;
+    private final PartitionCountIncrease growth;
     private final TopicIds ids;
     private final TopicCache cache;
 
@@ -41,7 +41,7 @@ public final class TopicAdmin {
         this.creation = new TopicCreation(items, environment);
         this.deletion = new TopicDeletion(items, environment);
         this.alteration = new TopicConfigAlteration(items, environment);
-        this.growth = new PartitionGrowth(items, environment);
+        this.growth = new PartitionCountIncrease(items, environment);
         this.ids = new TopicIds(store, cache, environment.clock());
         this.cache = cache;
     }
@@ -102,8 +102,8 @@ public final class TopicAdmin {
     }
 
     /**
-     * Makes each request that is adding partitions to this topic start again. The request then finds all subscriptions
-     * that were stored before this call.
+     * Forces running requests that add partitions to this topic to retry. The retry sees all subscriptions that were
+     * stored before this call.
      *
      * @return the topic with its current number of partitions, or UNKNOWN_TOPIC_OR_PARTITION
      */

@@ -50,8 +50,8 @@ final class TopicConfigAlteration {
             TopicConfig config = ((ResultOrError.Success<TopicConfig>) altered).value();
             boolean isUnchanged = config.equals(item.topic().config());
             if (isUnchanged || commit(item, config)) {
-                // Write the due entries even if the configs are unchanged: an earlier request may have stored the same
-                // configs, and then crashed before it wrote the due entries.
+                // Schedule maintenance even if the configs are unchanged: an earlier request may have stored the same
+                // configs, and then crashed before it scheduled maintenance.
                 schedulePartitions(item.topic());
                 return ResultOrError.of(item.topic().withConfig(config));
             }
@@ -63,8 +63,8 @@ final class TopicConfigAlteration {
     }
 
     /**
-     * Writes a due entry for each partition, so that maintenance soon applies the new configs. Otherwise, maintenance
-     * could check an idle partition much later, at a time that was computed from the old configs.
+     * Adds each partition to the maintenance queue, so that maintenance soon applies the new configs. Otherwise,
+     * maintenance could check an idle partition much later, at a time that was computed from the old configs.
      */
     private void schedulePartitions(Topic topic) {
         Instant now = environment.clock().instant();

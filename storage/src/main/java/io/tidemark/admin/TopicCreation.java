@@ -41,8 +41,8 @@ final class TopicCreation {
     static final Duration MAX_TIME = Duration.ofMinutes(15);
 
     /**
-     * How much older than its topic a batch object may be. Without this margin, new partitions would reject the first
-     * batches of a process whose clock is slow.
+     * Allowed clock skew: a new partition accepts batches whose upload time is up to this long before its creation.
+     * Without this margin, new partitions would reject the first batches of a process whose clock is slow.
      */
     static final Duration FLOOR_MARGIN = Duration.ofMinutes(5);
 
@@ -101,8 +101,8 @@ final class TopicCreation {
      * Commits the new topic by writing the topic item. If an older topic with this name is still being deleted,
      * finishes that deletion first.
      *
-     * <p>If the commit fails, the new heads are orphans. The purge entry says where they are, so maintenance deletes
-     * them later.
+     * <p>If the commit fails, the new heads are orphans. Maintenance deletes them later, because their cleanup was
+     * requested before they were written.
      */
     private ResultOrError<Topic> commit(Topic topic) {
         for (int i = 0; i < MAX_TRIES && isInTime(topic); i++) {
@@ -158,8 +158,8 @@ final class TopicCreation {
     }
 
     /**
-     * Deletes the purge entry after the topic was created. A failure is ignored, because maintenance does not purge an
-     * existing topic. It deletes only the purge entry.
+     * Deletes the cleanup request (purge entry) that was stored in case the creation crashes. A failure is ignored:
+     * maintenance sees that the topic exists, and deletes only the request.
      */
     private void removePurgeEntry(TopicPurgeEntry entry) {
         try {

@@ -105,7 +105,7 @@ final class TopicDeletion {
     }
 
     /**
-     * Deletes heads whose partition number is above the partition count. A crash during {@link PartitionGrowth} can
+     * Deletes heads whose partition number is above the partition count. A crash during {@link PartitionCountIncrease} can
      * leave such heads behind.
      */
     private void removeHeadsOfInterruptedGrowth(Topic topic) {

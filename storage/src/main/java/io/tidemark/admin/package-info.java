@@ -1,8 +1,8 @@
 /**
  * Creates, deletes, describes, lists and configures topics.
  *
- * <p>A topic consists of many items, which are written one after the other. The order makes sure that a crash leaves no
- * broken topic:
+ * <p>A topic consists of many items, which are written one after the other. A purge entry is an item that asks
+ * maintenance to delete the leftovers of a topic. With this order of writes, a crash leaves no broken topic:
  *
  * <ul>
  *   <li>To create a topic, write a purge entry, then one head for each partition, then the topic item. <b>Writing the

@@ -26,8 +26,8 @@ public enum AuditRule {
             "Reads of these offsets return KAFKA_STORAGE_ERROR. Restore the table to a time before the problem, or"
                     + " delete the records up to the end of the gap."),
     /**
-     * The offsets in the head cover all pages and segments, except perhaps the newest page and the newest segment. The
-     * reason: a new page or segment is written before the head is updated.
+     * Every page and segment is committed in the head. Only the newest page and the newest segment may be uncommitted,
+     * because they are written before the head is updated.
      */
     NO_UNEXPECTED_ITEM(
             "A page or segment exists that the head does not include. Readers ignore it, but a later seal or merge may"

@@ -9,7 +9,7 @@ import java.util.Set;
  *
  * @param deep if true, reads and checks every batch; if false, only checks that the objects of the batches exist
  * @param maxOrphanAge an orphan is an object that no item refers to. Orphans above this age are reported, if no sweep
- *     has started during this time. Objects of segments may be one day older.
+ *     has started during this time. For segment objects, the limit is one day longer.
  * @param topics the topics to check; if empty, all stored data is checked
  */
 public record AuditScope(boolean deep, Duration maxOrphanAge, Set<TopicName> topics) {

@@ -144,7 +144,7 @@ record PartitionAudit(
     }
 
     /**
-     * Reports segments that begin after the segment offsets in the head. One such segment is allowed, because a merge
+     * Reports segments that are stored, but not committed in the head. One such segment is allowed, because a merge
      * writes the new segment before it updates the head.
      */
     private void checkSegmentsAhead() {
@@ -157,8 +157,8 @@ record PartitionAudit(
     }
 
     /**
-     * Reports pages that begin after the page offsets in the head. One such page is allowed, because sealing copies the
-     * tail into a page before it updates the head. This page must contain the same batches as the tail.
+     * Reports pages that are stored, but not committed in the head. One such page is allowed, because sealing copies
+     * the tail into a page before it updates the head. This page must contain the same batches as the tail.
      */
     private void checkPagesAhead() {
         long sealed = partition.offsets().sealed();
@@ -183,8 +183,8 @@ record PartitionAudit(
     }
 
     /**
-     * Checks that the compaction cursor of the partition can be read. Without a readable cursor, maintenance cannot
-     * compact the partition any more.
+     * Checks that the saved progress of an unfinished compaction can be read. If not, maintenance cannot compact the
+     * partition any more.
      */
     private void checkCompactionCursor() {
         ItemKey key = CompactionCursor.key(partition.id());

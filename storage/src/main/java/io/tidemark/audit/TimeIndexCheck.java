@@ -25,8 +25,8 @@ final class TimeIndexCheck {
 
     private final List<TimeIndexEntry> byOffset;
     /**
-     * For each position in {@link #byOffset}, the lowest {@code previousMaxMs} of the entries from there to the end. If
-     * no timestamp of a batch is above this value, the check of this batch can skip all these entries.
+     * For each index in {@link #byOffset}, the lowest {@code previousMaxMs} of the entries from there to the end. If no
+     * timestamp of a batch is above this value, the check of this batch can skip all these entries.
      */
     private final long[] lowestPreviousMax;
 
@@ -90,7 +90,7 @@ final class TimeIndexCheck {
         }
     }
 
-    /** Finds the first index entry whose offset is above {@code offset}. Returns its position in {@link #byOffset}. */
+    /** Returns the index in {@link #byOffset} of the first entry whose offset is above {@code offset}. */
     private int firstAbove(long offset) {
         int from = 0;
         int to = byOffset.size();

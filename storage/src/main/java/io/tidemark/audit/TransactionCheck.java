@@ -95,11 +95,10 @@ final class TransactionCheck {
     }
 
     /**
-     * Checks the offsets in one {@code A#} item, which describes an aborted transaction. The transaction must not begin
-     * below the last stable offset in an earlier {@code A#} item, because all transactions below that offset had
-     * already ended.
+     * Checks the offsets of one aborted transaction. It must not begin below the last stable offset of an earlier
+     * abort, because all transactions below that offset had already ended.
      *
-     * @param stableOffset highest last stable offset in the earlier {@code A#} items
+     * @param stableOffset highest last stable offset that was stored with an earlier abort
      */
     private void checkAborted(AbortedTransaction transaction, long stableOffset) {
         aborted.put(transaction.markerOffset(), transaction);
@@ -114,8 +113,8 @@ final class TransactionCheck {
     }
 
     /**
-     * Checks one batch. If it is a transaction marker, the head and the {@code A#} items must agree with it. Call this
-     * for all batches of the partition, in offset order.
+     * Checks one batch. If it is a transaction marker, the head and the stored list of aborted transactions must agree
+     * with it. Call this for all batches of the partition, in offset order.
      */
     void check(StoredBatch batch) {
         if (batch.lastOffset() < head.offsets().low() || !batch.isTransactional()) {
@@ -134,7 +133,7 @@ final class TransactionCheck {
         boolean isAbort = marker.transactionResult()
                 .filter(TransactionResult.ABORT::equals)
                 .isPresent();
-        // an abort writes its marker first and its A# item later. Until then, the head lists the marker as "aborting"
+        // the aborted-transaction item is written after the marker; until then, the head lists the marker as "aborting"
         boolean isAborting = head.transactions().aborting().containsValue(offset);
         Optional<AbortedTransaction> item = Optional.ofNullable(aborted.get(offset));
         if (item.isPresent()) {

@@ -22,9 +22,8 @@ record CompactionPassStart(long mapTo, long next, Set<Long> openProducers, boole
      * Returns where to continue the unfinished pass of an earlier run. If no pass is unfinished, returns where to start
      * a new pass.
      *
-     * <p>A continued pass must not read keys at later offsets than the earlier run. The earlier run did not know the
-     * keys at later offsets when it removed outdated records. So older records with these keys may still exist in the
-     * segments that it has already handled.
+     * <p>A continued pass must not read keys beyond the offset where the earlier run stopped reading. The segments that
+     * are already rewritten may still contain older records with those keys.
      *
      * @param cursor the saved progress of the earlier run; ignored if another pass was completed since then
      */

@@ -79,8 +79,8 @@ final class KeyOffsetTable {
     }
 
     /**
-     * Returns the position in {@link #table} where the slot of this key begins. If the key is not in the table, returns
-     * the position of an empty slot for it. Also writes the key's hash into {@link #hash}.
+     * Returns the index in {@link #table} where the slot of this key begins. If the key is not in the table, returns
+     * the index of an empty slot for it. Also writes the key's hash into {@link #hash}.
      */
     private int slotOf(Bytes key) {
         digest.update(key.asByteBuffer());

@@ -36,10 +36,7 @@ final class UncompactedKeys {
         return isFull;
     }
 
-    /**
-     * Returns the offset at which the map ends. The map contains the keys of all records that are below this offset and
-     * not compacted yet.
-     */
+    /** Returns the offset up to which the map covers the uncompacted records, exclusive. */
     long end() {
         return end;
     }

@@ -103,8 +103,8 @@ final class DeadLetters {
     }
 
     /**
-     * Converts a dead letter back to the record that the function has got first, with its original topic, partition,
-     * offset and headers.
+     * Converts a dead letter back to the record that was first sent to the function, with its original topic,
+     * partition, offset and headers.
      */
     static DeliveredRecord restored(DeliveredRecord letter) {
         StoredRecord record = letter.record();

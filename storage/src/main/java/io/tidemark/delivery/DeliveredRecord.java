@@ -10,8 +10,8 @@ import java.util.Optional;
 /**
  * A record that is delivered to the function of a subscription.
  *
- * @param source the partition that the event contains. For a dead letter that is sent again, this is the partition from
- *     which the record came originally.
+ * @param source the partition that is reported to the function. For a dead letter that is sent again, this is the
+ *     partition from which the record came originally.
  * @param sourceOffset the offset in {@code source}
  * @param record the record in the log that is being delivered
  */
@@ -26,7 +26,7 @@ public record DeliveredRecord(
     /** Longest JSON escape of a character in the name of a header, such as {@code \}{@code u0001}. */
     private static final int NAME_CHAR_BYTES = 6;
 
-    /** Returns an upper limit for the size of this record in the JSON event. */
+    /** Returns an upper limit for the size of this record in the JSON payload that is sent to the function. */
     public long maxJsonBytes() {
         long bytes = FIELDS_BYTES + 2L * source.topic().value().length();
         bytes += base64Bytes(record.key()) + base64Bytes(record.value());

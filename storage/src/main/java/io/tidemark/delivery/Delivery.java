@@ -41,8 +41,8 @@ final class Delivery {
     static final Duration LEASE = DeliveryTarget.CALL_LIMIT.plusSeconds(30);
 
     /**
-     * Longest pause between two calls during which a run waits and keeps its lease. Before a longer pause, the run
-     * stores a reminder ({@link DeliveryNote}) and ends.
+     * Longest retry delay that a delivery run waits for while it keeps its lease. For a longer delay, the run stores a
+     * reminder ({@link DeliveryNote}) and ends.
      */
     private static final Duration MAX_PAUSE = Duration.ofSeconds(5);
 
@@ -92,8 +92,8 @@ final class Delivery {
             return;
         }
         if (subscription.get().paused()) {
-            // pause the cursor like its subscription. It is still active if the partition was added while the user
-            // paused the subscription
+            // The subscription is paused, so pause its cursor too. The cursor can still be active if the partition was
+            // added while the user paused the subscription.
             SubscriptionCursor paused =
                     cursor.get().with(State.PAUSED, cursor.get().attempts());
             subscriptions.replace(id, cursor, paused);
@@ -148,7 +148,8 @@ final class Delivery {
         }
 
         /**
-         * Sends the next records to the function, and returns the new cursor. Returns empty if this run must end.
+         * Sends the next records to the function, and returns the new cursor. Returns empty if delivery must stop for
+         * now.
          *
          * @param cursor the cursor as it was last read; another process may have changed it since
          */
@@ -260,7 +261,7 @@ final class Delivery {
         }
 
         /**
-         * Stores the new cursor. Keeps the lease if this run can soon deliver more records. If a longer pause is needed
+         * Stores the new cursor. Keeps the lease if more records can be delivered soon. If a longer pause is needed
          * first, stores a reminder, so that a new run starts after the pause.
          */
         private Optional<SubscriptionCursor> goOn(
@@ -274,8 +275,8 @@ final class Delivery {
         }
 
         /**
-         * Ends this run: removes its lease from the cursor, and returns empty. If another process changes the cursor
-         * first, returns the changed cursor, and the run continues with that.
+         * Releases the lease, and returns empty to stop delivery. If another process has changed the cursor first,
+         * returns that cursor, and delivery continues with it.
          */
         private Optional<SubscriptionCursor> ended(SubscriptionCursor cursor) {
             boolean hasLease =

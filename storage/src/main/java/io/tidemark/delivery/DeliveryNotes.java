@@ -9,8 +9,8 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * Stores and reads reminders to check subscriptions for undelivered records. A process does not store the same reminder
- * twice, because no process deletes a reminder before it is due. Thread-safe.
+ * Stores and reads reminders to check subscriptions for undelivered records. A process skips reminders that it has
+ * already stored. This is safe, because a reminder is never deleted before it is due. Thread-safe.
  */
 final class DeliveryNotes {
     private static final int MAX_REMEMBERED = 10_000;
@@ -24,9 +24,8 @@ final class DeliveryNotes {
     }
 
     /**
-     * Stores a reminder for a run that is being started now. If the run is lost, the reminder starts it again after one
-     * to two minutes. By then, the first run cannot start any more, because Lambda drops an asynchronous call after one
-     * minute.
+     * Stores a reminder that restarts a delivery after one to two minutes, in case its start request is lost. The first
+     * request cannot arrive after that, because Lambda drops an asynchronous call after one minute.
      */
     void putForStart(SubscribedPartition partition, Instant now) {
         put(DeliveryNote.notBefore(now.plus(DeliveryNote.STEP), partition), now);

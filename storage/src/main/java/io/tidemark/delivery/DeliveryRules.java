@@ -29,8 +29,8 @@ record DeliveryRules(Subscription subscription) {
     static final Duration WAITING_PAUSE = Duration.ofMinutes(15);
 
     /**
-     * Pauses before a record is sent again, after its first, second, … failure of a record. The last pause is also used
-     * after all later failures.
+     * Retry delays after the first, second, … failure of a record. The last delay is also used after all later
+     * failures.
      */
     private static final List<Duration> PAUSES = List.of(
             Duration.ofSeconds(1),
@@ -67,8 +67,8 @@ record DeliveryRules(Subscription subscription) {
     }
 
     /**
-     * Decides what to do with a record that does not fit into an event. The function has not failed, so this dead
-     * letter does not count for {@link #MAX_DEAD_IN_A_ROW}.
+     * Decides what to do with a record that is too large to send to the function. The function has not failed, so this
+     * dead letter does not count for {@link #MAX_DEAD_IN_A_ROW}.
      */
     Decision forTooLarge(SubscriptionCursor cursor, DeliveredRecord record, Instant now) {
         String error = "the record at offset " + record.record().offset() + " is too large for an event";

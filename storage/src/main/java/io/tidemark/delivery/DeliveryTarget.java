@@ -16,7 +16,7 @@ public interface DeliveryTarget {
      */
     Duration CALL_TIMEOUT = CALL_LIMIT.plusSeconds(10);
 
-    /** Maximum size of an event in JSON. Lambda has the same limit. */
+    /** Maximum size of the JSON payload of one function call. Lambda has the same limit. */
     int MAX_EVENT_BYTES = 6 * 1024 * 1024;
 
     /**
@@ -35,7 +35,7 @@ public interface DeliveryTarget {
         /**
          * The function has failed.
          *
-         * @param firstFailed position of the first record that was not handled; empty if the function does not say it
+         * @param firstFailed index of the first failed record in the list that was sent; empty if unknown
          */
         record Failed(Optional<Integer> firstFailed, String error) implements Answer {}
 

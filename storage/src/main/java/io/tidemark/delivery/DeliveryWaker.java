@@ -69,7 +69,7 @@ final class DeliveryWaker {
         Instant now = environment.clock().instant();
         boolean isLeased = leaseEnd(cursor).isAfter(now);
         if (!isLeased && cursor.attempts().notBefore().isAfter(now)) {
-            // start no run during a pause, because a reminder for the end of the pause is already stored
+            // do not start delivery during a retry delay: a stored reminder starts it when the delay ends
             return;
         }
         notes.putForStart(id, now);

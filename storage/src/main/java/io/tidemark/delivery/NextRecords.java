@@ -17,17 +17,17 @@ import java.util.Optional;
  * @param records empty if the offsets up to {@code end} have no committed records
  * @param end the offset after these records. Delivery continues there.
  * @param stable the offset at which delivery must stop for now, because later records are not committed yet
- * @param isTooLarge true if the only record does not fit into an event
+ * @param isTooLarge true if the only record is too large to send to the function
  */
 record NextRecords(List<DeliveredRecord> records, long end, long stable, boolean isTooLarge) {
-    /** Space that is reserved for the parts of the event other than records. */
+    /** Bytes of the function's JSON payload that are reserved for everything except the records. */
     private static final int ENVELOPE_BYTES = 1_000;
 
     NextRecords {
         records = List.copyOf(records);
     }
 
-    /** Chooses the records for the next call: as many as the subscription allows and as fit into an event. */
+    /** Chooses the records for the next call: as many as the subscription allows and as fit into the payload. */
     static NextRecords of(
             Subscription subscription, TopicPartition partition, SubscriptionCursor cursor, FetchedBatches fetched) {
         long stable = Math.min(fetched.lastStableOffset(), cursor.until().orElse(Long.MAX_VALUE));
@@ -44,7 +44,7 @@ record NextRecords(List<DeliveredRecord> records, long end, long stable, boolean
         return new NextRecords(collector.records, end, stable, collector.isTooLarge);
     }
 
-    /** Collects records until the event is full. */
+    /** Collects records until the payload of the function call is full. */
     private static final class Collector implements StoredBatch.RecordSink {
         private final boolean restoresSource;
         private final TopicPartition partition;

@@ -23,7 +23,7 @@ public record SubscriptionStatus(Subscription subscription, List<Progress> parti
         partitions = List.copyOf(partitions);
     }
 
-    /** Returns PAUSED if a user has paused the subscription, and WAITING if at least one partition waits. */
+    /** Returns PAUSED if a user has paused the subscription, and WAITING if a partition is blocked by failures. */
     public State state() {
         if (subscription.paused()) {
             return State.PAUSED;

@@ -306,7 +306,7 @@ public final class Subscriptions {
         waker.wake(partitions, start);
     }
 
-    /** Starts delivery again where a run was lost, or where a pause is over. Call this every minute. */
+    /** Restarts deliveries that crashed, never started, or have finished their retry delay. Call this every minute. */
     public void wakeDue(Consumer<SubscribedPartition> start) {
         waker.wakeDue(start);
     }

@@ -24,8 +24,8 @@ import java.util.List;
  *       the producer id and the epoch of the marker.
  *   <li>1 byte: the kind. The kinds are: 0 batch without transaction, 1 transactional batch, 2 commit marker, 3 abort
  *       marker. If the topic uses LogAppendTime: 4 commit marker, 5 abort marker.
- *   <li>four numbers of variable length: position, size, last offset delta, and the largest record timestamp minus the
- *       time in the first 6 bytes.
+ *   <li>four numbers of variable length: byte position in the object, size, last offset delta, and the largest record
+ *       timestamp minus the time in the first 6 bytes.
  * </ol>
  */
 public sealed interface BatchReference {
@@ -43,7 +43,7 @@ public sealed interface BatchReference {
     long maxTimestampMs();
 
     /**
-     * The reference to a batch that is stored in a batch object.
+     * The reference to a batch in a batch object: the object that a produce request has uploaded.
      *
      * @param position where the batch begins in the object, in bytes
      */

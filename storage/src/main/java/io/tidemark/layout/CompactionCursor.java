@@ -28,11 +28,11 @@ import java.util.TreeSet;
  * <p>A run continues the compaction only if {@code cleaned} is the same in the cursor and in the head. Otherwise it
  * starts a new compaction. So a lost or outdated cursor does no harm.
  *
- * @param cleaned the value of {@code cleaned} in the head when the compaction started
+ * @param cleaned the offset below which the log was already compacted when this compaction started
  * @param mappedTo the compaction has read the keys of all records from {@code cleaned} to this offset, exclusive
  * @param next the offset at which the compaction continues. All segments below it are already compacted.
  * @param producers the ids of the producers whose transaction begins below {@code next} and ends at or above it. At
- *     most 1,000, as in a head.
+ *     most 1,000, the limit for open transactions in a partition.
  */
 public record CompactionCursor(long cleaned, long mappedTo, long next, Set<Long> producers) {
     private static final String SORT_KEY = "C";

@@ -51,7 +51,7 @@ public record DeliveryNote(Instant at, SubscribedPartition partition) {
                         partition.subscription().value()));
     }
 
-    /** Returns the item without any values of the reminder, because the item's key already contains them. */
+    /** Returns an item with only the layout version. All values of the reminder are in the key. */
     public Item encode() {
         return new ItemBuilder().build();
     }

@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class LastMaintenanceRun {
     /**
-     * Minimum time between two writes of the start time to the store. So the stored time can be too old by this
-     * duration. After a restart, the first reported time between two runs is then too long.
+     * Minimum time between two writes of the start time to the store. A restarted process can overestimate the time
+     * since the last maintenance run by up to this duration.
      */
     static final Duration STORE_INTERVAL = Duration.ofMinutes(10);
 
@@ -39,7 +39,7 @@ public final class LastMaintenanceRun {
     }
 
     /**
-     * Remembers the start of this run, and returns the time since the start of the previous run.
+     * Remembers that a maintenance run starts now, and returns the time since the start of the previous run.
      *
      * <p>Returns empty if the start of the previous run is unknown: in the very first run, or if the store fails. A
      * failure of the store does not make the run fail.

@@ -32,7 +32,7 @@ import java.util.Optional;
 public record LogSegment(
         long beginOffset, long lastOffset, ObjectId object, long sizeBytes, long newestObjectMs, List<Block> blocks)
         implements LogPart {
-    /** Maximum size of the segments that a merge writes. */
+    /** Maximum size of a new segment, which maintenance builds by merging batches. */
     public static final int MAX_SIZE_BYTES = 128 << 20;
 
     /**

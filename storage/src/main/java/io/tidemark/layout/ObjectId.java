@@ -52,8 +52,8 @@ public record ObjectId(Bytes bytes) {
     }
 
     /**
-     * Returns the id for a batch object of this size. If the object is small, the returned id has the highest bit set.
-     * Use only the returned id for the object and for references to it.
+     * Returns this id, marked as small (highest bit set) if an object of this size belongs in the table. Use only the
+     * returned id for the object and for references to it.
      */
     public ObjectId forSize(int sizeBytes) {
         if (sizeBytes > SmallObjectItem.MAX_SIZE_BYTES) {
@@ -110,7 +110,7 @@ public record ObjectId(Bytes bytes) {
         return slicePrefix(slice()) + "/" + ulid();
     }
 
-    /** Returns the number of the slice that this id belongs to, from 0 to {@link #SLICES} - 1. */
+    /** Returns the slice (the key prefix) of this id, as a number from 0 to {@link #SLICES} - 1. */
     public int slice() {
         return Byte.toUnsignedInt(bytes.at(SIZE_BYTES - 1));
     }

@@ -48,8 +48,8 @@ public record OrphanSweepCursor(Instant begunAt, int fromSlice, int toSlice, Str
     }
 
     /**
-     * Returns a cursor with a smaller group of slices, which ends before {@code slice}. Call this if the ids of all
-     * objects in use do not fit into memory.
+     * Returns a cursor whose current group of key prefixes (slices) ends before {@code slice}. Call this if the ids of
+     * all objects in use do not fit into memory.
      */
     public OrphanSweepCursor narrowedTo(int slice) {
         return new OrphanSweepCursor(begunAt, fromSlice, slice, after, done);
@@ -60,8 +60,8 @@ public record OrphanSweepCursor(Instant begunAt, int fromSlice, int toSlice, Str
     }
 
     /**
-     * Returns the next cursor after all objects of the current group of slices were checked. It begins with the next
-     * slice, or says that the sweep has finished.
+     * Returns the cursor for the key prefixes (slices) after the current group. If none are left, the returned cursor
+     * says that the sweep has finished.
      */
     public OrphanSweepCursor afterGroup() {
         return toSlice == ObjectId.SLICES

@@ -29,7 +29,7 @@ public record ParkedProducer(long producerId, ProducerState state, Instant parke
         return new ItemKey(PartitionItemKeys.partitionKey(partition), PREFIX + PartitionItemKeys.sortable(producerId));
     }
 
-    /** Returns the query for all parked producers of a partition. */
+    /** Returns the query for all idle producers that were moved out of this partition's head. */
     public static ItemRangeQuery range(PartitionId partition, int limit) {
         return ItemRangeQuery.ascending(
                 PartitionItemKeys.partitionKey(partition),

@@ -18,7 +18,7 @@ import java.util.Optional;
  *
  * @param tail references to the newest batches, in offset order and without gaps. The first of these batches begins at
  *     {@link Offsets#sealed}.
- * @param guards numbers that reject outdated appends
+ * @param guards fencing values, which make outdated appends fail
  * @param sizeBytes upper limit for the total size of all batches. The batches can be smaller, because compaction does
  *     not reduce this value.
  * @param producers the state of each idempotent producer, by producer id
@@ -48,8 +48,8 @@ public record PartitionHead(
 
     /**
      * This attribute has the value {@link #PUSHED} if the partition has ever had a subscription. DynamoDB Streams
-     * reports each change of a head with this attribute, which starts the delivery of records. A filter removes the
-     * changes of all other items.
+     * reports each change of a head with this attribute, which starts the delivery of records. Changes of all other
+     * items are filtered out of the stream.
      */
     public static final ItemValuePath PUSH = ItemValuePath.of("push");
 
@@ -85,20 +85,20 @@ public record PartitionHead(
     public record SealedMax(long maxTimestampMs, long indexVersion, long since) {}
 
     /**
-     * Numbers that reject outdated appends. They never decrease. Each append states the highest value that it accepts.
-     * If the head already contains a higher value, the append is rejected.
+     * Fencing values, which make outdated appends fail. The numbers never decrease. Each append states the highest
+     * value that it accepts. If the head already contains a higher value, the append is rejected.
      *
      * @param floorMs a time in epoch milliseconds. Batch objects that are older than this time can no longer be
-     *     committed, because a sweep may have deleted them.
+     *     committed, because maintenance may have deleted them as orphans.
      * @param turn a counter. Adding 1 rejects all appends that were planned with the old value. This is needed, for
      *     example, if the reply to an append was lost and the append may still arrive.
-     * @param parked an offset above the newest batch of every {@link ParkedProducer} of this partition; 0 if no
-     *     producer was ever parked
+     * @param parked an offset above the newest batch of every {@link ParkedProducer} of this partition; 0 if no idle
+     *     producer was ever moved out of the head
      * @param lead a text that identifies the leader: the only server that may append. Each new leader writes a text
      *     that was never used before. Empty for the topics of clients, which have no leader.
      */
     public record Guards(long floorMs, long turn, long parked, Optional<String> lead) {
-        /** Creates the guards of a partition without a leader. */
+        /** Creates the fencing values of a partition without a leader. */
         public Guards(long floorMs, long turn, long parked) {
             this(floorMs, turn, parked, Optional.empty());
         }
@@ -142,17 +142,12 @@ public record PartitionHead(
         return ProducerStateCodec.newestOffset(producerId);
     }
 
-    /**
-     * Returns the path of a map entry in the head item. The entry contains the first offset of this open transaction.
-     */
+    /** Returns where the head item stores the first offset of this open transaction. */
     public static ItemValuePath openTransaction(ProducerTransaction transaction) {
         return OpenTransactions.openPath(transaction);
     }
 
-    /**
-     * Returns the path of a map entry in the head item. The entry contains the offset of this transaction's abort
-     * marker, and exists only until the abort is complete.
-     */
+    /** Returns where the head item stores the offset of this transaction's abort marker until the abort is complete. */
     public static ItemValuePath abortingTransaction(ProducerTransaction transaction) {
         return OpenTransactions.abortingPath(transaction);
     }

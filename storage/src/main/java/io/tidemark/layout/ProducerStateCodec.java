@@ -16,7 +16,7 @@ import java.util.Optional;
 
 /**
  * Encodes and decodes the idempotent producers of a head. The head stores them in two maps. Their keys are the producer
- * ids in base 64. This keeps the head small, because each append pays for its size.
+ * ids in base 64. Short keys save money, because DynamoDB charges each append by the size of the head.
  *
  * <p>The map {@code px} contains the values that are known before an append: epoch, next sequence, minute of the last
  * append, and the last batches. The map {@code po} contains the base offset of the newest batch. An append does not

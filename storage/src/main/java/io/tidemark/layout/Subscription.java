@@ -67,7 +67,7 @@ public record Subscription(
         return key(topicId, name);
     }
 
-    /** Returns the query for the subscriptions of a topic. If the topic is empty, all subscriptions are found. */
+    /** Returns the query for the subscriptions of a topic. If no topic is given, the query covers all topics. */
     public static ItemRangeQuery range(Optional<TopicId> topic, int limit) {
         String prefix = topic.map(id -> id + SEPARATOR).orElse("");
         return ItemRangeQuery.ascending(PARTITION_KEY, prefix + LOWEST, prefix + HIGHEST, limit);

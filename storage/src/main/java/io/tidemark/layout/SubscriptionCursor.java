@@ -23,7 +23,7 @@ import java.util.Optional;
  *
  * @param subscription the {@link Subscription#stamp} of the subscription. A cursor with another stamp is an orphan.
  * @param next the offset at which delivery continues
- * @param lease the run that delivers records now, if any
+ * @param lease the lease of the worker that is delivering records now, if any
  * @param until delivery ends before this offset; empty if it never ends
  * @param revision a new random number for each change
  */
@@ -70,15 +70,15 @@ public record SubscriptionCursor(
     }
 
     /**
-     * The right to deliver records.
+     * A lock that expires. Only its holder may deliver the records of this subscription and partition.
      *
-     * @param holder a random number of the run that has the lease
+     * @param holder the random id of the delivery worker that holds the lease
      * @param end when the lease expires, with millisecond precision
      */
     public record Lease(long holder, Instant end) {}
 
     /**
-     * The failed calls for the next record, and the limits for its next call.
+     * Retry state: how often calls of the subscribed function have failed, and the limits for the next call.
      *
      * @param batchSize maximum number of records in the next call; 0 if only the subscription limits it
      * @param tries how often the function has failed because of the next record
@@ -101,8 +101,9 @@ public record SubscriptionCursor(
     public record Totals(long skipped, long deadLetters) {}
 
     /**
-     * Returns the cursor of a new subscription, which begins at the offset {@code next}. If the subscription sends dead
-     * letters again, delivery also ends at this offset. Each new request to send dead letters raises this end.
+     * Returns the cursor of a new subscription, which begins at the offset {@code next}. A subscription that resends
+     * dead letters starts with nothing to deliver: {@code until} equals {@code next}. Each request to resend them
+     * raises {@code until}.
      */
     public static SubscriptionCursor first(Subscription subscription, long next) {
         return new SubscriptionCursor(
@@ -140,7 +141,7 @@ public record SubscriptionCursor(
         return Math.min(head.lastStableOffset(), until.orElse(Long.MAX_VALUE));
     }
 
-    /** Returns whether a run other than {@code holder} has a lease that has not expired. */
+    /** Returns whether a delivery worker other than {@code holder} has a lease that has not expired. */
     public boolean isLeasedToOther(long holder, Instant now) {
         return lease.filter(held -> held.holder() != holder && held.end().isAfter(now))
                 .isPresent();

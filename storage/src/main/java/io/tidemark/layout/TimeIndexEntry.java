@@ -63,8 +63,8 @@ public record TimeIndexEntry(long timestampMs, long offset, long previousMaxMs, 
     }
 
     /**
-     * Returns the queries for the entries of all index versions except this one. There are two queries: for the keys
-     * before this version, and for the keys after it.
+     * Returns the queries for the time-index entries of all versions except the given one. There are two queries: for
+     * the keys before this version, and for the keys after it.
      */
     public static List<ItemRangeQuery> ofOtherVersions(PartitionId partition, long indexVersion, int limit) {
         String key = PartitionItemKeys.partitionKey(partition);

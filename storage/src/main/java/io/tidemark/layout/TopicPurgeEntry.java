@@ -36,7 +36,7 @@ public record TopicPurgeEntry(TopicId topic, TopicName name, int partitionCount,
     private static final ItemValuePath CAUSE = ItemValuePath.of("cause");
     private static final ItemValuePath SINCE = ItemValuePath.of("since");
 
-    /** Why the purge entry was written. The item contains the name of the constant in lower case. */
+    /** Why the topic may have orphaned items. The item contains the name of the constant in lower case. */
     public enum Cause {
         /**
          * A process is creating the topic, or has crashed while creating it. After the topic is created, the process
@@ -46,8 +46,8 @@ public record TopicPurgeEntry(TopicId topic, TopicName name, int partitionCount,
         /** The topic is being deleted. */
         DELETING,
         /**
-         * Maintenance has deleted all items of the topic id, at the time {@code since}. It will delete them once more
-         * later, because a very slow process may have written another item in the meantime.
+         * Maintenance has deleted all items of the topic id, at the time {@code since}. It repeats the cleanup later,
+         * because a very slow process may have written another item in the meantime.
          */
         PURGED;
 
@@ -57,8 +57,8 @@ public record TopicPurgeEntry(TopicId topic, TopicName name, int partitionCount,
     }
 
     /**
-     * Returns the entry that replaces this entry after maintenance has deleted all items of the topic id. The new entry
-     * has the cause {@link Cause#PURGED}, so maintenance deletes the items once more later.
+     * Returns the entry to store after all items of the topic were deleted. Its cause {@link Cause#PURGED} makes
+     * maintenance repeat the cleanup later.
      */
     public TopicPurgeEntry purgedAt(Instant time) {
         return new TopicPurgeEntry(topic, name, partitionCount, Cause.PURGED, time);
@@ -68,7 +68,7 @@ public record TopicPurgeEntry(TopicId topic, TopicName name, int partitionCount,
         return new ItemKey(PARTITION_KEY, SORT_PREFIX + topic);
     }
 
-    /** Returns the query for all purge entries, in the order of their topic ids. */
+    /** Returns the query for the entries of all topics that may have orphaned items, sorted by topic id. */
     public static ItemRangeQuery range(int limit) {
         return ItemRangeQuery.ascending(PARTITION_KEY, SORT_PREFIX, SORT_PREFIX + HIGHEST_SUFFIX, limit);
     }

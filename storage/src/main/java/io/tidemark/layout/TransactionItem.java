@@ -57,7 +57,7 @@ public record TransactionItem(
         return new TransactionItem(id, epoch, number, timeout, newState, changedAt, revision);
     }
 
-    /** Returns a copy with a new open transaction, which has the next number. */
+    /** Returns a copy in which a new transaction is open, and the transaction counter is one higher. */
     public TransactionItem withNext(TransactionState.Ongoing begun) {
         return new TransactionItem(id, next, number + 1, timeout, begun, changedAt, revision);
     }

@@ -91,8 +91,8 @@ record FetchReader(FetchRequest request, PartitionSnapshot snapshot) {
     }
 
     /**
-     * Chooses the spans to read. The first span is always read completely, because the requested offset can be anywhere
-     * in it. More spans are added up to the size limit.
+     * Chooses the spans (batches or segment blocks) to read. The first span is always read completely, because the
+     * requested offset can be anywhere in it. More spans are added up to the size limit.
      */
     private List<LogSpan> spansToRead(long from, long end) {
         List<LogSpan> chosen = new ArrayList<>();

@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param skipped steps that changed nothing, because another run or a client changed the same data first; the next run
  *     repeats these steps
  * @param failed steps that failed
- * @param swept result of the sweep, if it was due
+ * @param swept result of the deletion of unused objects; empty if it did not run
  * @param lags how late maintenance is
  */
 public record MaintenanceReport(

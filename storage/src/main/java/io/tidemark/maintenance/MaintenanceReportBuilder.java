@@ -57,8 +57,8 @@ final class MaintenanceReportBuilder {
     }
 
     /**
-     * Reports that a step could not write its changes, because the maintenance run was too old. The partition stays
-     * due, and the next run handles it.
+     * Reports that a step could not write its changes, because the maintenance run has passed its deadline. The
+     * partition stays due, and the next run handles it.
      */
     synchronized void tooOld(MaintenanceStepInput job, MaintenanceStepName step, RunTooOldException e) {
         LOG.warn(

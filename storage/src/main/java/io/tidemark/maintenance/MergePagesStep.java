@@ -135,8 +135,8 @@ final class MergePagesStep implements MaintenanceStep {
     }
 
     /**
-     * Returns the segment that another run has already stored for the same pages, but not committed in the head. This
-     * run then commits that segment, instead of writing a new one.
+     * Returns the segment that another merge has stored for the same pages, but not committed in the head. The caller
+     * commits that segment instead of writing a new one.
      */
     private Optional<LogSegment> readUncommitted(MaintenanceStepInput job) {
         ItemKey key = LogSegment.key(job.partition(), job.head().offsets().merged());

@@ -18,18 +18,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Maintenance step that moves idle producers out of the head, and deletes their items after a day. Thread-safe. */
+/**
+ * Maintenance step that parks idle producers: it moves their state from the head into separate items. It deletes these
+ * items after a day. Thread-safe.
+ */
 final class ParkProducersStep implements MaintenanceStep {
     /**
-     * The item of a parked producer is deleted after this time. Kafka forgets idle producers after the same time
-     * ({@code producer.id.expiration.ms}).
+     * How long the state of a producer is kept after it was moved out of the head. Kafka forgets idle producers after
+     * the same time ({@code producer.id.expiration.ms}).
      */
     static final Duration EXPIRATION = Duration.ofDays(1);
 
-    /**
-     * Minimum time between two reads of the parked producers of a partition. This saves reads, because a partition can
-     * have very many parked producers.
-     */
+    /** Minimum time between two scans of a partition for expired producer states. A scan can read very many items. */
     private static final Duration MIN_BETWEEN_READS = Duration.ofHours(1);
 
     private static final int ITEMS_PER_QUERY = 100;
@@ -74,8 +74,8 @@ final class ParkProducersStep implements MaintenanceStep {
     }
 
     /**
-     * Deletes the expired items of parked producers. Does nothing if the items were read a short time ago. Returns when
-     * to call this method again.
+     * Deletes expired producer states, unless the next scan for them is not due yet. Returns when to call this method
+     * again.
      */
     private Optional<Instant> deleteExpired(MaintenanceStepInput job) {
         Optional<Instant> next = nextReads.get(job.partition());
@@ -90,8 +90,8 @@ final class ParkProducersStep implements MaintenanceStep {
     }
 
     /**
-     * Deletes the expired items of parked producers, until the time of the run is over. Returns when the next item
-     * expires.
+     * Scans the producer states outside the head, and deletes the expired ones. Stops at the time limit of the
+     * maintenance run. Returns when the next state expires.
      */
     private Optional<Instant> readAndDelete(MaintenanceStepInput job) {
         Optional<Instant> next = Optional.empty();

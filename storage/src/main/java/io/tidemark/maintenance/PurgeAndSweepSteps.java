@@ -15,7 +15,10 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the two maintenance steps that do not belong to a single partition: the purge and the sweep. Thread-safe. */
+/**
+ * Runs the two maintenance steps that do not belong to a single partition. The purge deletes the items of deleted
+ * topics, and the sweep deletes unused objects. Thread-safe.
+ */
 final class PurgeAndSweepSteps {
     /**
      * Minimum time between two checks whether the purge or the sweep is due. This saves reads, because a maintenance

@@ -88,8 +88,8 @@ final class RetentionStep implements MaintenanceStep {
     }
 
     /**
-     * Returns when a part of the log becomes older than {@code retention.ms} allows. Returns empty if this time is too
-     * large for a {@code long}.
+     * Returns when a segment, page or batch becomes older than {@code retention.ms} allows. Returns empty if this time
+     * is too large for a {@code long}.
      */
     private static Optional<Instant> expiry(LogPart part, Duration limit) {
         try {
@@ -100,8 +100,8 @@ final class RetentionStep implements MaintenanceStep {
     }
 
     /**
-     * Returns the timestamp that decides how old a part of the log is: its largest record timestamp. If no record has a
-     * timestamp, returns the time when the newest batch was stored.
+     * Returns the timestamp that decides how old a segment, page or batch is: its largest record timestamp. If no
+     * record has a timestamp, returns the time when the newest batch was stored.
      */
     private static long timeMs(LogPart part) {
         return part.maxTimestampMs() == LogPart.NO_TIMESTAMP ? part.newestObjectMs() : part.maxTimestampMs();
@@ -122,8 +122,8 @@ final class RetentionStep implements MaintenanceStep {
      * Deletes the oldest parts of the log, as long as the remaining parts have at least {@code limitBytes}. Also
      * corrects the log size in the head.
      *
-     * <p>The size in the head can be too large, but never too small. So if even this size is too small to delete the
-     * first part, the other parts are not read.
+     * <p>The size in the head can be too large, but never too small. So if the oldest part must stay even with that
+     * size, the other parts are not read.
      */
     private MaintenanceStepResult deleteBySize(MaintenanceStepInput job, long limitBytes, Optional<Instant> next) {
         PartitionHead head = job.head();

@@ -8,7 +8,8 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * Maintenance step that seals the tail of a partition with few appends, so that its batches can be merged. Thread-safe.
+ * Maintenance step that seals tails that fill too slowly, so that their batches can be merged into segments.
+ * Thread-safe.
  */
 final class SealTailStep implements MaintenanceStep {
     /**

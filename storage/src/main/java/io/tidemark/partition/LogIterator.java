@@ -42,8 +42,8 @@ public final class LogIterator<T extends LogPart> implements Iterator<T> {
     private boolean readsAhead;
 
     /**
-     * Says where to read which offsets: from {@code from} to {@code merged} in segments, then up to {@code sealed} in
-     * pages, then up to {@code end} in the tail.
+     * Offset ranges of the log parts. Segments cover {@code from} to {@code merged}, pages continue up to
+     * {@code sealed}, and the tail up to {@code end}.
      */
     private record Bounds(long from, long merged, long sealed, long end) {}
 
@@ -72,8 +72,8 @@ public final class LogIterator<T extends LogPart> implements Iterator<T> {
     }
 
     /**
-     * Returns this iterator, after changing its first query: the query reads many pages instead of one item, if the
-     * pages begin exactly at the requested offset. This saves a query for callers that need more than one page.
+     * Turns on read-ahead, and returns this iterator. If the pages begin exactly at the requested offset, the first
+     * query then reads many pages instead of one. This saves a query for callers that need several pages.
      */
     LogIterator<T> readingAhead() {
         readsAhead = true;

@@ -38,8 +38,8 @@ final class MaintenanceScheduler {
     }
 
     /**
-     * Writes a due entry, so that maintenance checks this partition. If the store does not answer, only logs a warning,
-     * because the daily sweep adds missing entries.
+     * Adds this partition to the maintenance queue. If the store does not answer, only logs a warning, because the
+     * daily sweep adds missing queue entries.
      */
     void schedule(TopicName topic, PartitionId partition) {
         Instant time = environment.clock().instant().plus(DELAY);

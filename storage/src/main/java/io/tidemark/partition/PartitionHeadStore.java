@@ -37,10 +37,10 @@ public final class PartitionHeadStore {
     /**
      * A head that this process has seen.
      *
-     * @param requestedAt the moment of the request that returned the head; see {@link PartitionHeadStore#nextMoment}
+     * @param requestedAt the logical time at which the head was requested; see {@link PartitionHeadStore#nextMoment}
      */
     public record CachedHead(PartitionHead head, long requestedAt) {
-        /** Returns whether the head contains all changes that were stored before this moment. */
+        /** Returns whether the head contains all changes that were stored before this logical time. */
         public boolean isNewerThan(long moment) {
             return requestedAt > moment;
         }
@@ -52,16 +52,16 @@ public final class PartitionHeadStore {
     }
 
     /**
-     * Returns a number for the current moment in this process. The number is higher than all numbers that were returned
-     * before, and does not depend on a clock.
+     * Returns the next moment: a logical time that orders events in this process. It comes from a counter, so each
+     * value is higher than all earlier ones.
      */
     public long nextMoment() {
         return moments.incrementAndGet();
     }
 
     /**
-     * Returns the highest floor of all heads that this process has seen, in epoch milliseconds. A partition rejects
-     * batch objects that are older than the floor in its head.
+     * Returns the highest cutoff time ("floor") in all heads that this process has seen, in epoch milliseconds. A
+     * partition rejects batch objects that were created before its cutoff time.
      */
     public long highestFloorMs() {
         return highestFloorMs.get();

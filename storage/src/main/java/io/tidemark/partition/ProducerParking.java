@@ -30,7 +30,7 @@ import java.util.concurrent.Executor;
  * clients get a new producer id at each start. Thread-safe.
  *
  * <p>A parked producer can append again. If an append does not find its producer in the head, it reads the producer's
- * item. The number {@link PartitionHead.Guards#parked} then shows whether the item was read too early.
+ * item. The number {@link PartitionHead.Guards#parked} then shows whether the item may have changed since it was read.
  */
 public final class ProducerParking {
     /** If the head has more than this number of producers, the idle producers are parked. */

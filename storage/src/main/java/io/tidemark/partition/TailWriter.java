@@ -127,7 +127,7 @@ public final class TailWriter {
     }
 
     /**
-     * Writes a due entry, so that maintenance checks this partition.
+     * Adds this partition to the maintenance queue.
      *
      * <p>Also call this method before you raise the log start. Otherwise, maintenance would not delete the old data
      * until much later, if no append follows.

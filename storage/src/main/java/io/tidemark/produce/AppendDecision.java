@@ -24,9 +24,8 @@ sealed interface AppendDecision {
     int MAX_PRODUCERS = 1_000;
 
     /**
-     * Answer to a batch whose sequence number was already used in an earlier transaction. The batch is either a late
-     * copy of the earlier batch, or a new batch. Only a new batch is sent again by the client, so the second time it is
-     * appended.
+     * Retriable error for a batch whose sequence number was already used in an earlier transaction. The batch may be
+     * new, or a delayed duplicate. The client retries only a new batch, so the retry is accepted.
      */
     KafkaErrorDetails USED_SEQUENCE = new KafkaErrorDetails(
             KafkaError.NOT_LEADER_OR_FOLLOWER,
@@ -89,13 +88,13 @@ sealed interface AppendDecision {
         PARKED_STATE,
         /** Tell the coordinator that the transaction writes to this partition. */
         TRANSACTION,
-        /** Store the batch again, because its object is so old that a sweep may have deleted it. */
+        /** Store the batch again, because its object is so old that maintenance may have deleted it as an orphan. */
         NEW_OBJECT,
         /** Move idle producers out of the head, because it contains too many. */
         FEWER_PRODUCERS
     }
 
-    /** Decides what to do next with a batch. Rejects it only if the head is newer than the request. */
+    /** Decides what to do next with a batch. Rejects it only if the head was read after the request arrived. */
     static AppendDecision decide(CachedHead seen, PendingBatch batch) {
         boolean hasOtherLeader = batch.lead().isPresent()
                 && !batch.lead().equals(seen.head().guards().lead());

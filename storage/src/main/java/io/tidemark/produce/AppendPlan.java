@@ -21,8 +21,8 @@ import java.util.Optional;
 /**
  * Collects the batches that one head update appends. Used by one thread.
  *
- * <p>Several of them can come from one producer. Each batch is checked against the head as the earlier batches of its
- * producer will change it.
+ * <p>Several of them can come from one producer. Each batch is checked as if the earlier batches of its producer were
+ * already appended.
  */
 final class AppendPlan {
     private final CachedHead seen;
@@ -70,7 +70,8 @@ final class AppendPlan {
     }
 
     /**
-     * Returns whether the tail, the update or the producer has reached its limit. The batch then needs another update.
+     * Returns whether the batch must wait for the next head update. The limits are the tail length, the batches per
+     * update, and the batches per producer.
      */
     boolean isFullFor(PendingBatch batch) {
         return batches.size() == room
@@ -128,8 +129,8 @@ final class AppendPlan {
                 .setFrom(PartitionHead.producerOffset(id), PartitionHead.HIGH, newest.offsetsBefore()));
         long high = seen.head().offsets().high();
         if (mayBeParked) {
-            // The update must fail if one of these producers was parked after this head was read. In this case, the
-            // number "parked" is above the high watermark of this head.
+            // The update must fail if one of these producers was parked (moved out of the head) after this head was
+            // read. Parking raises the head field "parked" above the high watermark that was read.
             update.when(ItemCondition.atMost(PartitionHead.PARKED, high));
         }
         if (needsExactOffsets) {
@@ -137,7 +138,7 @@ final class AppendPlan {
             // update too, their offsets are known only if no other process has appended since this head was read.
             update.when(ItemCondition.atMost(PartitionHead.HIGH, high));
         }
-        // all batches of an internal topic have the same leader here, because each was compared with this head
+        // the first batch is enough: all batches were checked against this head, so they have the same leader
         batches.get(0)
                 .lead()
                 .ifPresent(lead -> update.when(ItemCondition.equal(PartitionHead.LEAD, ItemValue.of(lead))));

@@ -53,7 +53,7 @@ final class AppendStages {
             "This partition has " + AppendDecision.MAX_PRODUCERS + " producers with open transactions, which is the"
                     + " limit. Try again when some of them have ended, or use fewer producers.");
 
-    /** Maximum number of decisions about one batch. A new decision is needed, for example, if the head has changed. */
+    /** Maximum number of times that one batch is checked. A check is repeated, for example, if the head has changed. */
     private static final int MAX_DECISIONS = 20;
 
     private static final int MAX_USED_SEQUENCES = 1_000;
@@ -232,8 +232,8 @@ final class AppendStages {
     }
 
     /**
-     * Tries once to append the stored batches that belong to the partition of the first one. The threads of their
-     * requests handle all batches that have no answer after this.
+     * Tries once to append the batches that have the same partition as the first batch. Each batch that gets no answer
+     * here is left to the thread of its own request.
      */
     private void appendTogether(List<PendingBatch> stored) {
         PartitionId partition = stored.get(0).partition();
@@ -246,7 +246,7 @@ final class AppendStages {
         }
     }
 
-    /** Handles the outcome of one of several batches. An error must not reach the other batches. */
+    /** Handles the outcome of one batch of a group. Catches errors, so that the other batches are not affected. */
     private void handleWithoutRetry(PendingBatch batch, Supplier<Outcome> outcome) {
         try {
             batch.guard(() -> {
@@ -262,7 +262,7 @@ final class AppendStages {
         }
     }
 
-    /** Commits batches of one partition together. The first one that needs a retry goes alone, before the rest. */
+    /** Commits batches of one partition together. If some need a retry, retries the first alone, and then the rest. */
     private void commit(List<PendingBatch> batches) {
         for (PendingBatch batch : batches) {
             batch.place().ifPresent(place -> place.followPrevious(environment.sleeper()::await));
@@ -319,8 +319,8 @@ final class AppendStages {
     }
 
     /**
-     * Schedules maintenance, and seals the tail if it is full. If one head update has appended several batches, does this
-     * only for the first of them.
+     * Schedules maintenance, and seals the tail if it is long. If one head update has appended several batches, does
+     * this only for the first of them.
      */
     private void finishAppend(Outcome.Appended appended, PendingBatch batch) {
         if (appended.added() == 0) {

@@ -26,8 +26,8 @@ final class ArrivalOrder {
     private record Sender(PartitionId partition, Object id) {}
 
     /**
-     * Gives each batch a place behind the earlier batches of its producer. All batches of a request get their places at
-     * once, because two requests could otherwise wait for each other.
+     * Adds each batch to the end of its producer's queue. Adds all batches of a request atomically, because two
+     * requests could otherwise wait for each other.
      *
      * @param source the source of the request, such as a connection. Its batches keep their order even without a
      *     producer id. If it is empty, such batches have no order.
@@ -54,14 +54,14 @@ final class ArrivalOrder {
     }
 
     /**
-     * Shows the next batch of a sender what has happened to this batch.
+     * Progress of one batch. The next batch of the same sender waits for these futures.
      *
      * @param ready completes when the batch is ready for its head update, or has its answer
      * @param end completes when the batch has its answer. Contains the error if the client will send the batch again.
      */
     private record Progress(CompletableFuture<Boolean> ready, CompletableFuture<Optional<KafkaErrorDetails>> end) {}
 
-    /** The place of one batch in the order of its sender. */
+    /** The entry of one batch in the queue of its sender. */
     final class Place {
         private final Sender sender;
         private final Optional<Progress> previous;
@@ -78,8 +78,8 @@ final class ArrivalOrder {
         }
 
         /**
-         * Returns whether one head update can append this batch after these batches. For this, the previous batch of
-         * the sender must be one of them, or must have an answer and need no retry.
+         * Returns whether this batch may follow {@code batches} in the same head update. The sender's previous batch
+         * must be in that list, or must have finished without a retriable error.
          */
         boolean mayFollow(List<PendingBatch> batches) {
             if (isFirst()) {
@@ -115,7 +115,7 @@ final class ArrivalOrder {
             if (isFirst()) {
                 remove(this);
             } else {
-                // As long as an earlier batch is pending, the next one must find this place.
+                // Stay in the queue until the previous batch ends, so that a new batch cannot overtake it.
                 CompletableFuture<?> unused = previous.get().end().whenComplete((error, failure) -> remove(this));
             }
             own.ready().complete(true);

@@ -47,8 +47,8 @@ final class BatchObjectWriter {
     private final GroupCommit<List<PendingBatch>, Optional<KafkaErrorDetails>> puts;
 
     /**
-     * @param appendTogether gets the batches of an object that several requests share, after a local store has stored
-     *     the object. It can append them, so that the threads of these requests do not have to wait a second time.
+     * @param appendTogether called after a local store has written an object with batches of several requests. It can
+     *     append these batches at once, so that the request threads do not wait a second time.
      */
     BatchObjectWriter(
             ObjectStore objects,
@@ -67,8 +67,8 @@ final class BatchObjectWriter {
     }
 
     /**
-     * Stores batches in one object, and sets the reference of each batch. If this fails, returns the
-     * error. If the object was written despite the error, a sweep deletes it later.
+     * Stores batches in one object, and sets the reference of each batch. If this fails, returns the error. If the
+     * object was written despite the error, maintenance deletes it later.
      */
     Optional<KafkaErrorDetails> store(List<PendingBatch> batches) {
         return puts.run(batches);

@@ -119,8 +119,8 @@ final class GroupAppend {
     }
 
     /**
-     * Tries to append batches of one partition with a single head update. Does not wait for other groups. Returns the
-     * outcomes of the batches that have one. All other batches are not in the log.
+     * Tries to append batches of one partition with a single head update. Does not wait for other groups. A batch that
+     * is missing from the result was not appended.
      */
     Map<PendingBatch, Supplier<Outcome>> tryOnce(List<PendingBatch> batches) {
         return new Group(batches.get(0).partition(), batches).run(1);
@@ -135,9 +135,9 @@ final class GroupAppend {
         private int fullTails;
 
         /**
-         * Maximum number of batches of one producer in a head update. The head remembers as many. If another process
-         * appends at the same time, an update with several batches of a producer fails. Then the next updates have only
-         * one, so that they cannot fail for this reason.
+         * Maximum number of batches of one producer in a head update. Starts at the number that the head keeps to
+         * detect duplicates. Drops to 1 after a conflict, because any concurrent append fails an update with several
+         * batches of one producer.
          */
         private int maxPerProducer = ProducerState.MAX_BATCHES;
 
@@ -146,7 +146,7 @@ final class GroupAppend {
             this.left = batches;
         }
 
-        /** Returns the outcomes of the batches that have one after this number of head updates. */
+        /** Tries at most {@code maxRounds} head updates. Returns the outcomes of the finished batches. */
         Map<PendingBatch, Supplier<Outcome>> run(int maxRounds) {
             try {
                 for (int round = 0; !left.isEmpty() && round < maxRounds && failures < MAX_FAILURES; round++) {

@@ -19,11 +19,11 @@ import java.util.Optional;
 /**
  * Finds out whether an append with a lost reply has taken effect. Thread-safe.
  *
- * <p>First raises the number {@code turn} in the head. If the append arrives after that, the head rejects it, because
- * it was planned with a lower number. Then searches the log for the batch of the append.
+ * <p>First raises the fencing counter {@code turn} in the head. If the append arrives after that, the head rejects it,
+ * because it was planned with a lower number. Then searches the log for the batch of the append.
  */
 final class LostAppend {
-    /** Maximum number of tries to raise the number {@code turn}. */
+    /** Maximum number of tries to raise the fencing counter {@code turn} in the head. */
     static final int MAX_TRIES = 4;
 
     private static final int PAGES_PER_QUERY = 64;
@@ -88,8 +88,8 @@ final class LostAppend {
     }
 
     /**
-     * Raises the number {@code turn} in the head. If the reply to this update is lost too, tries again. It does no harm
-     * to raise the number more than once.
+     * Raises the fencing counter {@code turn} in the head. If the reply to this update is lost too, tries again. It
+     * does no harm to raise the number more than once.
      */
     private Optional<ConditionalWriteResult<PartitionHead>> raiseTurn(PartitionId partition) {
         ItemUpdate update = ItemUpdate.builder()

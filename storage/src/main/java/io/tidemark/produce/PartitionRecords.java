@@ -11,9 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/**
- * The records of one request that go to the same partition, with their positions in the request. Used by one thread.
- */
+/** The records of one request that go to the same partition, with their indexes in the request. Used by one thread. */
 final class PartitionRecords {
     private final int partition;
     private final Map<Integer, ResultOrError<ProducedRecord>> rejected = new HashMap<>();
@@ -63,7 +61,7 @@ final class PartitionRecords {
     }
 
     /**
-     * Returns the answer for each record. The key of the map is the position of the record in the request.
+     * Returns the answer for each record. The key of the map is the index of the record in the request.
      *
      * @param storedTimestamps timestamps by offset, for records that an earlier request has appended
      */

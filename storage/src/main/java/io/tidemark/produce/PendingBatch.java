@@ -63,21 +63,21 @@ final class PendingBatch {
     /**
      * The state of a parked producer, as it was read from the producer's item.
      *
-     * @param validUpTo the state is true as long as the number {@code parked} in the head is not above this offset
+     * @param validUpTo the state may be stale once the head field {@code parked} is above this offset
      */
     private record ParkedState(long validUpTo, Optional<ProducerState> state) {}
 
     /**
      * The transaction that the coordinator has confirmed.
      *
-     * @param turn the number {@code turn} in the head before the coordinator was asked
+     * @param turn the fencing counter {@code turn} in the head before the coordinator was asked
      * @param highWatermark the high watermark before the coordinator was asked
      */
     private record ConfirmedTransaction(ProducerTransaction transaction, long turn, long highWatermark) {
         /**
          * Returns whether the transaction may have ended in this partition since the coordinator was asked. This is
-         * possible if {@code turn} was raised. It is also possible if producers were parked, because the state that
-         * shows the end may then be deleted.
+         * possible if the fencing counter {@code turn} was raised. It is also possible if producers were moved out of
+         * the head, because their stored epoch may have been deleted since.
          */
         boolean mayHaveEnded(PartitionHead now) {
             return now.guards().turn() != turn || now.guards().parked() > highWatermark;
@@ -128,15 +128,17 @@ final class PendingBatch {
         return client.deadline();
     }
 
-    /** Returns the value that {@code lead} must have in the head; empty if the batch comes from a client. */
+    /**
+     * Returns the leader id that the head must contain to accept this batch; empty if the batch comes from a client.
+     */
     Optional<String> lead() {
         return client.leader().map(ProduceRequest.Leader::lead);
     }
 
     /**
-     * Returns the moment when the batch arrived, or when the coordinator last confirmed its transaction. Heads that
-     * were read before this moment are stale. The batch must not be rejected or treated as a duplicate because of a
-     * stale head.
+     * Returns the logical time when the batch arrived, or when the coordinator last confirmed its transaction. Heads
+     * that were read before this moment are stale. The batch must not be rejected or treated as a duplicate because of
+     * a stale head.
      */
     long staleUntil() {
         return staleUntil;

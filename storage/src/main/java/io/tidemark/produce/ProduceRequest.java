@@ -27,7 +27,7 @@ public record ProduceRequest(
 
     /**
      * The server that leads a partition of an internal topic. Its transactional batches have no valid sequence numbers,
-     * so the log counts them itself.
+     * so Tidemark assigns them.
      *
      * @param lead the value that identifies this server in the head of the partition. If the head contains another
      *     value, the batch is rejected.

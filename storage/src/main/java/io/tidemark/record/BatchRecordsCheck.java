@@ -7,8 +7,8 @@ import java.util.Optional;
 import org.apache.kafka.common.record.internal.DefaultRecord;
 
 /**
- * Checks the records of a client's batch one by one. After the last record, says whether the batch needs another codec
- * or another maximum timestamp. Not thread-safe.
+ * Checks the records of a client's batch one by one. After the last record, says whether the batch must be
+ * recompressed, and which maximum timestamp its header needs. Not thread-safe.
  *
  * <p>Kafka makes these checks in {@code LogValidator.validateRecord}. Tidemark differs from Kafka in three cases:
  *

@@ -27,8 +27,8 @@ public final class BatchValidator {
     /**
      * The largest allowed value of {@code maxInflatedBytes}.
      *
-     * <p>It is a quarter of the size that {@link StoredBatch} can read. The reason: when a batch gets another codec,
-     * its records are encoded again and can grow. In the worst case, a record of 7 bytes grows by 14 bytes. The stored
+     * <p>It is a quarter of the size that {@link StoredBatch} can read. The reason: when a batch is recompressed, its
+     * records are encoded again and can grow. In the worst case, a record of 7 bytes grows by 14 bytes. The stored
      * batch must still be readable.
      */
     public static final int HIGHEST_LIMIT_BYTES = StoredBatch.MAX_READ_INFLATED_BYTES / 4;

@@ -6,8 +6,9 @@ import java.time.Instant;
 import java.util.function.BooleanSupplier;
 
 /**
- * The latest time at which a request may start a commit. A request always waits for the commits that it has started. So
- * the process must run for some time after the deadline, until these commits have finished.
+ * The latest time at which a request may start a commit, which is the store write that makes a change visible. A
+ * request always waits for the commits that it has started. So the process must run for some time after the deadline,
+ * until these commits have finished.
  *
  * @param isWanted returns whether the client still waits for the answer. If not, the deadline counts as passed.
  */

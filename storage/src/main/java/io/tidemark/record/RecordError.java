@@ -3,7 +3,7 @@ package io.tidemark.record;
 /**
  * The error of one record in a rejected batch.
  *
- * @param batchIndex position of the record in its batch; the first record has 0
+ * @param batchIndex index of the record in its batch; the first record has 0
  * @param error the error of this record. The error of the whole batch can be a different one.
  * @param message the reason in words
  */

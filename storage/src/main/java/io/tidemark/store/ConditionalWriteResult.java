@@ -25,10 +25,7 @@ public sealed interface ConditionalWriteResult<T> {
      */
     record ConditionFailed<T>(Optional<T> current) implements ConditionalWriteResult<T> {}
 
-    /**
-     * Returns the same result with the decoded item. An applied write stays applied, and a failed condition stays
-     * failed.
-     */
+    /** Returns a result of the same kind, with its item converted by {@code decode}. */
     default <R> ConditionalWriteResult<R> map(Function<T, R> decode) {
         if (this instanceof Applied<T> applied) {
             return new Applied<>(decode.apply(applied.item()));

@@ -48,7 +48,7 @@ public final class ItemSize {
             if (unit >= 0x800 && !Character.isSurrogate(unit)) {
                 bytes += 2;
             } else if (unit >= 0x80) {
-                // one byte per char is already counted. A character of 4 bytes has two chars, so each needs one more
+                // count the second byte of this char. A 4-byte character is two Java chars, with 2 bytes each
                 bytes++;
             }
         }

@@ -37,8 +37,8 @@ public interface ItemStore {
     ItemQueryResult query(ItemRangeQuery range);
 
     /**
-     * Stores an item, if all conditions are true for the item that is stored under this key now. The new item replaces
-     * the old one. If there is no old item, the conditions are checked for an item without attributes.
+     * Stores an item, if the current item with this key meets all conditions. The new item replaces the old one. If
+     * there is no old item, the conditions are checked for an item without attributes.
      *
      * @throws IllegalArgumentException if the new item is larger than {@link ItemSize#MAX_ITEM_BYTES}
      */

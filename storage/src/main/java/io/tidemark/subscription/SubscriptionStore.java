@@ -52,7 +52,7 @@ public final class SubscriptionStore {
         return items.get(key).map(item -> Subscription.decode(key, item));
     }
 
-    /** Returns the subscriptions of a topic, sorted by name. If the topic is empty, returns all subscriptions. */
+    /** Returns the subscriptions of a topic, sorted by name. If no topic is given, returns all subscriptions. */
     public List<Subscription> list(Optional<TopicId> topic) {
         List<Subscription> found = new ArrayList<>();
         new ItemIterator(items, Subscription.range(topic, ITEMS_PER_QUERY))

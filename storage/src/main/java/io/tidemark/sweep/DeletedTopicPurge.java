@@ -41,8 +41,8 @@ public final class DeletedTopicPurge {
     }
 
     /**
-     * Handles all purge entries, which name the topics that may have items to delete. If this fails for one entry,
-     * continues with the next entry. Stops when the time of the maintenance run is over.
+     * Cleans up each topic that has a purge entry (a stored cleanup request). If this fails for one topic, continues
+     * with the next one. Stops when the time of the maintenance run is over.
      *
      * @param isOver returns whether the time of the maintenance run is over
      */

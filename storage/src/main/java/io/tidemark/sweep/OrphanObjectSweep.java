@@ -38,8 +38,8 @@ public final class OrphanObjectSweep {
     public static final Duration SEGMENT_GRACE = Duration.ofHours(24);
 
     /**
-     * How long the sweep keeps all kinds of objects if no other process uses the stores. If a request needs more than
-     * this time after it has stored its object, it must store the object again.
+     * How long the sweep keeps an unused object if no other process uses the stores. If an append does not commit its
+     * object within this time, it may have to upload the object again.
      */
     static final Duration GRACE_OF_ONLY_PROCESS = Duration.ofSeconds(10);
 
@@ -169,9 +169,8 @@ public final class OrphanObjectSweep {
         }
 
         /**
-         * Returns the function to call for each partition after its referenced objects were found. The function counts
-         * the partition. At the beginning of a sweep, it also adds a missing entry for the partition to the maintenance
-         * queue.
+         * Returns a callback that counts the scanned partitions. At the beginning of a sweep, the callback also
+         * restores their missing entries in the maintenance queue.
          */
         private Consumer<ReferencedObjectFinder.CheckedPartition> onChecked(OrphanSweepCursor cursor) {
             if (!cursor.isAtBeginning()) {
@@ -188,7 +187,7 @@ public final class OrphanObjectSweep {
         }
 
         /**
-         * Lists all objects in the cursor's range of slices, and deletes those that no item refers to. Returns the
+         * Lists all objects in the cursor's range of object ids, and deletes those that no item refers to. Returns the
          * cursor for the next range. Returns empty if the time is over, or if another run has continued the same sweep.
          */
         private Optional<OrphanSweepCursor> deleteOrphans(OrphanSweepCursor begin, ReferencedObjectIds referenced) {
@@ -213,8 +212,8 @@ public final class OrphanObjectSweep {
         }
 
         /**
-         * Lists the next objects that the sweep must check: first the batch objects in the cursor's range of slices,
-         * then the objects of segments.
+         * Lists the next objects that the sweep must check: first the batch objects in the cursor's range of object
+         * ids, then the objects of segments.
          */
         private List<StoredObject> list(OrphanSweepCursor cursor) {
             String after = cursor.after().isEmpty() ? ObjectId.slicePrefix(cursor.fromSlice()) : cursor.after();

@@ -48,7 +48,7 @@ final class ReferencedObjectFinder {
     private record UncheckedPartition(Topic topic, PartitionId id) {}
 
     /**
-     * A partition whose referenced objects are all in the set of {@link ReferencedObjectIds}.
+     * A partition that the sweep has scanned. The ids of its objects were added to {@link ReferencedObjectIds}.
      *
      * @param hasObsoleteItems whether the partition has segments or pages that maintenance must delete
      */
@@ -58,7 +58,7 @@ final class ReferencedObjectFinder {
      * Finds the referenced objects of all partitions. Does this for each partition:
      *
      * <ol>
-     *   <li>Raises the floor in the head.
+     *   <li>Raises the floor in the head: the earliest upload time that an append may have.
      *   <li>Adds the ids of all objects that the partition refers to.
      *   <li>Calls {@code onChecked}.
      * </ol>
@@ -166,8 +166,8 @@ final class ReferencedObjectFinder {
     }
 
     /**
-     * Raises the floor in the partition's head, so that older batch objects cannot be committed any more. Returns the
-     * current head, or empty if the partition has no head.
+     * Makes the partition reject appends of batches that were uploaded before {@code floorMs}. Returns the current
+     * head, or empty if the partition has no head.
      */
     private Optional<PartitionHead> raiseFloor(PartitionId partition, long floorMs) {
         ItemUpdate update = ItemUpdate.builder()

@@ -27,7 +27,7 @@ public final class ReferencedObjectIds {
     private boolean sorted;
 
     /**
-     * Creates an empty set for a range of slices.
+     * Creates an empty set for a range of slices. The slice of an object id is its last byte.
      *
      * @param maxIds maximum number of ids in the set
      * @param fromSlice first slice of the range

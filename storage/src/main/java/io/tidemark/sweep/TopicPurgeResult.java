@@ -5,15 +5,15 @@ import java.util.List;
 /**
  * Result of one run of the purge, which deletes the items of deleted topics.
  *
- * @param entries number of purge entries that were handled; each names one topic
+ * @param entries number of topics whose cleanup request was handled
  * @param itemsRemoved number of items that were deleted
- * @param failures purge entries that could not be handled; the next run tries them again
+ * @param failures topics whose cleanup has failed; the next run tries them again
  */
 public record TopicPurgeResult(int entries, long itemsRemoved, List<Failure> failures) {
     /**
-     * A purge entry that could not be handled.
+     * Failure to remove the remaining items of one deleted topic.
      *
-     * @param entry sort key of the purge entry, which contains the topic id
+     * @param entry sort key of the stored cleanup request, which contains the topic id
      */
     public record Failure(String entry, RuntimeException cause) {}
 

@@ -5,7 +5,7 @@
  * <p>The sweep never deletes an object that is still needed. It has three steps:
  *
  * <ol>
- *   <li>Raise the floor in each head to a time F, which is at least one hour ago. After that, no batch object that is
+ *   <li>Write a time F (the floor) into each head. F is at least one hour ago. After that, no batch object that is
  *       older than F can be committed.
  *   <li>Read the heads, then the pages and segments, and collect the ids of all objects that they refer to. At the same
  *       time, maintenance may move references to other items. This is safe, because a moved reference points to an

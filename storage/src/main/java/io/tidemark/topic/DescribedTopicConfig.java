@@ -4,11 +4,13 @@ package io.tidemark.topic;
  * A topic config with its current value, like in the answer of Kafka's DescribeConfigs.
  *
  * @param value the current value, without spaces around it, and without duplicates in a list
- * @param source says who has set the value
+ * @param source whether the value is the default or was set for the topic
  * @param hasEffect false if Tidemark only stores this config and does not use it
  */
 public record DescribedTopicConfig(String name, String value, Source source, boolean hasEffect) {
-    /** Says who has set the value of a config. The constants have the same names as in Kafka. */
+    /**
+     * Origin of a config value: the default, or a setting of the topic. The constants have the same names as in Kafka.
+     */
     public enum Source {
         DYNAMIC_TOPIC_CONFIG,
         DEFAULT_CONFIG

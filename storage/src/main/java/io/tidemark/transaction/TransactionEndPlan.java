@@ -21,9 +21,9 @@ import java.util.Optional;
  * Plans the head updates that end one transaction in one partition. Does no I/O.
  *
  * <p>The update that writes the marker also rejects late batches of the ended transaction. If the producer gets a new
- * epoch, the update stores this epoch. Older clients keep their epoch, so the update raises the number {@code turn} in
- * the head instead. The head then rejects all appends that were planned with a lower number. If the transaction is not
- * open in the partition, no marker is written, and the update only raises {@code turn}.
+ * epoch, the update stores this epoch. Older clients keep their epoch, so the update raises the fencing counter
+ * {@code turn} in the head instead. The head then rejects all appends that were planned with a lower number. If the
+ * transaction is not open in the partition, no marker is written, and the update only raises {@code turn}.
  *
  * <p>An abort has three steps:
  *
@@ -48,7 +48,7 @@ record TransactionEndPlan(ProducerTransaction transaction, BatchReference.Marker
         record CloseAborted(AbortedTransaction aborted, ItemUpdate close) implements Step {}
 
         /**
-         * Raise the number {@code turn} in the head, to reject late batches. No marker is needed, because the
+         * Raise the fencing counter {@code turn} in the head, to reject late batches. No marker is needed, because the
          * transaction is not open here.
          */
         record RaiseTurn(ItemUpdate update) implements Step {}

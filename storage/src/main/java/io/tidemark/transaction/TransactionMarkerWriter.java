@@ -68,7 +68,7 @@ public final class TransactionMarkerWriter {
             boolean committed,
             boolean newEpoch) {
         ProducerEpoch producer = transaction.producer();
-        // This also works for the last epoch of a producer id. The number after it is used only in markers.
+        // This cannot overflow: the last producer epoch is Short.MAX_VALUE - 1.
         short markerEpoch = (short) (producer.epoch() + (newEpoch ? 1 : 0));
         BatchReference.Marker marker = new BatchReference.Marker(
                 new ProducerEpoch(producer.producerId(), markerEpoch),

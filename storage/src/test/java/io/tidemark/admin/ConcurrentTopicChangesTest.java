@@ -58,7 +58,7 @@ final class ConcurrentTopicChangesTest {
     }
 
     @Test
-    void onlyTopicsThatWereNotDeletedExistAfterConcurrentCreationsAndDeletions() throws InterruptedException {
+    void storedTopicMatchesResultsOfConcurrentCreationsAndDeletions() throws InterruptedException {
         for (long seed : seeds()) {
             TopicAdminEnvironment env = new TopicAdminEnvironment(seed);
             Topic first = given(env.topics().create(request("a.b", 2)));

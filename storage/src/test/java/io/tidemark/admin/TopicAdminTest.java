@@ -45,7 +45,7 @@ final class TopicAdminTest {
     }
 
     @Test
-    void createdTopicHasEmptyPartitionsAndNoPurgeEntry() {
+    void createdTopicHasEmptyPartitionsAndNoPendingCleanup() {
         Topic created = given(topics.create(request("orders", 3)));
 
         PartitionHead empty = PartitionHead.empty(
@@ -119,7 +119,7 @@ final class TopicAdminTest {
     }
 
     @Test
-    void deleteTopicRemovesAllPartitionHeadsAndLeavesPurgeEntry() {
+    void deleteTopicRemovesAllPartitionHeadsAndSchedulesCleanup() {
         Topic created = given(topics.create(request("orders", 3)));
         env.passes(Duration.ofMillis(7));
 

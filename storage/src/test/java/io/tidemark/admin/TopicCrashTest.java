@@ -36,9 +36,9 @@ final class TopicCrashTest {
     private static final int CREATE_CALLS = 6 + PARTITIONS;
 
     /**
-     * Number of store calls that delete a topic: 1. Read the topic. 2. Write a purge entry. 3. Mark the topic as
-     * deleting. 4. Delete the head of each partition. 5. Look for one more head. 6. Look for
-     * subscriptions. 7. Delete the topic.
+     * Number of store calls that delete a topic: 1. Read the topic. 2. Request its later cleanup. 3. Mark the topic as
+     * deleting. 4. Delete the head of each partition. 5. Look for a leftover head above the partition count. 6. Look
+     * for subscriptions. 7. Delete the topic.
      */
     private static final int DELETE_CALLS = 6 + PARTITIONS;
 
@@ -88,7 +88,7 @@ final class TopicCrashTest {
 
     @ParameterizedTest
     @EnumSource(Stop.class)
-    void createTopicAfterACrashedDeletionCompletesTheDeletionOrIsRefused(Stop stop) {
+    void createAfterCrashedDeletionSucceedsOnlyIfOldTopicWasMarkedAsDeleting(Stop stop) {
         for (int call = 1; call <= DELETE_CALLS; call++) {
             TopicAdminEnvironment env = new TopicAdminEnvironment(call);
             Topic old = given(env.topics().create(REQUEST));

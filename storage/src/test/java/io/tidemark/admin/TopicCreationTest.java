@@ -48,7 +48,7 @@ final class TopicCreationTest {
     }
 
     @Test
-    void createTopicSucceedsIfItsPurgeEntryCannotBeRemoved() {
+    void createTopicSucceedsEvenIfCrashCleanupCannotBeCancelled() {
         FaultInjector store =
                 new FaultInjector().fail(call -> env.stored("orders").isPresent());
 
@@ -59,7 +59,7 @@ final class TopicCreationTest {
     }
 
     @Test
-    void createTopicKeepsPurgeEntryIfTopicIsDeletedMeanwhile() {
+    void createTopicDoesNotCancelCleanupScheduledByConcurrentDeletion() {
         FaultInjector store = new FaultInjector().afterEach(call -> {
             if (call.isFor(TopicItem.key(ORDERS)) && env.stored("orders").isPresent()) {
                 given(env.topics().delete(ORDERS));

@@ -165,7 +165,7 @@ final class AuditTest extends AuditTestLog {
     }
 
     @Test
-    void auditAcceptsMaintenanceQueueEntryOfTransactionalId() {
+    void transactionalIdInMaintenanceQueueIsNotReportedAsError() {
         DueTransactionEntry due = new DueTransactionEntry(new TransactionalId("payments"), Instant.EPOCH);
         items.put(due.key(), due.encode(), List.of());
         assertThat(env.audit(QUICK).findings()).isEmpty();
@@ -228,7 +228,7 @@ final class AuditTest extends AuditTestLog {
     }
 
     @Test
-    void auditListsProblemsUpToItsLimitAndCountsTheProblemsAboveIt() {
+    void auditWithTooManyProblemsListsTheFirstAndCountsTheRest() {
         for (int i = 0; i < AuditReport.MAX_FINDINGS + 5; i++) {
             ItemKey key = DuePartitionEntry.notBefore(topic.name(), partition, Instant.ofEpochSecond(600L * i))
                     .key();

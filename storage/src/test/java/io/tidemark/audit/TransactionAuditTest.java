@@ -69,7 +69,7 @@ final class TransactionAuditTest {
 
     @ParameterizedTest
     @EnumSource
-    void auditReportsAbortMarkerWithoutAbortedTransactionItem(Stage stage) {
+    void auditReportsAbortThatIsMissingFromListOfAbortedTransactions(Stage stage) {
         moveTo(stage);
         env.items().delete(AbortedTransaction.key(partition, 3), List.of());
 
@@ -78,7 +78,7 @@ final class TransactionAuditTest {
 
     @ParameterizedTest
     @EnumSource
-    void auditReportsAbortedTransactionItemThatPointsToAnotherMarker(Stage stage) {
+    void auditReportsAbortedTransactionWithWrongMarkerOffset(Stage stage) {
         moveTo(stage);
         put(new AbortedTransaction(4, 2, 2, 5));
 
@@ -87,7 +87,7 @@ final class TransactionAuditTest {
 
     @ParameterizedTest
     @EnumSource
-    void auditReportsAbortedTransactionItemWithTooHighFirstOffset(Stage stage) {
+    void auditReportsAbortedTransactionWhoseFirstOffsetIsTooHigh(Stage stage) {
         moveTo(stage);
         put(new AbortedTransaction(3, 1, 2, 2));
 
@@ -96,7 +96,7 @@ final class TransactionAuditTest {
 
     @ParameterizedTest
     @EnumSource
-    void auditReportsAbortedTransactionItemWithTooHighLastStableOffset(Stage stage) {
+    void auditReportsAbortedTransactionWhoseLastStableOffsetIsTooHigh(Stage stage) {
         moveTo(stage);
         put(new AbortedTransaction(3, 1, 1, 7));
         put(new AbortedTransaction(7, 4, 6, 0));

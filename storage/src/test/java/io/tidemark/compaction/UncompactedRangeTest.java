@@ -82,7 +82,7 @@ final class UncompactedRangeTest {
         "0, 0, 0.0, false",
         "100, 900, NaN, false",
     })
-    void compactionIsDueIfUncompactedShareExceedsMinimum(long clean, long dirty, String ratio, boolean due) {
+    void compactionIsDueIfDirtyRatioExceedsMinimum(long clean, long dirty, String ratio, boolean due) {
         UncompactedRange range = new UncompactedRange(10, 20, clean, dirty, Optional.empty());
         TopicConfig config = config("min.cleanable.dirty.ratio", ratio);
         assertThat(range.isDue(config, Optional.empty(), NOW)).isEqualTo(due);
@@ -92,7 +92,7 @@ final class UncompactedRangeTest {
 
     @ParameterizedTest
     @CsvSource({"4999, true", "5000, false", "5001, false"})
-    void compactionIsDueAfterMaximumLagEvenForSmallUncompactedShare(long oldestMs, boolean due) {
+    void compactionIsDueAfterMaximumLagEvenIfDirtyRatioIsLow(long oldestMs, boolean due) {
         UncompactedRange range = new UncompactedRange(10, 20, 1_000, 1, Optional.empty());
         TopicConfig config = config("max.compaction.lag.ms", "5000");
         assertThat(range.isDue(config, Optional.of(oldestMs), NOW)).isEqualTo(due);
@@ -102,7 +102,7 @@ final class UncompactedRangeTest {
     }
 
     @Test
-    void nextCompactionCheckIsDueWhenTheFirstCompactionLagEnds() {
+    void compactionIsCheckedAgainAsSoonAsMinOrMaxLagHasPassed() {
         TopicConfig config = config("max.compaction.lag.ms", "5000");
         UncompactedRange range = new UncompactedRange(10, 20, 1_000, 1, Optional.of(Instant.ofEpochMilli(7_000)));
         assertThat(range.nextCheck(config, Optional.of(1_000L))).contains(Instant.ofEpochMilli(6_001));

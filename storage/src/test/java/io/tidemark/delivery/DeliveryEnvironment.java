@@ -131,7 +131,10 @@ final class DeliveryEnvironment {
         changed.clear();
     }
 
-    /** Moves the clock forward by this time. After each minute, runs the schedule and the deliveries that it starts. */
+    /**
+     * Moves the clock forward by this time. After each minute, runs the periodic check and the deliveries that it
+     * starts.
+     */
     void passes(Duration time) {
         for (long minute = 0; minute < time.toMinutes(); minute++) {
             log.passes(Duration.ofMinutes(1));

@@ -73,7 +73,7 @@ final class DeliveryTest {
     }
 
     @Test
-    void badRecordIsFoundByHalvingItsBatchAndIsADeadLetterAfterFiveTries() {
+    void badRecordIsIsolatedAndBecomesADeadLetterAfterFiveTries() {
         env.subscribe();
         env.failFor("bad");
         env.append(0, "a", "b", "c", "bad", "e", "f");
@@ -120,8 +120,8 @@ final class DeliveryTest {
         env.subscribe();
         env.answer(values -> {
             env.log.passes(Duration.ofMinutes(3));
-            // The schedule runs during the call. The delivery still has its lease, so the schedule checks it again when
-            // the lease ends.
+            // The periodic check runs during the function call. The delivery still holds its lease, so the next check
+            // is due when the lease ends.
             env.process.subscriptions().wakeDue(lost -> {});
             return failed();
         });
@@ -217,7 +217,7 @@ final class DeliveryTest {
     }
 
     @Test
-    void deliveryWhoseStartWasLostRunsWithinTwoMinutes() {
+    void deliveryRunsWithinTwoMinutesIfItsStartRequestIsLost() {
         env.subscribe();
         env.append(0, "a");
         env.loseStarts();
@@ -228,7 +228,7 @@ final class DeliveryTest {
     }
 
     @Test
-    void recordThatIsTooLargeForAnEventBecomesADeadLetterWithoutACall() {
+    void oversizedRecordBecomesADeadLetterWithoutCallingTheFunction() {
         env.subscribe();
         env.append(0, "a");
         appendLargeRecord();
@@ -244,7 +244,7 @@ final class DeliveryTest {
     }
 
     @Test
-    void tooLargeRecordDoesNotStopDeliveryToARepairedFunction() {
+    void oversizedRecordAfterTenDeadLettersDoesNotBlockDelivery() {
         env.subscribe();
         env.answer(values -> DeliveryEnvironment.failed());
         env.append(0, "1", "2", "3", "4", "5", "6", "7", "8", "9", "10");
@@ -287,7 +287,7 @@ final class DeliveryTest {
     }
 
     @Test
-    void redriveSendsEachDeadLetterOnceWithItsOriginalPosition() {
+    void redriveSendsEachDeadLetterOnceWithItsOriginalOffset() {
         env.subscribe();
         env.failFor("bad");
         env.append(1, "a", "bad");

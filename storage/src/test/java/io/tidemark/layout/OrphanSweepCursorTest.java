@@ -34,7 +34,7 @@ final class OrphanSweepCursorTest {
     }
 
     @Test
-    void newSweepIsAtItsBeginningUntilItListsObjects() {
+    void isAtBeginningIsTrueOnlyForCursorWithoutProgress() {
         OrphanSweepCursor begin = OrphanSweepCursor.begin(Instant.EPOCH);
 
         assertThat(begin.isAtBeginning()).isTrue();

@@ -79,7 +79,7 @@ final class PartitionHeadTest {
     }
 
     @Test
-    void stateOfProducerWithoutBatchesContainsNoOffset() {
+    void producerStateWithoutBatchesCanBeDecoded() {
         Item item = GOLDEN.with(
                 "px", new ItemValue.Dictionary(Map.of("Bg", ItemValue.of(StoredItemExample.bytes("04004d")))));
 

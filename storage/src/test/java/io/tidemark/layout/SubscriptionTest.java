@@ -73,7 +73,7 @@ final class SubscriptionTest {
     }
 
     @Test
-    void deliveryNoteEqualsExampleFileAndItsTimeIsRoundedUpToMinutes() {
+    void deliveryReminderEqualsExampleFileAndIsRoundedUpToAFullMinute() {
         StoredItemExample golden = StoredItemExample.read("delivery-note.txt");
         DeliveryNote note = DeliveryNote.notBefore(Instant.ofEpochMilli(1_699_999_980_001L), PARTITION);
 
@@ -112,7 +112,7 @@ final class SubscriptionTest {
     }
 
     @Test
-    void onlyTheItemKeyOfAPartitionHeadIsDecodedAsAPartition() {
+    void partitionIdIsParsedFromHeadKeyButNotFromSubscriptionKeys() {
         assertThat(PartitionHead.partitionOf(PartitionHead.key(PARTITION.partition())))
                 .contains(PARTITION.partition());
         assertThat(PartitionHead.partitionOf(SubscriptionCursor.key(PARTITION))).isEmpty();

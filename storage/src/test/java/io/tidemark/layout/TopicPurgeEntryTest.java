@@ -43,7 +43,7 @@ final class TopicPurgeEntryTest {
     }
 
     @Test
-    void oneQueryReturnsAllPurgeEntries() {
+    void oneQueryCoversAllTopicsThatAwaitCleanup() {
         ItemRangeQuery range = TopicPurgeEntry.range(5);
 
         assertThat(TopicPurgeEntry.key(CREATING.topic()).partitionKey()).isEqualTo(range.partition());
@@ -54,7 +54,7 @@ final class TopicPurgeEntryTest {
     }
 
     @Test
-    void purgeEntryInNewerFormatOrWithUnknownCauseIsRejected() {
+    void storedItemInNewerFormatOrWithUnknownCauseIsRejected() {
         StoredItemExample golden = StoredItemExample.read("purge-creating.txt");
 
         assertThatThrownBy(() -> TopicPurgeEntry.decode(

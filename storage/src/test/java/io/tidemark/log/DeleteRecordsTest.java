@@ -94,7 +94,7 @@ final class DeleteRecordsTest {
     }
 
     @Test
-    void largestTimestampIsKeptIfOnlySomeOldBatchesAreDeleted() {
+    void deletingSomeSealedBatchesKeepsTheStoredMaxTimestamp() {
         append(16);
 
         delete(process, 15);
@@ -103,7 +103,7 @@ final class DeleteRecordsTest {
     }
 
     @Test
-    void largestTimestampIsResetIfAllOldBatchesAreDeleted() {
+    void deletingAllSealedBatchesResetsTheStoredMaxTimestamp() {
         append(20);
 
         delete(process, 16);

@@ -84,7 +84,7 @@ final class FetchTest {
     }
 
     @Test
-    void fetchAtLogEndReturnsNothingAndBeyondItFails() {
+    void fetchAtLogEndIsEmptyAndFetchPastLogEndFails() {
         append(2);
 
         assertThat(fetched(2).batches()).isEmpty();

@@ -98,7 +98,7 @@ final class ReadCommittedDuringMaintenanceTest {
      * works with a stale head. It must still keep the item that marks the remaining record as aborted.
      */
     @Test
-    void mergeDuringDeletionOfOldItemsKeepsAbortedTransaction() {
+    void abortedRecordStaysHiddenIfPagesAreMergedWhileOldDataIsDeleted() {
         FaultInjector counted = new FaultInjector();
         remove(createLogWithSegmentAndPage(), counted);
         assertThat(counted.calls()).hasSizeGreaterThan(5);
@@ -154,7 +154,7 @@ final class ReadCommittedDuringMaintenanceTest {
 
     /**
      * Creates a partition with six offsets: 0 and 3 are aborted records, 2 is a committed record, and 1, 4 and 5 are
-     * markers. All of them are in the given part of the log.
+     * markers. The parameter says whether they are in the tail, a page or a segment.
      */
     private static TopicEnvironment createLog(BatchLogPart location) {
         TopicEnvironment env = TopicEnvironment.inMemory(1);

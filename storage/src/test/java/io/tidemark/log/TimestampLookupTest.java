@@ -38,8 +38,8 @@ class TimestampLookupTest {
     private final LookupTestTopic log = new LookupTestTopic();
 
     /**
-     * Appends five batches of ten records each, and moves them to this part of the log. The timestamps are 1000 to
-     * 1009, 1005 to 1014, 900 to 909, 1020 down to 1011, and ten times 1015.
+     * Appends five batches of ten records each, and moves them to {@code location} (tail, page or segment). The
+     * timestamps are 1000 to 1009, 1005 to 1014, 900 to 909, 1020 down to 1011, and ten times 1015.
      */
     private void appendFiveBatches(BatchLogPart location) {
         log.append(times(1000, 1));

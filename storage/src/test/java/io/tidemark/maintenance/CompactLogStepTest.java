@@ -159,7 +159,7 @@ final class CompactLogStepTest {
     }
 
     @Test
-    void compactionWaitsUntilUncompactedShareExceedsMinimum() {
+    void compactionWaitsUntilDirtyRatioExceedsMinimum() {
         CompactedTopicEnvironment compacted = new CompactedTopicEnvironment(7);
         compacted.append("a=1@100", "b=2@101", "c=3@102", "d=4@103");
         compacted.merge();
@@ -187,7 +187,7 @@ final class CompactLogStepTest {
     }
 
     @Test
-    void fewRecordsAreMergedAndCompactedAfterMaximumCompactionLag() {
+    void singleNewRecordTriggersCompactionAfterMaximumCompactionLag() {
         CompactedTopicEnvironment compacted = new CompactedTopicEnvironment(9, "max.compaction.lag.ms", "7200000");
         for (int i = 0; i < 20; i++) {
             compacted.append("a" + i + "=1@" + compacted.now().toEpochMilli());

@@ -119,7 +119,7 @@ final class CompactionCrashTest {
      * lookup must be correct for the log before or after these changes.
      */
     @Test
-    void lookupDuringMaintenanceReturnsStateBeforeOrAfterIt() {
+    void timeLookupDuringMaintenanceIsCorrectForOldOrNewLog() {
         for (long asked : new long[] {-3, 0, 40, T, 900, 1_050}) {
             for (int at = 1; at <= 12; at++) {
                 CompactedTopicEnvironment compacted = filled(at);

@@ -178,7 +178,9 @@ final class CompactionInSeveralRunsTest {
         compacted.assertSound("overtaken");
     }
 
-    /** Returns a copy of the cursor that wrongly says that all segments are already compacted. */
+    /**
+     * Returns a copy of the saved compaction progress. The copy wrongly says that all segments are already compacted.
+     */
     private static CompactionCursor withNext(CompactionCursor cursor, CompactedTopicEnvironment compacted) {
         return new CompactionCursor(
                 cursor.cleaned(), cursor.mappedTo(), compacted.offsets().merged(), cursor.producers());

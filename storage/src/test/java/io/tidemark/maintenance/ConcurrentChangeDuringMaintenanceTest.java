@@ -64,7 +64,7 @@ final class ConcurrentChangeDuringMaintenanceTest {
     }
 
     /**
-     * Appends during a maintenance run may only prevent the seal step, because an append can seal the tail first. All
+     * Concurrent appends may make maintenance skip only the seal step, because an append can seal the tail first. All
      * other steps must succeed.
      */
     @ParameterizedTest

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests that the remove step deletes the items below the log start, with only a few store calls. */
+/** Tests that maintenance deletes the items below the log start, with only a few store calls. */
 final class DeleteOldItemsStepTest {
     private static final int PARTS = 400;
 
@@ -65,7 +65,7 @@ final class DeleteOldItemsStepTest {
      * records.
      */
     @Test
-    void timeIndexEntriesOfDeletedRecordsAreDeletedAmongNewerOnes() {
+    void timeIndexCleanupKeepsEntriesOfNewRecordsWithOldTimestamps() {
         LogWithStoreCallCounter log = new LogWithStoreCallCounter(0, 5);
         log.set(LogStartUpdateBuilder.move(log.head(), LogWithStoreCallCounter.begin(5)));
         log.page(LogWithStoreCallCounter.timestampMs(1) + 1);
@@ -85,7 +85,7 @@ final class DeleteOldItemsStepTest {
      * when it next deletes data.
      */
     @Test
-    void timeIndexEntryWrittenAfterDeletionOfItsPageIsDeletedLater() {
+    void nextCleanupRemovesLateTimeIndexEntryForDeletedPage() {
         LogWithStoreCallCounter log = new LogWithStoreCallCounter(0, 5);
         log.set(LogStartUpdateBuilder.move(log.head(), LogWithStoreCallCounter.begin(5)));
         log.env.run(new DeleteOldItemsStep(log.items()), log.head());
@@ -108,7 +108,7 @@ final class DeleteOldItemsStepTest {
     }
 
     @Test
-    void nextRunDeletesTimeIndexEntriesOfInterruptedDeletion() {
+    void nextCleanupRemovesTimeIndexEntriesLeftByACrash() {
         LogWithStoreCallCounter log = new LogWithStoreCallCounter(PARTS, 0);
         log.moveLow(5);
         log.env.run(new DeleteOldItemsStep(log.items()), log.head());

@@ -208,8 +208,8 @@ final class EndTransactionsConflictTest {
     }
 
     /**
-     * Returns all items of the contested transaction, which another process ends: the coordinator's item, and all items
-     * of the partition with its record.
+     * Returns all items of the transaction that another process ends: the coordinator's item, and all items of the
+     * partition with its record.
      */
     private List<ItemQueryResult.Entry> transactionItems() {
         List<ItemQueryResult.Entry> transactionItems = new ArrayList<>(env.itemsOf(topic.partition(CONTESTED)));
@@ -219,8 +219,8 @@ final class EndTransactionsConflictTest {
     }
 
     /**
-     * Checks that the contested transaction has ended with this state and with exactly one marker. It must not block
-     * READ_COMMITTED readers any more.
+     * Checks that the second of the three transactions has ended with this state and with exactly one marker. It must
+     * not block READ_COMMITTED readers any more.
      */
     private void assertEnded(String state, String where) {
         assertThat(SweepEnvironment.value(env.process().describeTransaction(CONTESTED_ID.value()))

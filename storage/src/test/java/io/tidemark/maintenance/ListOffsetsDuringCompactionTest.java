@@ -27,7 +27,7 @@ final class ListOffsetsDuringCompactionTest {
      * records.
      */
     @Test
-    void lookupFindsNewerRecordAfterPolicyChange() {
+    void timeLookupFindsARecordIfCompactionIsEnabledMeanwhile() {
         for (long asked : new long[] {450, -3}) {
             for (int at = 1; at <= 8; at++) {
                 CompactedTopicEnvironment compacted =

@@ -112,7 +112,7 @@ final class LogIteratorTest {
     }
 
     @Test
-    void iterationReturnsEachSegmentAndPageFromOffsetOnce() {
+    void iteratingFromAnOffsetReadsEachRemainingSegmentAndPageOnce() {
         LogWithStoreCallCounter log = new LogWithStoreCallCounter(150, 150);
         for (int part : List.of(0, 1, 99, 149, 150, 151, 298, 299)) {
             for (long from :

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class LookupDuringMaintenanceTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void maintenanceOfTheTestDataRunsEveryStep(boolean expires) {
+    void testLogTriggersTheExpectedMaintenanceSteps(boolean expires) {
         LogWithPendingMaintenance log = new LogWithPendingMaintenance(expires);
 
         MaintenanceReport report = log.run(new FaultInjector());

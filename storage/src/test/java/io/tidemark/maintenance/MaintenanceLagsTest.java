@@ -36,7 +36,7 @@ final class MaintenanceLagsTest {
     }
 
     @Test
-    void reportedTimeSinceLastMaintenanceIsExactInSameProcess() {
+    void timeSinceLastMaintenanceIsExactWithoutRestart() {
         assertThat(tick(maintenance).sinceLastRun()).isEmpty();
         env.passes(MINUTE);
         assertThat(tick(maintenance).sinceLastRun()).contains(MINUTE);
@@ -45,7 +45,7 @@ final class MaintenanceLagsTest {
     }
 
     @Test
-    void newProcessReportsMaintenanceLagUpToTenMinutesTooLong() {
+    void restartOverestimatesTimeSinceLastRunByAtMostTenMinutes() {
         tick(maintenance);
         for (int i = 0; i < 9; i++) {
             env.passes(MINUTE);

@@ -85,7 +85,7 @@ final class MaintenanceQueueHandlingTest {
     }
 
     @Test
-    void unreadablePartOfMaintenanceQueueDoesNotStopTheOthers() {
+    void maintenanceContinuesIfOneQueueShardIsUnreadable() {
         appendEverywhere();
         String shard = DuePartitionEntry.notBefore(topic.name(), topic.partition(0), Instant.EPOCH)
                 .key()

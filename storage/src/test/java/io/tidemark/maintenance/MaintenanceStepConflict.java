@@ -65,7 +65,7 @@ enum MaintenanceStepConflict {
                 env.append(ConcurrentChangeEnvironment.CONTESTED, ConcurrentChangeEnvironment.PAGE, 3);
             },
             head -> head.sealedMax().since() > 0),
-    /** A compaction rewrites the segment that the remove step is about to delete. */
+    /** A compaction rewrites the segment that maintenance is about to delete. */
     REMOVE(
             MaintenanceStepName.REMOVE,
             (env, partition) -> {
@@ -171,7 +171,7 @@ enum MaintenanceStepConflict {
         other.accept(env);
     }
 
-    /** Returns whether the maintenance step has no work left in the contested partition. */
+    /** Returns whether the maintenance step has no work left in the partition that the other process changes. */
     boolean isDone(ConcurrentChangeEnvironment env) {
         boolean removed = step != MaintenanceStepName.REMOVE
                 || env.items().get(LogSegment.key(env.contested, 0)).isEmpty();

@@ -157,8 +157,8 @@ final class MaintenanceStepConflictTest {
     }
 
     /**
-     * Returns the pages, segments and index entries of the contested partition. Leaves out items below the log start,
-     * because maintenance may delete them.
+     * Returns the pages, segments and index entries of the partition that the other process changes. Leaves out items
+     * below the log start, because maintenance may delete them.
      */
     private static List<ItemQueryResult.Entry> readItems(ConcurrentChangeEnvironment env) {
         PartitionHead head = env.head();

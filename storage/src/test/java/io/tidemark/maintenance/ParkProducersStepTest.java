@@ -97,7 +97,7 @@ final class ParkProducersStepTest {
     }
 
     @Test
-    void producerOfAnIdempotencyKeyIsMovedOutOfTheHeadAtOnce() {
+    void stateOfIdempotencyKeyIsMovedOutOfTheHeadEvenIfJustUsed() {
         long producerId =
                 IdempotencyKey.stamp(heads.partition.topic(), "payment 9").producerId();
         setProducer(producerId, heads.now());
@@ -110,7 +110,7 @@ final class ParkProducersStepTest {
     }
 
     @Test
-    void producerThatAppendsDuringTheStepStaysInTheHead() {
+    void producerThatAppendsDuringMaintenanceStaysInTheHead() {
         for (int id = 0; id < 9; id++) {
             setProducer(id, heads.now().minus(Duration.ofMinutes(20 - id)));
         }
@@ -138,7 +138,7 @@ final class ParkProducersStepTest {
     }
 
     @Test
-    void itemOfAParkedProducerIsDeletedAfterADay() {
+    void producerStateIsDeletedOneDayAfterLeavingTheHead() {
         parkAll(idempotent(stamp(5, 0, 0), "a", 1));
         Instant parkedAt = heads.now();
         heads.passes(ParkProducersStep.EXPIRATION.minusHours(2));
@@ -153,7 +153,7 @@ final class ParkProducersStepTest {
     }
 
     @Test
-    void itemIsKeptIfItsProducerIsParkedAgainDuringTheDeletion() {
+    void expiredProducerStateIsKeptIfUpdatedJustBeforeDeletion() {
         parkAll(idempotent(stamp(5, 0, 0), "a", 1));
         heads.passes(ParkProducersStep.EXPIRATION);
         FaultInjector deletion = new FaultInjector()
@@ -166,7 +166,7 @@ final class ParkProducersStepTest {
     }
 
     @Test
-    void idempotentProducerContinuesItsSequenceAfterItWasParked() {
+    void producerContinuesItsSequenceAfterItsStateLeftTheHead() {
         Bytes first = idempotent(stamp(5, 0, 0), "a", 1, 2);
         parkAll(first);
 
@@ -184,7 +184,7 @@ final class ParkProducersStepTest {
     }
 
     @Test
-    void producerThatIsParkedAgainReplacesItsOldItem() {
+    void producerMovedOutOfTheHeadTwiceKeepsItsLatestSequence() {
         parkAll(idempotent(stamp(5, 0, 0), "a", 1));
         parkAll(idempotent(stamp(5, 0, 1), "b", 2));
 
@@ -193,11 +193,9 @@ final class ParkProducersStepTest {
                 .isEqualTo(2);
     }
 
-    /**
-     * The head update of an append is sent twice. The first update arrives late, when the producer is already parked.
-     */
+    /** An append is retried. Its first attempt reaches the store after the producer's state has left the head. */
     @Test
-    void headUpdateThatArrivesAfterItsProducerWasParkedIsRejected() {
+    void delayedDuplicateAppendIsRejectedAfterProducerStateLeftTheHead() {
         AppendLosingItemStore losing = new AppendLosingItemStore(heads.items());
         assertThat(append(losing, idempotent(stamp(5, 3, 0), "a", 7))).isInstanceOf(ResultOrError.Success.class);
         parkAll();
@@ -206,11 +204,11 @@ final class ParkProducersStepTest {
     }
 
     /**
-     * The head update that opens a transaction arrives late. The transaction has already ended, and its producer is
-     * parked.
+     * The first append of a transaction reaches the store late. By then, the transaction has ended, and the producer's
+     * state has left the head.
      */
     @Test
-    void headUpdateThatArrivesAfterItsTransactionHasEndedIsRejected() {
+    void delayedAppendIsRejectedAfterItsTransactionHasEnded() {
         AppendLosingItemStore losing = new AppendLosingItemStore(heads.items());
         losing.loseAllAppends();
         assertThat(append(losing, transactional(stamp(5, 3, 0), "a", 7))).isInstanceOf(ResultOrError.Failure.class);
@@ -238,7 +236,7 @@ final class ParkProducersStepTest {
 
     /**
      * Appends these batches, and waits until all producers in the head are idle. Then adds eight active producers, so
-     * that the maintenance step parks all idle ones.
+     * that maintenance moves all idle ones out of the head.
      */
     private void parkAll(Bytes... batches) {
         for (Bytes batch : batches) {
@@ -284,7 +282,7 @@ final class ParkProducersStepTest {
         return new ProducerState((short) 3, 7, ProducerState.minuteOf(lastAppend), List.of(new Batch(7, 0)));
     }
 
-    /** Returns the ids of all parked producers: those with an item of their own. */
+    /** Returns the ids of the producers whose state was moved from the head into a separate item. */
     private List<Long> parked() {
         return heads.items().query(ParkedProducer.range(heads.partition, 1_000)).entries().stream()
                 .map(ParkProducersStepTest::producerId)

@@ -102,7 +102,7 @@ final class PartitionWithWorkStaysQueuedTest {
     }
 
     @Test
-    void sweepQueuesPartitionWithoutTimeIndexForMaintenance() {
+    void sweepSchedulesMaintenanceIfTimeIndexIsMissing() {
         Topic topic = merged();
         env.items()
                 .update(

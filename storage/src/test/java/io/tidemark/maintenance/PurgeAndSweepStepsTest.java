@@ -134,7 +134,7 @@ final class PurgeAndSweepStepsTest {
     /** The pages are merged after the sweep has read all partitions, and before the sweep deletes objects. */
     @ParameterizedTest
     @ValueSource(ints = {0, -48, 48})
-    void sweepKeepsANewSegmentIfTheClockOfTheMergeIsWrong(int hours) {
+    void orphanSweepKeepsNewSegmentWrittenByProcessWithWrongClock(int hours) {
         Topic topic = env.create("orders", 1);
         int records = 40;
         for (int i = 0; i < records; i++) {
@@ -155,7 +155,7 @@ final class PurgeAndSweepStepsTest {
     }
 
     @Test
-    void purgeWithWrongClockKeepsATopicThatIsBeingCreated() {
+    void topicBeingCreatedSurvivesCleanupByProcessWithWrongClock() {
         TopicName name = new TopicName("new");
         Maintenance ahead = new Maintenance(env.objects(), env.items(), withClockAhead(24));
         FaultInjector creation = new FaultInjector()

@@ -174,7 +174,7 @@ final class RebuildTimeIndexStepTest {
     }
 
     @Test
-    void timeIndexCheckReadsOnlyItemsBelowLogStartIfNoRebuildIsDue() {
+    void decidingWhetherToRebuildTimeIndexReadsOnlyItemsBelowLogStart() {
         LogWithStoreCallCounter log = new LogWithStoreCallCounter(150, 150);
         log.moveLow(4);
 

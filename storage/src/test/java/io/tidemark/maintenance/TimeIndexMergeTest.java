@@ -81,7 +81,7 @@ final class TimeIndexMergeTest {
     }
 
     @Test
-    void mergedTimeIndexEntryStartsAtFirstPageThatHadAnEntry() {
+    void mergedIndexEntryPointsToSecondPageIfFirstPageWasNotIndexed() {
         lose(FIRST);
 
         merge(log.plain());
@@ -90,7 +90,7 @@ final class TimeIndexMergeTest {
     }
 
     @Test
-    void mergedTimeIndexEntryHasHighestTimestampOfRemainingEntries() {
+    void mergedIndexEntryIgnoresTimestampOfPageThatWasNotIndexed() {
         lose(LAST);
 
         merge(log.plain());

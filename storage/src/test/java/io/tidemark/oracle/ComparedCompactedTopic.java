@@ -176,7 +176,7 @@ final class ComparedCompactedTopic {
 
     /**
      * Returns a batch as text, so that tests can compare it. The text says whether the batch has a delete horizon, but
-     * not which one. The two logs use different clocks.
+     * leaves out its time, because the two logs use different clocks.
      */
     private static String shape(StoredBatch batch) {
         String records = batch.records().stream()

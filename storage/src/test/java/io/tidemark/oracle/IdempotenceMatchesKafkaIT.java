@@ -27,7 +27,7 @@ class IdempotenceMatchesKafkaIT {
 
     @Tag("D59")
     @Test
-    void duplicateBatchReturnsItsFirstOffsetAndSequenceGapOrOverlapFails() {
+    void duplicateBatchGetsItsOriginalOffsetButOutOfOrderSequenceIsRejected() {
         String topic = both.topic();
         accepts(topic, 0, 5, 2, 0);
         accepts(topic, 0, 5, 2, 0);

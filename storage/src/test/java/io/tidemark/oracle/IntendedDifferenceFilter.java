@@ -18,8 +18,7 @@ final class IntendedDifferenceFilter {
     private IntendedDifferenceFilter() {}
 
     /**
-     * Returns the broker's answer to ListOffsets, or {@code right} if this is a case where Tidemark differs from Kafka
-     * on purpose.
+     * Returns the broker's answer to ListOffsets, unless Tidemark differs on purpose. Then returns {@code right}.
      *
      * @param asked timestamp in the request
      * @param right the answer that Tidemark must give

@@ -44,7 +44,7 @@ final class KafkaAndTidemarkLog implements ComparedLog {
         return tidemark;
     }
 
-    /** Returns Tidemark as the test reaches it: directly or over the network. */
+    /** Returns the log that sends calls only to Tidemark, either directly or over the network. */
     ComparedLog compared() {
         return compared;
     }

@@ -98,7 +98,7 @@ class ListOffsetsMatchesKafkaIT {
 
     @Tag("D08")
     @Test
-    void lookupChecksTheTimestampBeforeTheTopic() {
+    void lookupOfInvalidTimestampInUnknownTopicReturnsUnsupportedVersion() {
         assertThat(both.listOffset("nowhere", LATEST)).isEqualTo(Listed.refused(Errors.UNKNOWN_TOPIC_OR_PARTITION));
         assertThat(both.listOffset("nowhere", -9)).isEqualTo(Listed.refused(Errors.UNSUPPORTED_VERSION));
     }
@@ -137,7 +137,7 @@ class ListOffsetsMatchesKafkaIT {
 
     @Tag("D14")
     @Test
-    void maxTimestampLookupReturnsTheMatchInTheFirstOfSeveralBatches() {
+    void maxTimestampLookupReturnsTheLowestOffsetIfSeveralBatchesTie() {
         String topic = both.topicOf(RawBatch.of(10, 500), RawBatch.of(500, 400), RawBatch.of(500));
         assertThat(both.listOffset(topic, 500)).isEqualTo(Listed.of(1, 500));
         assertThat(both.listOffset(topic, MAX_TIMESTAMP)).isEqualTo(Listed.of(1, 500));

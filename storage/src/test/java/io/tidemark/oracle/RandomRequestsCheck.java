@@ -96,8 +96,8 @@ final class RandomRequestsCheck {
 
     /**
      * Appends the same batches to all logs, and returns their number. On a LogAppendTime topic, sends each batch in its
-     * own request. Otherwise a broker could give the batches different append times, but the clock of the test can have
-     * only one.
+     * own request. Otherwise a broker could give the batches different append times, while the test clock would give
+     * them all the same time.
      */
     private int produce(SortedMap<Integer, Bytes> request) {
         if (calls.appendTimes() && broker.isPresent()) {

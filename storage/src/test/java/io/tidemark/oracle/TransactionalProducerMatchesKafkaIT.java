@@ -120,7 +120,7 @@ class TransactionalProducerMatchesKafkaIT {
 
     @Tag("D73")
     @Test
-    void ifNoTransactionIsOpenAbortRaisesTheEpochAndCommitFails() {
+    void abortWithoutOpenTransactionBumpsTheEpochButCommitFails() {
         begins("new id, epoch 0");
         ends("same id, epoch 1", 0, false);
         ends("INVALID_TXN_STATE", 1, true);

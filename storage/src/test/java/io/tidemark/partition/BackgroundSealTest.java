@@ -46,7 +46,7 @@ final class BackgroundSealTest {
             new TidemarkSettings(MaintenanceSettings.USUAL, Duration.ofMinutes(1), 0, /* sealsInBackground= */ true));
 
     @Test
-    void appendsAreAnsweredBeforeTheSealAndStartOnlyOne() {
+    void appendsStartOneBackgroundSealAndDoNotWaitForIt() {
         append(40);
         assertThat(env.head(0).offsets().sealed()).isZero();
         assertThat(tasks).hasSize(1);

@@ -46,7 +46,7 @@ final class ProducerParkingTest {
     private final PartitionId partition = env.topic().partition(0);
 
     @Test
-    void manyProducersAreParkedWithSeveralUpdates() {
+    void manyIdleProducersAreMovedOutOfTheHeadInSeveralUpdates() {
         int count = ProducerParking.MAX_AT_ONCE * 2 + 1;
         for (int id = 0; id < count; id++) {
             value(produce(env.process(), 0, idempotent(stamp(id, 0, 0), "a", 1)));
@@ -59,7 +59,7 @@ final class ProducerParkingTest {
     }
 
     @Test
-    void slowParkingDoesNotReplaceANewerParkedState() {
+    void parkingAProducerDoesNotOverwriteNewerStateFromAnotherProcess() {
         append(0);
         FaultInjector slow = new FaultInjector().beforeFirst(call -> call.kind() == Kind.PUT, () -> {
             append(1);
@@ -73,7 +73,7 @@ final class ProducerParkingTest {
     }
 
     @Test
-    void slowParkingDoesNotReplaceAParkedStateThatChangedMeanwhile() {
+    void parkingAProducerAgainDoesNotOverwriteAConcurrentStateChange() {
         append(0);
         parkAll(StoreInterceptor.NONE);
         append(1);
@@ -90,7 +90,7 @@ final class ProducerParkingTest {
     }
 
     @Test
-    void parkingNeverDecreasesTheHeadFieldParked() {
+    void parkingAProducerKeepsHigherParkedOffsetSetByAnotherProcess() {
         append(0);
         ItemUpdate raise = ItemUpdate.builder()
                 .set(PartitionHead.PARKED, ItemValue.of(100))

@@ -59,7 +59,7 @@ final class RecreatedTopicTest {
     }
 
     @Test
-    void requestForPartitionThatOnlyRecreatedTopicHasSucceeds() {
+    void requestForNewPartitionOfRecreatedTopicSucceeds() {
         recreateTopic(3);
         assertThat(list(process, 2, LATEST)).isInstanceOf(ResultOrError.Success.class);
 

@@ -112,7 +112,7 @@ final class TailSealerTest {
     }
 
     @Test
-    void nextSealUsesPageOfCrashedSealIfThePageIsShorterThanTheTail() {
+    void sealingAfterCrashReusesExistingPageAndLeavesNewerBatchesInTail() {
         append(300);
         PartitionHead shorter = env.head(0);
         append(100);
@@ -130,7 +130,7 @@ final class TailSealerTest {
     }
 
     @Test
-    void nextSealAddsMissingTimeIndexEntryOfCrashedSeal() {
+    void sealingAfterCrashWritesMissingTimeIndexEntry() {
         append(300);
         PartitionHead shorter = env.head(0);
         append(500);
@@ -144,7 +144,7 @@ final class TailSealerTest {
     }
 
     @Test
-    void sealWithStaleHeadUsesLongerPageOfCrashedSeal() {
+    void sealingWithStaleHeadReusesExistingPageThatHasMoreBatches() {
         append(300);
         PartitionHead shorter = env.head(0);
         append(100);
@@ -160,7 +160,7 @@ final class TailSealerTest {
     }
 
     @Test
-    void nextSealSucceedsAfterSealCrashedAtAnyStoreCall() {
+    void sealingCanBeRetriedAfterCrashAtAnyStoreCall() {
         long timeMs = 0;
         for (Loss loss : List.of(Loss.NO_EFFECT, Loss.LOST_REPLY, Loss.LATE)) {
             for (int call = 1; call <= 3; call++) {
@@ -204,7 +204,7 @@ final class TailSealerTest {
     }
 
     @Test
-    void timeIndexEntryOfCrashedSealStaysCorrectAfterDeleteRecords() {
+    void timeIndexStaysCorrectIfRecordsAreDeletedAfterSealingCrashed() {
         append(900);
         seal.seal(partition, env.head(0));
         append(500);

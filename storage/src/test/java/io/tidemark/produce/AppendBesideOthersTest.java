@@ -33,9 +33,9 @@ final class AppendBesideOthersTest {
     }
 
     @Test
-    void appendSucceedsAlthoughOtherProcessesMakeItsHeadUpdateFailAgainAndAgain() {
-        // Increases the field "turn" of the partition head. After that, the head rejects all appends that were planned
-        // before.
+    void appendSucceedsDespiteRepeatedHeadUpdateConflicts() {
+        // Increases the fencing counter "turn" of the partition head. After that, the head rejects all appends that
+        // were planned before.
         ItemUpdate nextTurn = ItemUpdate.builder().add(PartitionHead.TURN, 1).build();
         FaultInjector gate = new FaultInjector().beforeEach((call, number) -> {
             if (call.isHeadUpdate() && env.head(0).guards().turn() < TIMES) {

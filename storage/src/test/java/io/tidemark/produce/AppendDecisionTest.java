@@ -61,7 +61,7 @@ final class AppendDecisionTest {
     }
 
     @Test
-    void repeatedBatchIsADuplicateOnlyIfTheHeadWasReadAfterTheRequestArrived() {
+    void staleHeadIsReadAgainBeforeReportingADuplicate() {
         PartitionHead head = head(Map.of(PRODUCER, KNOWN));
 
         assertThat(decide(head, batch(4, 10))).isEqualTo(new AppendDecision.Duplicate(500));
@@ -70,7 +70,7 @@ final class AppendDecisionTest {
     }
 
     @Test
-    void sequenceGapAndOldEpochAreRejectedOnlyIfTheHeadWasReadAfterTheRequestArrived() {
+    void staleHeadIsReadAgainBeforeRejectingASequenceGapOrOldEpoch() {
         PartitionHead head = head(Map.of(PRODUCER, KNOWN));
 
         assertRejected(decide(head, batch(4, 16)), KafkaError.OUT_OF_ORDER_SEQUENCE_NUMBER);
@@ -80,7 +80,7 @@ final class AppendDecisionTest {
     }
 
     @Test
-    void parkedProducerStateIsReadBeforeABatchIsAppended() {
+    void stateOfProducerMovedOutOfTheHeadIsReadBeforeAppending() {
         PartitionHead parked = head(Map.of(), 601, OpenTransactions.NONE);
         PendingBatch batch = batch(4, 15);
         assertThat(decide(parked, batch)).isEqualTo(Need.PARKED_STATE);
@@ -97,7 +97,7 @@ final class AppendDecisionTest {
     }
 
     @Test
-    void parkedStateIsNotReadIfNoProducerWasEverParked() {
+    void producerStateIsNotReadIfNoProducerWasEverMovedOutOfTheHead() {
         assertThat(change(decide(head(Map.of()), batch(0, 40))).before()).isEmpty();
     }
 
@@ -113,11 +113,12 @@ final class AppendDecisionTest {
     }
 
     @Test
-    void partitionIsAddedToTheTransactionAgainIfThePlannedAppendIsOutdated() {
+    void coordinatorIsAskedAgainIfTheTransactionMayHaveEnded() {
         PartitionHead head = head(Map.of());
         PendingBatch batch = transactional(0, 0);
         batch.transactionConfirmed(TRANSACTION, head, ARRIVED);
-        // In this head, the field "turn" has increased. So the head rejects all appends that were planned before.
+        // In this head, the fencing counter "turn" has increased. So the head rejects all appends that were planned
+        // before.
         PartitionHead nextTurn = new PartitionHead(
                 head.offsets(),
                 head.tail(),
@@ -154,7 +155,7 @@ final class AppendDecisionTest {
     }
 
     @Test
-    void batchIsStoredAgainIfASweepMayHaveDeletedItsObject() {
+    void batchIsStoredAgainIfOrphanCleanupMayHaveDeletedItsObject() {
         PendingBatch batch = plain();
         assertThat(decide(headWithFloor(OBJECT_MS + 1), batch))
                 .as("the batch has no object yet")

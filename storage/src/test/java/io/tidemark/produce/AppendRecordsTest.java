@@ -97,7 +97,7 @@ final class AppendRecordsTest {
      * again.
      */
     @Test
-    void validRecordsAreAppendedBesideManyInvalidOnes() {
+    void validRecordsAreAppendedEvenIfManyOthersAreInvalid() {
         compacted();
         List<RecordsRequest.Entry> entries = new ArrayList<>(Collections.nCopies(10_001, anywhere("keyless")));
         entries.add(keyed("x"));
@@ -161,7 +161,7 @@ final class AppendRecordsTest {
     }
 
     @Test
-    void repeatedIdempotentRequestReturnsTheFirstOffsets() {
+    void repeatedIdempotentRequestReturnsTheOriginalOffsets() {
         produce(to(2, "before", 1));
         RecordsRequest request = idempotent(stamp(7, 0, 0), to(2, "a", 10), to(2, "b", 20));
         List<ResultOrError<ProducedRecord>> first = process.produceRecords(request);
@@ -225,7 +225,7 @@ final class AppendRecordsTest {
     }
 
     @Test
-    void requestWithoutRecordsGetsNoAnswers() {
+    void requestWithoutRecordsReturnsAnEmptyList() {
         assertThat(produce()).isEmpty();
         assertThat(gate.count(Kind.PUT_OBJECT)).isZero();
     }

@@ -176,7 +176,7 @@ final class AppendTest {
     }
 
     @Test
-    void batchIsStoredAgainIfASweepMayDeleteItsObject() {
+    void batchIsStoredAgainIfOrphanCleanupMayDeleteItsObject() {
         FaultInjector risen = new FaultInjector()
                 .beforeFirst(StoreCall::isHeadUpdate, () -> raiseFloor(TopicEnvironment.START_MS + 1));
         Tidemark process = env.process(risen);
@@ -284,8 +284,8 @@ final class AppendTest {
     }
 
     /**
-     * Makes the head of partition 0 reject batches whose objects are older than this time. A sweep does this before it
-     * deletes such objects.
+     * Makes the head of partition 0 reject batches whose objects are older than this time. Maintenance does this before
+     * it deletes orphan objects.
      */
     private void raiseFloor(long floorMs) {
         env.items()

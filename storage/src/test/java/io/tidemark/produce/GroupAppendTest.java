@@ -70,7 +70,7 @@ final class GroupAppendTest {
     /** In a local store, the thread that writes an object also appends the batches of other requests. */
     @ParameterizedTest
     @EnumSource(Loss.class)
-    void eachBatchOfALocalObjectIsStoredOnceIfTheReplyIsLost(Loss loss) throws InterruptedException {
+    void localStoreAppendsEachBatchOnceIfTheReplyIsLost(Loss loss) throws InterruptedException {
         FaultInjector local = new FaultInjector()
                 .local()
                 .beforeFirst(call -> call.kind() == Kind.PUT_OBJECT, () -> time.sleep(SLOW_CALL))
@@ -91,7 +91,7 @@ final class GroupAppendTest {
     }
 
     @Test
-    void groupAppendIsRejectedIfASweepHasDeletedOneOfItsObjects() throws InterruptedException {
+    void groupAppendStoresBatchAgainIfOrphanCleanupDeletedItsObject() throws InterruptedException {
         faults.beforeFirst(call -> faults.count(Kind.PUT_OBJECT) == 2, () -> time.sleep(SLOW_CALL.dividedBy(2)));
         beforeSecondUpdate(() -> env.maintain(
                 StoreInterceptor.NONE,
@@ -129,7 +129,7 @@ final class GroupAppendTest {
     }
 
     @Test
-    void headRemembersTheLastFiveBatchesEvenIfMoreAreWaiting() throws InterruptedException {
+    void duplicatesOfTheLastFiveOfNineConcurrentBatchesAreDetected() throws InterruptedException {
         Bytes[] batches = numberedBatches(9);
 
         assertThat(append(batches)).containsExactly(0L, 1L, 2L, 3L, 4L, 5L, 6L, 7L, 8L);
@@ -139,7 +139,7 @@ final class GroupAppendTest {
     }
 
     @Test
-    void batchesOfAProducerGetOtherOffsetsIfAnotherProcessAppendsFirst() throws InterruptedException {
+    void waitingBatchesGetLaterOffsetsIfAnotherProcessAppendsFirst() throws InterruptedException {
         beforeSecondUpdate(() -> value(produce(env.process(), 0, plain("other", 1, 2, 3))));
         Bytes[] batches = numberedBatches(3);
 

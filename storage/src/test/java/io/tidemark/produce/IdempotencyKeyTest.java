@@ -28,7 +28,7 @@ final class IdempotencyKeyTest {
     private final TopicEnvironment env = TopicEnvironment.inMemory(5);
 
     @Test
-    void repeatedRequestWithIdempotencyKeyReturnsTheFirstOffsets() {
+    void repeatedRequestWithIdempotencyKeyReturnsTheOriginalOffsets() {
         List<RecordsRequest.Entry> entries = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
             entries.add(entry(ANY_PARTITION, Optional.of("k" + i)));

@@ -43,7 +43,7 @@ final class IdempotentAppendTest {
     private final TopicEnvironment env = TopicEnvironment.inMemory(2);
 
     @Test
-    void duplicateBatchAfterAProcessRestartReturnsItsFirstOffset() {
+    void duplicateBatchAfterAProcessRestartReturnsItsOriginalOffset() {
         value(produce(env.process(), 0, plain("before", 1, 2)));
         Bytes first = idempotent(stamp(7, 0, 0), "first", 10, 11, 12);
         Bytes second = idempotent(stamp(7, 0, 3), "second", 13);
@@ -177,7 +177,7 @@ final class IdempotentAppendTest {
     }
 
     @Test
-    void batchOfANewProducerIsAppendedIfAThousandOthersCanBeParked() {
+    void newProducerIsAcceptedIfAThousandOthersCanBeMovedOutOfTheHead() {
         ItemKey head = PartitionHead.key(env.topic().partition(0));
         ItemValue state = ItemValue.of(ProducerStateCodec.pack(new ProducerState((short) 0, 1, 1, List.of())));
         for (int id = 0; id < AppendDecision.MAX_PRODUCERS; id++) {

@@ -54,7 +54,7 @@ final class LostAppendTest {
     }
 
     @Test
-    void lateAppendIsRejectedAfterASearchHasNotFoundIt() {
+    void delayedAppendIsRejectedOnceItWasReportedAsNotAppended() {
         appendOthers(40);
 
         assertThat(find(0)).isEqualTo(new Result.NotAppended());
@@ -72,7 +72,7 @@ final class LostAppendTest {
     }
 
     @Test
-    void searchSkipsPagesThatAreOlderThanTheAppend() {
+    void searchForAppendWithLostReplySkipsOlderPages() {
         appendOthers(64);
         FaultInjector pages = new FaultInjector().fail(call -> call.kind() == StoreCall.Kind.QUERY);
 
@@ -81,7 +81,7 @@ final class LostAppendTest {
     }
 
     @Test
-    void searchForAnAppendHasUnclearResultIfAPageIsMissing() {
+    void outcomeOfAppendWithLostReplyIsUnknownIfAPageIsMissing() {
         appendOthers(48);
         env.items().delete(BatchReferencePage.key(partition, 16), List.of());
 
@@ -91,7 +91,7 @@ final class LostAppendTest {
     }
 
     @Test
-    void searchForAnAppendHasUnclearResultIfAllPagesAreMissing() {
+    void outcomeOfAppendWithLostReplyIsUnknownIfAllPagesAreMissing() {
         appendOthers(16);
         env.items().delete(BatchReferencePage.key(partition, 0), List.of());
 
@@ -99,7 +99,7 @@ final class LostAppendTest {
     }
 
     @Test
-    void searchForAnAppendHasUnclearResultIfThereAreTooManyPages() {
+    void outcomeOfAppendWithLostReplyIsUnknownIfSearchLimitIsExceeded() {
         int pages = 32 * 64;
         for (int i = 0; i < pages; i++) {
             putPage(i);
@@ -114,7 +114,7 @@ final class LostAppendTest {
     }
 
     @Test
-    void searchForAnAppendHasUnclearResultIfTheStoreFails() {
+    void outcomeOfAppendWithLostReplyIsUnknownIfTheStoreFails() {
         append(own, 0);
 
         assertThat(find(new FaultInjector().fail(StoreCall::isHeadUpdate), 0)).isEqualTo(new Result.Unclear());
@@ -136,7 +136,7 @@ final class LostAppendTest {
         return new LostAppend(heads, env.environment()).find(partition, own, from);
     }
 
-    /** Appends a batch with one record. The append is rejected if the head has a higher {@code turn}. */
+    /** Appends a batch with one record. The append is rejected if the head's fencing counter is above {@code turn}. */
     private ConditionalWriteResult<PartitionHead> append(BatchReference.InObject reference, long turn) {
         return new PartitionHeadStore(env.items())
                 .update(

@@ -59,8 +59,8 @@ final class LostReplyTest {
 
     @Test
     void failedAppendIsRepeatedOnlyWhenItsFirstUpdateCanNoLongerTakeEffect() {
-        // If the result of the first head update is unclear, a second update increases the field "turn" of the
-        // partition head. After that, the first update can no longer take effect.
+        // If the result of the first head update is unclear, a second update increases the fencing counter "turn" of
+        // the partition head. After that, the first update can no longer take effect.
         for (Bytes batch : List.of(PLAIN, IDEMPOTENT)) {
             assertThat(updates(batch, Loss.NO_EFFECT)).as("append, retry").isEqualTo(2);
             assertThat(updates(batch, Loss.LOST_REPLY))
@@ -79,7 +79,7 @@ final class LostReplyTest {
     }
 
     @Test
-    void appendWithUnclearResultIsRepeatedOnlyForAnIdempotentBatch() {
+    void appendWithUnknownOutcomeIsRetriedOnlyForAnIdempotentBatch() {
         for (Loss loss : List.of(Loss.LOST_REPLY, Loss.NO_EFFECT_UNKNOWN)) {
             assertThat(appendWithUnclearOutcome(PLAIN, loss))
                     .isInstanceOfSatisfying(
@@ -141,7 +141,10 @@ final class LostReplyTest {
         }
     }
 
-    /** Returns how many head updates an append needs if its first head update fails with this loss. */
+    /**
+     * Returns how many head updates an append needs if its first head update fails in the way that {@code loss}
+     * describes.
+     */
     private static long updates(Bytes batch, Loss loss) {
         Trial trial = new Trial(3, true);
         FaultInjector gate = new FaultInjector().lose(StoreCall::isHeadUpdate, 1, loss);

@@ -97,9 +97,9 @@ final class PipelinedProducerTest {
         assertThat(env.head(0).offsets().high()).isZero();
     }
 
-    /** Without this rule, the third batch would be appended before the first one. */
+    /** The third batch must fail like the second. Otherwise, it would be appended before the first one. */
     @Test
-    void batchBehindAFailedOneFailsTooWhileTheFirstBatchIsPending() {
+    void thirdBatchFailsIfSecondFailedWhileFirstIsStillPending() {
         CountDownLatch othersFailed = new CountDownLatch(1);
         AtomicInteger puts = new AtomicInteger();
         FaultInjector faults = new FaultInjector().beforeEach((call, number) -> {
@@ -125,7 +125,7 @@ final class PipelinedProducerTest {
 
     @ParameterizedTest
     @EnumSource(FaultInjector.Loss.class)
-    void requestsOfOneCallAreAppendedOnceAndInOrderIfAReplyIsLost(FaultInjector.Loss loss) {
+    void pipelinedRequestsAreAppendedOnceAndInOrderIfAReplyIsLost(FaultInjector.Loss loss) {
         FaultInjector faults = new FaultInjector().lose(StoreCall::isHeadUpdate, 1, loss);
 
         List<Long> offsets = produceTogether(process(faults), 0, 1, 2, 3, 4, 5, 6);
@@ -137,7 +137,7 @@ final class PipelinedProducerTest {
     }
 
     @Test
-    void duplicatesAmongTheRequestsOfOneCallGetTheirFirstOffsets() {
+    void duplicatesAmongPipelinedRequestsGetTheirOriginalOffsets() {
         assertThat(produceTogether(env.process(), 0, 1, 2)).containsExactly(0L, 1L, 2L);
 
         assertThat(produceTogether(env.process(), 1, 2, 3, 3, 4)).containsExactly(1L, 2L, 3L, 3L, 4L);

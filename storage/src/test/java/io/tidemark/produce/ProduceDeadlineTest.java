@@ -95,7 +95,7 @@ final class ProduceDeadlineTest {
     }
 
     @Test
-    void appendWithLostReplyIsNotSearchedAfterTheDeadline() {
+    void outcomeOfAppendWithLostReplyIsNotCheckedAfterTheDeadline() {
         FaultInjector lost = new FaultInjector().lose(StoreCall::isHeadUpdate, 1, Loss.LOST_REPLY);
         StoreInterceptor slow = passingTheDeadlineAt(StoreCall::isHeadUpdate);
 

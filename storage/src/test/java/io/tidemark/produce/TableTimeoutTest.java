@@ -92,7 +92,7 @@ final class TableTimeoutTest {
         stopped = true;
     }
 
-    /** While the table is late, the reply to each write is lost. A random half of these writes takes effect. */
+    /** During the simulated outage, the reply to each write is lost. A random half of these writes takes effect. */
     private final class LateWrites implements StoreInterceptor {
         private final Random random = new Random(5);
 

@@ -87,7 +87,7 @@ final class SequenceRulesTest {
     }
 
     @Test
-    void firstBatchOfAKnownEpochMustHaveSequenceZero() {
+    void firstBatchAfterAnEpochBumpMustHaveSequenceZero() {
         ProducerState bumped = new ProducerState((short) 4, 0, 1, List.of());
 
         assertThat(decide(bumped, 4, 0, 2)).isEqualTo(new Verdict.Next(List.of(), 2));

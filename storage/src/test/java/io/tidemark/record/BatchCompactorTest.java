@@ -56,7 +56,7 @@ final class BatchCompactorTest {
     }
 
     @Test
-    void secondCompactionKeepsTheDeletionTimeOfTombstones() {
+    void secondCompactionDoesNotChangeTheDeleteHorizon() {
         StoredBatch batch = batch(CompressionCodec.UNCOMPRESSED, 100, 50);
 
         StoredBatch stamped = BatchCompactor.compact(

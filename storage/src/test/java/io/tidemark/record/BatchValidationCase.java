@@ -105,7 +105,7 @@ final class BatchValidationCase {
     /**
      * Checks that the batch is rejected with this error.
      *
-     * @param recordErrors positions of the records that the error must list as invalid
+     * @param recordErrors indexes of the records that the error must list as invalid
      */
     void rejects(Bytes raw, KafkaError error, Integer... recordErrors) {
         KafkaErrorDetails refusal = rejects(raw);

@@ -34,7 +34,7 @@ final class KafkaValidator {
      * Result of validating a batch with Kafka's classes.
      *
      * @param error {@link Errors#NONE} for an accepted batch
-     * @param invalidRecords positions of the invalid records in the batch
+     * @param invalidRecords indexes of the invalid records in the batch
      * @param stored the batch as Kafka stores it; empty for a rejected batch
      */
     record Result(Errors error, List<Integer> invalidRecords, Bytes stored, long maxTimestampMs) {

@@ -190,7 +190,7 @@ public final class FaultInjector implements StoreInterceptor {
                 current > number ? Optional.of(new Fault(Loss.NO_EFFECT_UNKNOWN)) : Optional.empty());
     }
 
-    /** Says that the object store is local. Call this before the process starts. */
+    /** Makes the object store report that it is on this machine. Call this before the process starts. */
     public FaultInjector local() {
         isLocal = true;
         return this;

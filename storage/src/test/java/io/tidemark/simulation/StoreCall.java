@@ -24,8 +24,8 @@ public record StoreCall(Kind kind, String key) {
     }
 
     /**
-     * Describes a call that reads or writes the item with this key. A small batch object is also an item. Its calls
-     * have the same kinds as for an object in the bucket, so tests need not know where an object is stored.
+     * Describes a call that reads or writes the item with this key. If the item holds a small batch object, the call
+     * counts as an object call. So tests need not know where an object is stored.
      */
     static StoreCall of(Kind kind, ItemKey key) {
         boolean isObject = key.partitionKey().startsWith("D#");

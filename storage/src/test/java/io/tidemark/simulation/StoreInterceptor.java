@@ -23,7 +23,7 @@ public interface StoreInterceptor {
      */
     <T> T intercept(StoreCall call, Supplier<T> action);
 
-    /** See {@link io.tidemark.store.ObjectStore#isLocal}. */
+    /** Returns the value that the intercepted store reports for {@link io.tidemark.store.ObjectStore#isLocal}. */
     default boolean isLocal() {
         return false;
     }

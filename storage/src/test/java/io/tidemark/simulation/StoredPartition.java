@@ -57,8 +57,8 @@ public record StoredPartition(PartitionHead head, List<BatchReferenceAtOffset> b
     }
 
     /**
-     * Checks that a time-index entry is true. The entry contains a range of offsets and a maximum timestamp. No stored
-     * batch in this range may have a larger timestamp.
+     * Checks that a time-index entry is correct. The entry contains a range of offsets and a maximum timestamp. No
+     * stored batch in this range may have a larger timestamp.
      */
     public void assertTrue(TimeIndexEntry entry) {
         assertThat(batches)

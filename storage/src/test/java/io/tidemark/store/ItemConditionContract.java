@@ -100,7 +100,7 @@ interface ItemConditionContract extends ItemStoreTestMethods {
     }
 
     @Test
-    default void onlyAbsentConditionIsTrueForMissingAttribute() {
+    default void comparisonWithMissingAttributeOrItemIsFalse() {
         given(key("i"), SAMPLE);
         for (ItemCondition condition : FALSE_FOR_MISSING_PATHS) {
             assertThat(items().update(key("i"), marking(condition)))

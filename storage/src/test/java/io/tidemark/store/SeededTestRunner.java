@@ -11,8 +11,8 @@ package io.tidemark.store;
  */
 public final class SeededTestRunner {
     /**
-     * Some tests inject a fault at one store call after the other. With this step, they use every call in CI, and every
-     * third call on a developer's machine.
+     * Loop increment for tests that make each store call fail in turn. They try every call in CI, and every third call
+     * on a developer's machine.
      */
     public static final int CALL_STEP = Boolean.getBoolean("tidemark.thorough") ? 1 : 3;
 

@@ -13,8 +13,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  */
 public final class SilencedLogger implements BeforeAllCallback, AfterAllCallback {
     /**
-     * This reference prevents Java from deleting the logger during the tests. Java would then create a new logger with
-     * the same name, which is not turned off.
+     * This reference keeps the logger from being garbage collected during the tests. Otherwise Java would create a new
+     * logger with the same name, which is not turned off.
      */
     private final Logger logger;
 

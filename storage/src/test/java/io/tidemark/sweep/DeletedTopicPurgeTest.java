@@ -60,7 +60,7 @@ final class DeletedTopicPurgeTest {
     }
 
     @Test
-    void itemWrittenAfterPurgeIsDeletedOneHourLater() {
+    void lateWriteToDeletedTopicIsRemovedAfterOneHour() {
         Topic topic = filled("orders");
         ItemQueryResult.Entry page = env.itemsOf(topic.partition(1)).stream()
                 .filter(entry -> entry.key().sortKey().startsWith("B#"))
@@ -103,7 +103,7 @@ final class DeletedTopicPurgeTest {
      * of the topic. But the topic still exists. After one hour, the purge must delete only this entry.
      */
     @Test
-    void purgeEntryOfExistingTopicIsDeletedAfterOneHour() {
+    void cleanupRequestIsDroppedAfterOneHourIfTopicStillExists() {
         Topic topic = filled("orders");
         for (Cause cause : Cause.values()) {
             put(new TopicPurgeEntry(topic.id(), topic.name(), 2, cause, env.now()));
@@ -198,7 +198,7 @@ final class DeletedTopicPurgeTest {
     }
 
     @Test
-    void purgeKeepsPurgeEntryThatAnotherProcessReplacedMeanwhile() {
+    void cleanupRequestIsKeptIfAnotherProcessRenewsItDuringCleanup() {
         Topic topic = filled("orders");
         env.process().topics().delete(topic.name());
         purge();
@@ -215,7 +215,7 @@ final class DeletedTopicPurgeTest {
     }
 
     @Test
-    void unreadablePurgeEntryDoesNotStopOtherPurges() {
+    void unreadableCleanupRequestDoesNotBlockCleanupOfOtherTopics() {
         Topic topic = filled("orders");
         env.process().topics().delete(topic.name());
         TopicId bad = TopicId.parse("00000000-0000-4000-8000-000000000001");

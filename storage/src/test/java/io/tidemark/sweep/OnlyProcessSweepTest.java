@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Tests that a process which shares its stores with no other process frees the space of deleted topics soon. */
+/** Tests that the space of deleted topics is freed quickly if only one process uses the stores. */
 final class OnlyProcessSweepTest {
     private static final Duration MINUTE = Duration.ofMinutes(1);
 
@@ -39,7 +39,7 @@ final class OnlyProcessSweepTest {
     }
 
     @Test
-    void sweepKeepsRecordsOfOtherTopics() {
+    void cleanupOfDeletedTopicKeepsRecordsOfOtherTopics() {
         Topic topic = DeletedTopicPurgeTest.filled(env, "orders");
         Topic other = DeletedTopicPurgeTest.filled(env, "others");
         env.process().topics().delete(topic.name());
@@ -76,7 +76,7 @@ final class OnlyProcessSweepTest {
     }
 
     @Test
-    void batchObjectsAreDeletedSoonAfterTheirMerge() {
+    void batchObjectsAreDeletedSoonAfterBeingCopiedIntoASegment() {
         Maintenance eager = new Maintenance(
                 env.objects(),
                 env.items(),

@@ -53,7 +53,7 @@ final class OrphanObjectSweepTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 63, 64, 65, 129})
-    void sweepKeepsObjectsInUseByAnyNumberOfTopics(int topics) {
+    void sweepScansAllTopicsAndDeletesOnlyTheUnusedObject(int topics) {
         for (int i = 0; i < topics; i++) {
             env.append(env.create("t" + i, 1), 0, 5);
         }
@@ -142,7 +142,7 @@ final class OrphanObjectSweepTest {
     }
 
     @Test
-    void sweepKeepsObjectsWithUnknownKeys() {
+    void sweepKeepsObjectsThatTidemarkDidNotWrite() {
         for (String key : List.of("data/00/readme", "data/zz", "segments/a/b", "other/x")) {
             env.objects().putIfAbsent(key, Bytes.utf8("x"));
         }

@@ -66,7 +66,7 @@ public class SweepEnvironment extends TestEnvironment {
         return produce(process, new TopicPartition(topic.name(), partition), batch(timestampsMs));
     }
 
-    /** Runs all maintenance steps except two: the sweep, and the purge of deleted topics. */
+    /** Runs all maintenance steps except two: the sweep of unused objects, and the purge of deleted topics. */
     public final void maintain() {
         MaintenanceReport report =
                 maintain(StoreInterceptor.NONE, new MaintenanceRequest(BUDGET, ON_PARTITIONS, Set.of()));

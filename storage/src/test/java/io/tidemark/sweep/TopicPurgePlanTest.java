@@ -20,9 +20,9 @@ final class TopicPurgePlanTest {
     private static final Instant SINCE = Instant.parse("2026-03-04T05:06:07.089Z");
 
     /**
-     * Columns: 1. What a process was doing with the topic when it wrote the purge entry. 2. The topic that now has this
-     * name ({@code other}: a new one). 3. Age of the entry in milliseconds; the limit is one hour. 4. What the purge
-     * must do.
+     * Columns: 1. What a process was doing with the topic when it stored the cleanup request. 2. The topic that now has
+     * this name ({@code other}: a new one). 3. Age of the request in milliseconds; the limit is one hour. 4. What the
+     * purge must do.
      */
     @ParameterizedTest
     @CsvSource({
@@ -44,7 +44,7 @@ final class TopicPurgePlanTest {
         "PURGED,   other,    3600000, DELETE_ITEMS_AND_ENTRY",
         "PURGED,   live,     3600000, DELETE_ENTRY",
     })
-    void purgePlanDependsOnStoredTopicAndAgeOfPurgeEntry(
+    void cleanupActionDependsOnTopicStateAndAgeOfRequest(
             Cause cause, String topic, long ageMs, TopicPurgePlan expected) {
         TopicPurgeEntry entry = new TopicPurgeEntry(ID, NAME, 3, cause, SINCE);
 

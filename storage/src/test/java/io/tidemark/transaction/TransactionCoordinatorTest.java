@@ -51,7 +51,7 @@ final class TransactionCoordinatorTest {
     }
 
     @Test
-    void lastStableOffsetIsStartOfOpenTransactionAfterCommittedOne() {
+    void lastStableOffsetPassesCommittedTransactionAndStopsAtOpenOne() {
         TestTransactionalProducer client = TestTransactionalProducer.started(process);
         value(client.send(0, "a"));
         value(client.commit());

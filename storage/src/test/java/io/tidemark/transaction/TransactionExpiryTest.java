@@ -224,7 +224,7 @@ final class TransactionExpiryTest {
      * run must abort it.
      */
     @Test
-    void transactionStoredAfterItsTimeoutIsAbortedByTheNextRun() {
+    void nextMaintenanceRunAbortsTransactionThatWasStoredAfterItsTimeout() {
         TestTransactionalProducer client = TestTransactionalProducer.started(process);
         FaultInjector faults = new FaultInjector()
                 .beforeFirst(

@@ -131,7 +131,7 @@ final class TransactionMarkerWriterTest {
     }
 
     @Test
-    void firstBatchIsRejectedIfItsTransactionEndsFirst() {
+    void firstBatchIsRejectedIfItsTransactionEndsDuringTheAppend() {
         for (boolean committed : List.of(true, false)) {
             TopicEnvironment fresh = TopicEnvironment.inMemory(1);
             AtomicBoolean ended = new AtomicBoolean();
@@ -153,7 +153,7 @@ final class TransactionMarkerWriterTest {
     }
 
     @Test
-    void secondBatchIsRejectedIfItsTransactionEndsFirst() {
+    void secondBatchIsRejectedIfItsTransactionEndsDuringTheAppend() {
         value(process.write(0, FIRST, 0));
         FaultInjector faults = new FaultInjector().beforeFirst(StoreCall::isHeadUpdate, () -> end(env, true));
         TransactionWritingProcess overtaken = new TransactionWritingProcess(env, faults);

@@ -23,7 +23,7 @@ public final class DeliverHandler implements RequestHandler<Map<String, Object>,
     /** The value of the environment variable QUARKUS_LAMBDA_HANDLER that selects this handler. */
     public static final String NAME = "deliver";
 
-    /** Time before the timeout of this handler in which it calls no function, but only stores its progress. */
+    /** Time before Lambda's timeout that is reserved for storing the delivery's progress. */
     private static final Duration MARGIN = Duration.ofSeconds(20);
 
     private final HandlerDependencies service;

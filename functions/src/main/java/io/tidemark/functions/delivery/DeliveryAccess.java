@@ -45,7 +45,7 @@ public record DeliveryAccess(
     }
 
     /**
-     * Returns a function for {@link #refusal} that refuses all functions except for the listed ones.
+     * Returns a check for {@link #refusal} that allows only the listed Lambda functions.
      *
      * @param allowed ARNs without a version or an alias
      */

@@ -7,7 +7,7 @@ import io.tidemark.topic.TopicId;
 import java.util.Map;
 import java.util.Optional;
 
-/** The event with which the function {@code wake} starts the function {@code deliver}. */
+/** The JSON input that the Lambda function {@code wake} sends to {@code deliver}. It names a subscribed partition. */
 public final class DeliveryEvent {
     private static final String TOPIC_ID = "topic_id";
     private static final String PARTITION = "partition_id";

@@ -32,7 +32,10 @@ final class KafkaTriggerJson {
 
     private KafkaTriggerJson() {}
 
-    /** Writes the event for these records. They are grouped by partition, and keep their order. */
+    /**
+     * Returns the JSON input for the subscription's function. The records are grouped by partition, and keep their
+     * order.
+     */
     static Bytes event(String clusterId, List<DeliveredRecord> records) {
         Map<String, List<DeliveredRecord>> byPartition = records.stream()
                 .collect(Collectors.groupingBy(

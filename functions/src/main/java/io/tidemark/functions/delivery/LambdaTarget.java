@@ -45,7 +45,7 @@ public final class LambdaTarget implements DeliveryTarget, AutoCloseable {
     }
 
     /**
-     * Returns the access to the functions of subscriptions, for one of Tidemark's own Lambda functions.
+     * Creates the {@code DeliveryAccess} that Tidemark's handlers use on AWS Lambda.
      *
      * @param calls whether this Tidemark function calls other functions, which only {@code wake} and {@code deliver} do
      */

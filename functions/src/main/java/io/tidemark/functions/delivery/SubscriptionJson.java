@@ -27,7 +27,7 @@ final class SubscriptionJson {
     }
 
     /**
-     * Where a subscription must continue: at a time, or at an offset of one partition.
+     * A request to move a subscription to a timestamp, or to an offset of one partition.
      *
      * @param timestampMs empty if partition and offset are given
      */

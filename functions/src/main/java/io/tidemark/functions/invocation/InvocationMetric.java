@@ -33,8 +33,8 @@ public enum InvocationMetric {
     /** Number of partitions that still needed maintenance when a maintenance run had no time left. */
     MAINTENANCE_LEFT_DUE("MaintenanceLeftDue", Unit.COUNT),
     /**
-     * Age of the oldest batch that has left the partition's head item, but is not yet merged into a segment. Only
-     * includes the partitions that the maintenance run has visited.
+     * Age of the oldest sealed batch that is not yet merged into a segment. Only includes the partitions that the
+     * maintenance run has visited.
      */
     MERGE_LAG("MergeLag", Unit.SECONDS),
     /** Total size in bytes of the unused objects that maintenance has deleted. */

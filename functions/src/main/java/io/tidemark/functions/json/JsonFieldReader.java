@@ -27,7 +27,7 @@ public final class JsonFieldReader {
     /**
      * Creates a reader for a JSON object.
      *
-     * @param where the position of the object in the body, such as {@code partitions[2]}; error messages begin with it
+     * @param where the path of the object in the body, such as {@code partitions[2]}; error messages begin with it
      * @param known the names of the allowed fields
      * @throws HttpErrorException 400 if the node is not an object or has an unknown field
      */
@@ -110,7 +110,7 @@ public final class JsonFieldReader {
         return value.orElseThrow(() -> invalid(name, "is missing"));
     }
 
-    /** Returns the position of a field in the body, such as {@code Record 1, key}. Error messages begin with it. */
+    /** Returns the path of a field in the body, such as {@code Record 1, key}. Error messages begin with it. */
     public String at(String part) {
         return where + ", " + part;
     }

@@ -23,7 +23,7 @@ public enum RecordDataFormat {
      * Returns the bytes of a record's key or value.
      *
      * @param data the key or value as the client sent it in JSON
-     * @param where its position in the body; error messages begin with it
+     * @param where the path of this field in the request body; error messages begin with it
      * @throws HttpErrorException 400 if {@code data} does not have this type
      */
     Bytes decode(JsonNode data, String where) {

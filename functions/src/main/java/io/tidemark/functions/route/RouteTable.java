@@ -22,8 +22,9 @@ public final class RouteTable {
     private static final String TRANSACTION = CLUSTER + "/transactions/{transactional_id}";
 
     /**
-     * Replaces the transactional id in a path if the id is in the query. An id with a slash must be in the query: API
-     * Gateway decodes the slash in a path, and would then find no route. API Gateway does not decode the query.
+     * Placeholder in a path. It means that the transactional id is in the query string. An id with a slash must be in
+     * the query: API Gateway decodes the slash in a path, and would then find no route. API Gateway does not decode the
+     * query.
      */
     public static final String IN_THE_QUERY = "-";
 

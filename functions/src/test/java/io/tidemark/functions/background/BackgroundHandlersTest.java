@@ -107,7 +107,7 @@ class BackgroundHandlersTest {
     }
 
     @Test
-    void scheduledWakeStartsADeliveryThatNeverRan() throws IOException {
+    void scheduledCheckRestartsDeliveryWhoseInvocationWasLost() throws IOException {
         wake.handleRequest(event(STREAM_EVENT.formatted(topic.id())), left(60));
         started.clear();
 
@@ -126,12 +126,12 @@ class BackgroundHandlersTest {
     }
 
     @Test
-    void emptyEventDeliversNothing() {
+    void invocationWithEmptyInputDeliversNoRecords() {
         assertThat(deliver.handleRequest(Map.of(), left(900))).isEmpty();
     }
 
     @Test
-    void wakeRejectsAnEventThatIsNotFromDynamoDbStreams() {
+    void wakeHandlerRejectsInputThatIsNotFromDynamoDbStreams() {
         Map<String, Object> event = Map.of("Records", List.of(Map.of("s3", Map.of())));
         assertThatThrownBy(() -> wake.handleRequest(event, left(60)))
                 .isInstanceOf(IllegalArgumentException.class)

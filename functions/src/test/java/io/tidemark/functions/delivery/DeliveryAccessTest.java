@@ -16,19 +16,19 @@ class DeliveryAccessTest {
 
     @ParameterizedTest
     @ValueSource(strings = {BILLING, BILLING + ":live", BILLING + ":7"})
-    void listedFunctionIsAllowedWithAnyVersion(String function) {
+    void functionOnAllowListIsAcceptedWithAnyVersion(String function) {
         assertThat(onlyBilling.apply(function)).isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {BILLING + "2", "billing", "http://127.0.0.1/", ""})
-    void functionOutsideTheListIsRefusedWithTheNameOfTheSetting(String function) {
+    void errorForFunctionNotOnAllowListNamesTheSettingToChange(String function) {
         assertThat(onlyBilling.apply(function))
                 .hasValueSatisfying(reason -> assertThat(reason).contains(BILLING, "subscriber_functions"));
     }
 
     @Test
-    void emptyListRefusesEveryFunction() {
+    void emptyAllowListRejectsEveryFunction() {
         assertThat(DeliveryAccess.onlyListed(List.of()).apply(BILLING))
                 .hasValueSatisfying(reason -> assertThat(reason).contains("may call no functions"));
     }

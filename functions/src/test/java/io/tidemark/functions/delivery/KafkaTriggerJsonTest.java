@@ -58,7 +58,7 @@ class KafkaTriggerJsonTest {
     }
 
     @Test
-    void eventIsReadByLambdasJavaRuntime() {
+    void lambdaJavaRuntimeCanParseTheKafkaTriggerEvent() {
         KafkaEvent event = event(RECORDS);
 
         assertThat(event.getEventSource()).isEqualTo("SelfManagedKafka");
@@ -75,7 +75,7 @@ class KafkaTriggerJsonTest {
     }
 
     @Test
-    void powertoolsLibraryReadsTheValuesOfTheEventAsObjects() {
+    void awsPowertoolsCanDeserializeDeliveredRecordValues() {
         KafkaEvent event = event(RECORDS);
         recordsOf(event).remove(1);
 
@@ -105,7 +105,7 @@ class KafkaTriggerJsonTest {
     }
 
     @Test
-    void firstFailureIsTheEarliestRecordInBatchItemFailures() {
+    void answerWithSeveralFailedRecordsReportsTheEarliestOne() {
         assertThat(answer("{\"batchItemFailures\":["
                         + "{\"itemIdentifier\":{\"partition\":\"orders-0\",\"offset\":18}},"
                         + "{\"itemIdentifier\":{\"partition\":\"orders-0\",\"offset\":16}}]}"))
@@ -132,7 +132,7 @@ class KafkaTriggerJsonTest {
     }
 
     @Test
-    void errorReturnsTheMessageOfAFailedFunction() {
+    void errorMessageIsReadFromAnswerOfFailedFunction() {
         assertThat(KafkaTriggerJson.error(
                         "{\"errorMessage\":\"no account\",\"errorType\":\"E\"}".getBytes(StandardCharsets.UTF_8)))
                 .contains("no account");

@@ -76,7 +76,7 @@ class InvocationLoggerTest {
     }
 
     @Test
-    void everyFieldOfAMetricLineIsAReservedDimensionName() {
+    void builtInMetricFieldNamesAreReserved() {
         run(call -> {
             call.setSubject(new FunctionInvocation.Subject("fetchRecords", Optional.of("orders"), Optional.of("0")));
             call.addError("INVALID_RECORD");
@@ -107,7 +107,7 @@ class InvocationLoggerTest {
     }
 
     @Test
-    void rejectedStoreWriteIncreasesConflictAndWriteUnitMetrics() {
+    void failedConditionalWriteCountsAsConflictAndUsesWriteUnits() {
         ItemKey key = new ItemKey("p", "s");
         run(call -> {
             items.put(key, Item.EMPTY, List.of(ItemFormatVersion.absentCondition()));

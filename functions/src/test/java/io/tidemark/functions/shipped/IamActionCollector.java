@@ -61,10 +61,7 @@ final class IamActionCollector {
     private static final String JSON = "application/json";
     private static final String MAINTENANCE = "maintenance";
 
-    /**
-     * Number of appends to each topic. It is so high that a partition's list of new batches becomes full, and a produce
-     * request has to move them to another item.
-     */
+    /** Number of appends to each topic. It is high enough that a produce request must seal the tail. */
     private static final int APPENDS = 35;
 
     /** A record value that is too large for the table. A batch with it is stored as an object in the bucket. */
@@ -216,8 +213,8 @@ final class IamActionCollector {
     }
 
     /**
-     * Sends all records of a topic to a function that fails for the first record. This record is large, so its dead
-     * letter is stored in the bucket. The topic for dead letters was deleted, so the delivery creates it again.
+     * Sends all records of a topic to a function that fails for the first record. This record is large, so its copy in
+     * the dead letter topic is stored in the bucket. That topic was deleted, so the delivery creates it again.
      */
     private void deliver() {
         call("DELETE", TOPICS + "/kept.roles.dead", "");

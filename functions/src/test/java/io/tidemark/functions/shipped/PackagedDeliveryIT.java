@@ -50,7 +50,7 @@ class PackagedDeliveryIT {
     private final Map<String, String> invoked = new ConcurrentHashMap<>();
 
     @Test
-    void streamEventDeliversTheRecordToTheFunctionOfTheSubscription() throws IOException {
+    void dynamoDbStreamEventTriggersDeliveryToSubscribedFunction() throws IOException {
         DeploymentPackage shipped = DeploymentPackage.unpack(Path.of("target"), "delivery");
         AwsSettings stores = AwsTestEndpoint.newStores();
         HttpServer lambda = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);

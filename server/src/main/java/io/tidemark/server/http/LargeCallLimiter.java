@@ -11,7 +11,7 @@ import java.util.function.BooleanSupplier;
  */
 public final class LargeCallLimiter {
     private final Semaphore free;
-    /** For the call that the current thread runs: the parameter {@code isAbandoned} of {@link #run}. */
+    /** Tells whether the client of this thread's call has disconnected. Set by {@link #run}. */
     private final ThreadLocal<Optional<BooleanSupplier>> current = ThreadLocal.withInitial(Optional::empty);
 
     public LargeCallLimiter(int maxCalls) {
@@ -19,11 +19,11 @@ public final class LargeCallLimiter {
     }
 
     /**
-     * Waits for a free place, and then runs the call.
+     * Waits for a permit, and then runs the call.
      *
      * @param isAbandoned returns whether the client has disconnected; present only for a call that can wait for new
-     *     records. Such a call frees its place while it sleeps, and is interrupted after the sleep if its client has
-     *     disconnected. Any other call keeps its place while it sleeps, because running calls can wait for it.
+     *     records. Such a call releases its permit while it sleeps, and is interrupted after the sleep if its client
+     *     has disconnected. Any other call keeps its permit while it sleeps, because running calls can wait for it.
      */
     void run(Optional<BooleanSupplier> isAbandoned, Runnable call) {
         free.acquireUninterruptibly();
@@ -39,7 +39,7 @@ public final class LargeCallLimiter {
     }
 
     /**
-     * Returns a sleeper for the calls that this limiter runs. A call that can wait for new records frees its place
+     * Returns a sleeper for the calls that this limiter runs. A call that can wait for new records releases its permit
      * while it sleeps.
      */
     public Sleeper pausing(Sleeper sleeper) {
@@ -53,7 +53,7 @@ public final class LargeCallLimiter {
             try {
                 sleeper.sleep(duration);
             } finally {
-                // This cannot cause a deadlock, because no running call waits for a call that waits for records.
+                // This cannot cause a deadlock: a call that holds a permit never waits for a long poll.
                 free.acquireUninterruptibly();
             }
             if (isAbandoned.get().getAsBoolean()) {

@@ -71,7 +71,7 @@ public final class RequestProcessor implements AutoCloseable {
         return metrics.registry();
     }
 
-    /** Sets the function that answers requests for consumer groups. For other requests, it returns empty. */
+    /** Sets the handler of HTTP requests for consumer groups. The handler must return empty for other requests. */
     public void setGroups(Function<HttpRequest, Optional<HttpReply>> answers) {
         groups = answers;
     }
@@ -161,8 +161,8 @@ public final class RequestProcessor implements AutoCloseable {
     }
 
     /**
-     * Answers the request. The answer can be large, so the call keeps its place in {@link #largeCalls} until the client
-     * has received the answer.
+     * Answers the request. The answer can be large, so the call keeps its permit from {@link #largeCalls} until the
+     * client has received the answer.
      */
     private void handleLarge(HttpRequest request, HttpExchange exchange, boolean mayWait) {
         Optional<BooleanSupplier> isAbandoned =

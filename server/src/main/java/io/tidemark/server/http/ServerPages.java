@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Answers the requests that need no function: the web page with its files, health checks, and metrics. Thread-safe. */
+/**
+ * Answers the requests that need no Lambda function: the web page with its files, health checks, and metrics.
+ * Thread-safe.
+ */
 final class ServerPages {
     private static final String START = "/ui/index.html";
 

@@ -65,7 +65,7 @@ import org.apache.kafka.common.requests.ProduceRequest;
 record RequestRegistryFactory(
         Tidemark tidemark, LiveServers servers, BrokerSettings settings, ConsumerGroups groups, Executor workers) {
 
-    /** @param timer looks regularly for records that other processes have appended, for fetches that wait */
+    /** @param timer checks regularly for appends of other processes, to wake waiting fetches */
     RequestRegistry served(ScheduledExecutorService timer, Executor appenders, Clock clock) {
         RequestRegistry served = new RequestRegistry(workers, servers::isSilent);
         FetchApi fetch = new FetchApi(tidemark, workers, timer, clock);

@@ -17,7 +17,7 @@ final class WorkerPool extends ThreadPoolExecutor {
         super(1, maxThreads, IDLE_SECONDS, TimeUnit.SECONDS, new HandOverQueue(), threads, WorkerPool::enqueue);
     }
 
-    /** Lets a task wait, because the pool cannot start another thread. */
+    /** Queues a task, because the pool cannot start another thread. */
     private static void enqueue(Runnable task, ThreadPoolExecutor pool) {
         pool.getQueue().add(task);
         if (pool.isShutdown() && pool.remove(task)) {

@@ -102,7 +102,7 @@ class HttpLimitsIT {
     }
 
     @Test
-    void connectionsWithStalledLargeBodiesAreClosedToReceiveOtherBodies() throws Exception {
+    void stalledLargeUploadsDoNotBlockANewUpload() throws Exception {
         byte[] part = ("POST /quick" + HEAD + "Content-Length: 5000000\r\n\r\n" + "x".repeat(200_000))
                 .getBytes(StandardCharsets.ISO_8859_1);
         List<Socket> stopped = new ArrayList<>();

@@ -59,7 +59,7 @@ class HttpListenerIT {
     }
 
     @Test
-    void changeByAWebPageOfAnotherSiteIsRejected() throws IOException {
+    void crossOriginWriteRequestIsRejected() throws IOException {
         int before = CALLS.get();
         assertThat(request("POST", "/a", "Origin: http://example.org\r\n").status())
                 .hasValue(403);

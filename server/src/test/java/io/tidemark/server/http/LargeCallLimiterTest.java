@@ -13,7 +13,7 @@ final class LargeCallLimiterTest {
     private final LargeCallLimiter limiter = new LargeCallLimiter(1);
 
     @Test
-    void callThatWaitsForRecordsFreesItsPlaceForAnotherCall() throws InterruptedException {
+    void sleepingLongPollLetsAnotherLargeCallRun() throws InterruptedException {
         CountDownLatch otherHasRun = new CountDownLatch(1);
         Sleeper sleeper = limiter.pausing(duration -> await(otherHasRun));
         CountDownLatch sleeps = new CountDownLatch(1);
@@ -29,9 +29,11 @@ final class LargeCallLimiterTest {
         waiting.join();
     }
 
-    /** Running calls may wait for the sleeping call. For example, it can append their records together with its own. */
+    /**
+     * Releasing the permit could cause a deadlock: other calls may wait for the sleeping call to append their records.
+     */
     @Test
-    void callThatDoesNotWaitForRecordsKeepsItsPlaceWhileItSleeps() throws InterruptedException {
+    void sleepingCallKeepsItsPermitUnlessItIsALongPoll() throws InterruptedException {
         AtomicBoolean otherHasRun = new AtomicBoolean();
         Thread other = new Thread(() -> limiter.run(Optional.empty(), () -> otherHasRun.set(true)));
         Sleeper sleeper = limiter.pausing(duration -> {

@@ -32,7 +32,7 @@ final class StubHttpServer implements AutoCloseable {
                 new RequestProcessor(largeCalls, invoke, new LocalApiGateway(router, clock, random)));
     }
 
-    /** Wraps the pause of a function, so that other large calls can run during the pause, as in the real server. */
+    /** Returns a sleeper that lets other large calls run while a long poll sleeps, as in the real server. */
     Sleeper pausing(Sleeper sleeper) {
         return largeCalls.pausing(sleeper);
     }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** Tests a server that has an advertised address, but does not share its stores. */
 final class AdvertisedAddressIT {
     @Test
-    void loneServerAdvertisesItsAddressAndIgnoresCrashedServers() throws Exception {
+    void metadataOfStandaloneServerListsOnlyItsAdvertisedAddress() throws Exception {
         Optional<InetSocketAddress> address = Optional.of(InetSocketAddress.createUnresolved("log.example.com", 0));
         BrokerSettings settings = new BrokerSettings(true, Duration.ofMinutes(15), Map.of(), true, address);
         try (TestServer store = new TestServer()) {
@@ -31,7 +31,8 @@ final class AdvertisedAddressIT {
                 MetadataResponse metadata = (MetadataResponse) client.call(request);
 
                 assertThat(metadata.brokers()).extracting(Node::host).containsExactly("log.example.com");
-                // The server adds no entry, so its next start has no heartbeat to wait for.
+                // The server does not register itself. So after a restart, it need not wait for its old entry to
+                // expire.
                 assertThat(directory.all()).containsExactly(crashed);
             }
         }

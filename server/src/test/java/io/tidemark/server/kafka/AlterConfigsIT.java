@@ -56,7 +56,7 @@ final class AlterConfigsIT {
     }
 
     @Test
-    void incrementalOperationsChangeOnlyTheirConfig() throws Exception {
+    void incrementalAlterConfigsLeavesOtherConfigsUnchanged() throws Exception {
         create(Map.of("retention.ms", "5000"));
 
         alter(OpType.SET, "segment.ms", "7000");
@@ -72,7 +72,7 @@ final class AlterConfigsIT {
     }
 
     @Test
-    void appendKeepsAnElementThatAnotherProcessAddsAtTheSameTime() throws Exception {
+    void appendToListConfigKeepsConcurrentlyAddedValue() throws Exception {
         create(Map.of(POLICY, ""));
         TopicAdmin other = server.process().topics();
         List<TopicConfigChange> changes = List.of(TopicConfigChange.set(POLICY, "delete"));

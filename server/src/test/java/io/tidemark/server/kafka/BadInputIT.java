@@ -140,7 +140,7 @@ final class BadInputIT {
     }
 
     @Test
-    void silentConnectionsAboveTheLimitAreClosedAndNewConnectionsAreServed() throws IOException {
+    void exceedingConnectionLimitClosesOldestIdleConnection() throws IOException {
         List<RawClient> silent = new ArrayList<>();
         try {
             for (int i = 0; i < LIMITS.maxConnections() + 10; i++) {
@@ -156,7 +156,7 @@ final class BadInputIT {
     }
 
     @Test
-    void serverAnswersANewClientBeside5000SilentConnections() throws IOException {
+    void newClientIsServedWhile5000ConnectionsAreIdle() throws IOException {
         List<Socket> silent = new ArrayList<>();
         try (TestServer usual = new TestServer()) {
             for (int i = 0; i < 5_000; i++) {

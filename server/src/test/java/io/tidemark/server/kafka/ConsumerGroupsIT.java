@@ -92,7 +92,7 @@ final class ConsumerGroupsIT {
     }
 
     @Test
-    void offsetsOfATransactionAreDroppedIfItAbortsAfterTheLeaderHasChanged() throws Exception {
+    void abortAfterServerRestartDiscardsTransactionalOffsetCommit() throws Exception {
         produce("input", 0, 30);
         try (KafkaProducer<String, String> producer =
                 server.producer(Map.of("transactional.id", "copier", "transaction.timeout.ms", 600_000))) {
@@ -103,7 +103,7 @@ final class ConsumerGroupsIT {
 
             server.restart();
             try (Admin admin = server.admin()) {
-                // This call does not wait for the transaction. So the new leader loads the group before the abort.
+                // This call does not wait for the transaction. So the new coordinator loads the group before the abort.
                 ListConsumerGroupOffsetsResult loaded = admin.listConsumerGroupOffsets("copiers");
                 assertThat(loaded.partitionsToOffsetAndMetadata().get())
                         .containsEntry(INPUT, new OffsetAndMetadata(10));

@@ -32,7 +32,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 public final class CopyObserver implements AutoCloseable {
     private static final int PARTITIONS = 4;
 
-    /** The writer waits while the copy is this number of records behind. So a slow machine has no long queue at the end. */
+    /** The writer pauses when the copy lags by this many records. This limits the backlog on slow machines. */
     private static final int MAX_BEHIND = 300;
 
     private final Properties configs = new Properties();
@@ -103,7 +103,7 @@ public final class CopyObserver implements AutoCloseable {
                         .forEach(this::check);
                 Thread.sleep(300);
             } catch (ExecutionException e) {
-                // no server answers for the group at the moment
+                // The group has no coordinator at the moment.
             } catch (InterruptedException e) {
                 return;
             }

@@ -88,7 +88,7 @@ final class JavaClientIT {
     }
 
     @Test
-    void waitingConsumerSeesRecordsOfThisAndOfAnotherProcess() throws Exception {
+    void waitingConsumerReceivesRecordsAppendedByAnyProcess() throws Exception {
         try (Admin admin = server.admin();
                 KafkaConsumer<String, String> consumer = server.consumer(Map.of("fetch.max.wait.ms", 5_000))) {
             admin.createTopics(List.of(new NewTopic("news", 1, (short) 3)))
@@ -123,7 +123,7 @@ final class JavaClientIT {
     }
 
     @Test
-    void adminCreatesGrowsAndDeletesTopic() throws Exception {
+    void adminClientCanCreateTopicAddPartitionsAndDeleteTopic() throws Exception {
         try (Admin admin = server.admin()) {
             admin.createTopics(List.of(new NewTopic("grown", 2, (short) 1).configs(Map.of("retention.ms", "1234567"))))
                     .all()
@@ -182,7 +182,7 @@ final class JavaClientIT {
             assertThat(offset(admin, partition, OffsetSpec.maxTimestamp())).isEqualTo(1);
             assertThat(offset(admin, partition, OffsetSpec.earliest())).isZero();
             assertThat(offset(admin, partition, OffsetSpec.latest())).isEqualTo(3);
-            // In Tidemark, segments count as the second storage tier. This partition has none yet.
+            // Tidemark reports records in segments as tiered (KIP-405). This partition has no segments yet.
             assertThat(offset(admin, partition, OffsetSpec.earliestLocal())).isZero();
             assertThat(offset(admin, partition, OffsetSpec.latestTiered())).isEqualTo(-1);
             assertThat(offset(admin, partition, OffsetSpec.earliestPendingUpload()))

@@ -31,7 +31,7 @@ final class MirrorMakerIT {
     private static final int BEFORE = 100;
     private static final int AFTER = 20;
 
-    /** A Kafka cluster, as MirrorMaker names it, with one topic whose records a group reads. */
+    /** A cluster and its alias in MirrorMaker. It has one topic, which a consumer group reads. */
     private record Cluster(String alias, String bootstrapServers) {
         String topic() {
             return "orders-of-" + alias;
@@ -101,7 +101,7 @@ final class MirrorMakerIT {
 
         private static Map<TopicPartition, OffsetAndMetadata> committed(Admin admin, String group) {
             try {
-                // MirrorMaker needs the processor more than this test
+                // Poll slowly, to leave CPU time for MirrorMaker.
                 Thread.sleep(200);
                 return admin.listConsumerGroupOffsets(group)
                         .partitionsToOffsetAndMetadata()
@@ -117,7 +117,7 @@ final class MirrorMakerIT {
     }
 
     @Test
-    void groupsContinueOnTheCopiesInBothDirections() throws Exception {
+    void consumerGroupsResumeOnMirroredTopicsInBothDirections() throws Exception {
         try (TestServer server = new TestServer()) {
             Cluster kafka = new Cluster("kafka", KafkaBroker.running().bootstrapServers());
             Cluster tidemark = new Cluster("tidemark", server.bootstrapServers());

@@ -56,7 +56,7 @@ final class SilentServerIT {
     }
 
     @Test
-    void silentServerRejectsTransactionalRequestsWithRetriableErrors() throws Exception {
+    void transactionalRequestsGetRetriableErrorsIfServerHeartbeatIsStale() throws Exception {
         try (TestServer healthy = new TestServer();
                 KafkaServer silent = healthy.another(SharedGroupsIT.SHARED, new NoHeartbeats());
                 RawClient toSilent = new RawClient(TestServer.port(silent))) {

@@ -101,7 +101,7 @@ final class StoreCallsIT {
     }
 
     @Test
-    void idleConsumerReadsTheOffsetsOfAllPartitionsTogether() throws Exception {
+    void serverPollsAllPartitionsOfIdleConsumerInOneBatchRead() throws Exception {
         CallCounter calls = new CallCounter();
         try (TestServer server = new TestServer(NetworkLimits.DEFAULT, calls);
                 Admin admin = server.admin();

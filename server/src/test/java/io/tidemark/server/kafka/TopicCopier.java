@@ -40,7 +40,7 @@ public final class TopicCopier implements AutoCloseable {
     /** @param protocol the group protocol: classic or consumer */
     public static TopicCopier start(String bootstrapServers, String protocol, int number) {
         TopicCopier copier = new TopicCopier();
-        // A client that learns late that a server has come back may know only the other one, which fails next.
+        // Refresh metadata often, so that the client finds a recovered server before the other server fails.
         copier.configs.put("metadata.max.age.ms", 5_000);
         copier.configs.putAll(Map.of(
                 "bootstrap.servers",

@@ -156,7 +156,7 @@ class WebPageIT {
     }
 
     @Test
-    void groupIsMovedToTheSelectedTimeAndShowsItsLag() {
+    void resettingGroupOffsetsToSelectedTimeUpdatesDisplayedLag() {
         createTopic("returns");
         writeThreeDays("returns");
         send("POST", "/consumer-groups/shop/offsets:reset", "{topic_name: 'returns', partition_id: 0, offset: 3}");
@@ -242,7 +242,7 @@ class WebPageIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"/", "/#/topics/packages", "/#/topics/none"})
-    void viewIsNotWiderThanAPhone(String view) {
+    void webPageFitsTheWidthOfAPhoneScreen(String view) {
         browser.open(URI.create(url + view), 375, 700);
 
         assertThat(browser.run("document.documentElement.scrollWidth").intValue())

@@ -46,8 +46,8 @@ final class AwsRequestSender {
     }
 
     /**
-     * Counts how often the AWS SDK has sent a request. If this is more than once, the first request may have been
-     * applied, although its reply was lost.
+     * Counts how many times the AWS SDK has sent one request. After a retry, the first attempt may have been applied,
+     * although its reply was lost.
      */
     static final class Transmissions {
         private int count;

@@ -106,8 +106,8 @@ final class DynamoItemStore implements ItemStore {
     }
 
     /**
-     * Returns the current time of DynamoDB. The time comes from the header of a reply. The item that this method reads
-     * to get a reply need not exist.
+     * Returns the current time of DynamoDB. Reads an item, which need not exist, and takes the time from the HTTP
+     * header of the reply.
      */
     @Override
     public Instant now(Clock processClock) {

@@ -51,7 +51,7 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
     static final String JOURNAL_SUFFIX = ".writes";
     private static final int STORE_VERSION = 3;
 
-    /** If less than this part of the file is in use, each checkpoint moves some data, to free space. */
+    /** If less than this percentage of the database file is live data, each checkpoint defragments a part of it. */
     private static final int COMPACTION_FILL_PERCENT = 60;
 
     private static final int COMPACTION_BYTES = 2 * 1024 * 1024;
@@ -60,13 +60,13 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
     private final MVMap<ItemKey, EncodedItem> items;
     private final Optional<Files> files;
 
-    /** Limits the memory of a store without files. */
+    /** The memory limit of an in-memory store; empty for a store on disk. */
     private final Optional<MemoryLimit> memory;
 
     private final GroupCommit<Write, ConditionalWriteResult<Item>> writes = new GroupCommit<>(this::commit);
     private volatile boolean closed;
 
-    /** The files of a store, and the parameter of {@link #open}. A store in memory has none. */
+    /** The files of a store on disk, and the callback that syncs new objects before a write is confirmed. */
     private record Files(ItemDatabaseFileStore database, Journal journal, Runnable syncObjects) {}
 
     private EmbeddedItemStore(MVStore.Builder builder, Optional<Files> files, Optional<MemoryLimit> memory) {
@@ -184,7 +184,7 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
         }
     }
 
-    /** Repeats the writes since the last checkpoint. They are in the journal. */
+    /** Replays the journal, which contains the writes since the last checkpoint. */
     private void restore(Journal journal) {
         try {
             journal.readAll(entry -> {

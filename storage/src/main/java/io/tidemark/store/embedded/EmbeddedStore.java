@@ -75,7 +75,7 @@ public final class EmbeddedStore implements AutoCloseable {
         return Files.exists(path.resolve(ITEM_FILE));
     }
 
-    /** Opens stores that use about half of the memory of this process. Then they reject writes. */
+    /** Opens in-memory stores. They reject writes once they fill about half of the heap. */
     public static EmbeddedStore inMemory() {
         MemoryLimit memory = MemoryLimit.ofThisProcess();
         return new EmbeddedStore(EmbeddedItemStore.inMemory(memory), new MemoryObjectStore(memory), () -> {});

@@ -25,7 +25,7 @@ final class ItemChanges {
         this.stored = stored;
     }
 
-    /** Returns an item as it is after the changes so far. */
+    /** Returns an item, including the changes that are collected here but not applied yet. */
     Optional<EncodedItem> get(ItemKey key) {
         Optional<EncodedItem> change = changed.get(key);
         return change != null ? change : Optional.ofNullable(stored.get(key));

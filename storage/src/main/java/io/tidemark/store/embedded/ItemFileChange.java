@@ -45,7 +45,10 @@ sealed interface ItemFileChange {
         return changes;
     }
 
-    /** Returns the position of the new bytes. If this change truncates the file, returns the new length of the file. */
+    /**
+     * Returns where in the file the new bytes are written. If this change truncates the file, returns the new length of
+     * the file.
+     */
     long position();
 
     /** Returns the new bytes; empty if this change truncates the file. */
@@ -68,8 +71,8 @@ sealed interface ItemFileChange {
         }
 
         /**
-         * Copies the new bytes of this write into {@code target}, which contains an older part of the file. So readers
-         * see the new bytes before they are written to the file.
+         * Copies the new bytes of this write into {@code target}, which holds bytes that were read from the file. So
+         * readers see the new bytes before they are written to the file.
          *
          * @param from the position in the file at which {@code target} begins
          */

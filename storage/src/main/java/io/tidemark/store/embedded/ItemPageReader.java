@@ -12,7 +12,7 @@ import java.util.Optional;
 import org.h2.mvstore.Cursor;
 import org.h2.mvstore.MVMap;
 
-/** Reads the next page of a range of items. */
+/** Runs one range query on the embedded database, up to the limits for item count and size. */
 final class ItemPageReader {
 
     private ItemPageReader() {}

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * File of entries that survive a crash. Not thread-safe.
+ * Write-ahead log of the embedded store. Not thread-safe.
  *
  * <p>The store writes each change to the journal first. This needs only one sync. After a crash, the store reads all
  * entries, and repeats their changes. When the changes are safe in another file, the store clears the journal.

@@ -15,8 +15,8 @@ final class MvStoreItemTypes {
     private MvStoreItemTypes() {}
 
     /**
-     * An item together with its encoding. MVStore writes an item again whenever an item next to it changes, so it must
-     * not encode it each time.
+     * An item with its encoded bytes. The bytes are cached, because MVStore writes an item again whenever an item next
+     * to it changes.
      */
     record EncodedItem(Item item, Bytes encoding) {
         private static final int OVERHEAD_BYTES = 400;

@@ -6,8 +6,8 @@ import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Counts the requests to one or more stores, and the data that they read and write. Thread-safe. While a request is
- * running, {@link #reading} may contain only a part of its numbers.
+ * Counts the requests to one or more stores, and the data that they read and write. Thread-safe. A running request may
+ * be only partly counted in {@link #reading}.
  */
 public final class StoreMeter {
 

@@ -33,8 +33,8 @@ public record StoreUsage(
      * @param updates number of update requests
      * @param deletes number of delete requests
      * @param conditionsFailed number of requests that changed nothing because a condition was false
-     * @param writeUnits number of DynamoDB's write capacity units. A request needs one unit for each started KB of the
-     *     item. If its size changes, the larger size counts. A request with a false condition costs the same.
+     * @param writeUnits number of DynamoDB's write capacity units. A request needs one unit for each KB of the item,
+     *     rounded up. If its size changes, the larger size counts. A request with a false condition costs the same.
      */
     public record ItemWrites(long puts, long updates, long deletes, long conditionsFailed, long writeUnits) {
         /** Returns the total number of puts, updates and deletes. */

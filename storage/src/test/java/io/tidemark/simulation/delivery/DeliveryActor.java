@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 
-/** Runs the deliveries in the list {@code starts}. Loses some of them, and runs some twice. Used by one thread. */
+/**
+ * Simulated worker that delivers the records of the partitions queued in {@code starts}. It drops some queue entries,
+ * and handles some twice. Used by one thread.
+ */
 record DeliveryActor(
         SimulatedProcess process, SimulatedFunction function, List<SubscribedPartition> starts, Random random)
         implements Runnable {
@@ -38,7 +41,7 @@ record DeliveryActor(
                 log.subscriptions().deliver(partition, function.calledBy(process), CommitDeadline.NONE);
                 return true;
             } catch (StoreUnavailableException e) {
-                // the delivery has failed, and the schedule must start it again
+                // the delivery has failed, and the periodic check must start it again
                 return false;
             }
         });

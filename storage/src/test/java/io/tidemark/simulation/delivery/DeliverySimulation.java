@@ -34,8 +34,8 @@ import java.util.Random;
 import java.util.Set;
 
 /**
- * Random simulation of one subscription. After all simulated clients have finished, only the schedule runs. It must
- * deliver the remaining records.
+ * Random simulation of one subscription. After all simulated clients have finished, only the periodic check for lost
+ * deliveries runs. It must deliver the remaining records.
  */
 final class DeliverySimulation {
     static final String NAME = "billing";
@@ -110,8 +110,8 @@ final class DeliverySimulation {
     }
 
     /**
-     * Delivers the remaining records after all simulated clients have finished. Handles the rest of the stream, but
-     * drops the deliveries that it starts. This tests that the scheduled function starts them again.
+     * Delivers the remaining records after all simulated clients have finished. Handles the remaining head changes, but
+     * drops the deliveries that they start. This tests that the scheduled function starts them again.
      */
     private void deliverTheRest() {
         Tidemark process = env.process();

@@ -19,8 +19,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Function of a user. It always fails for some records, and sometimes for all. It remembers the records that it has
- * handled, so that a test can check their order. Used by one thread at a time.
+ * Simulated function that a subscription calls. Some records always make it fail, and at times every call fails. It
+ * remembers the records that it has handled, so that a test can check their order. Used by one thread at a time.
  */
 final class SimulatedFunction {
     private static final String POISON = "poison";
@@ -56,7 +56,10 @@ final class SimulatedFunction {
         history.add(new Event.Moved(partition, offset));
     }
 
-    /** Returns the function as a process sees it. The process can crash during the call, or lose the answer. */
+    /**
+     * Returns a target that calls this function from the given process. The process can crash during the call, or lose
+     * the answer.
+     */
     DeliveryTarget calledBy(SimulatedProcess process) {
         return (function, records) -> {
             try {

@@ -11,8 +11,8 @@ import java.util.Random;
 import java.util.function.Function;
 
 /**
- * Creates the subscription, moves and pauses it, adds partitions to the topic, and breaks and repairs the function.
- * Repeats each request until it succeeds. Used by one thread.
+ * Simulated user who creates the subscription, changes its offsets and pauses it. Also adds partitions to the topic,
+ * and makes the subscribed function fail for a while. Repeats each request until it succeeds. Used by one thread.
  */
 record SubscriptionUser(SimulatedProcess process, SimulatedFunction function, TopicEnvironment env, Random random)
         implements Runnable {

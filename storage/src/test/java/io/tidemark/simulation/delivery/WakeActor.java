@@ -13,8 +13,8 @@ import java.util.Random;
 import java.util.function.Supplier;
 
 /**
- * Reads the stream of the table, runs the schedule and moves the clock. The clock can jump by more than the length of a
- * lease, even while a function runs. So leases can end early. Used by one thread.
+ * Reads the table's change stream, runs the periodic check for lost deliveries, and moves the clock. The clock can jump
+ * by more than the length of a lease, even while a function runs. So leases can end early. Used by one thread.
  */
 record WakeActor(
         SimulatedProcess process,

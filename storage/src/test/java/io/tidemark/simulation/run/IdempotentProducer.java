@@ -85,7 +85,7 @@ final class IdempotentProducer implements Runnable {
         }
     }
 
-    /** Sends all batches once. Removes those before the first failure from the queue. */
+    /** Sends each queued batch once. Removes the acknowledged batches from the queue, up to the first failure. */
     private void send(Queue<NewBatch> batches) {
         SimulatedProcess process = anyProcess();
         List<ProduceRequest> requests = batches.stream().map(NewBatch::request).toList();
@@ -106,8 +106,8 @@ final class IdempotentProducer implements Runnable {
     }
 
     /**
-     * Sends an old batch again. If it is one of the last five batches, the answer must be its first offset. Otherwise
-     * the answer must be an error.
+     * Sends an old batch again. If it is one of the last five batches, the answer must be its original offset.
+     * Otherwise the answer must be an error.
      */
     private void sendOldBatchAgain() {
         int back = 1 + random.nextInt(2 * WINDOW);

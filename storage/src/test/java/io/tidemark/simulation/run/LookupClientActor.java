@@ -38,8 +38,8 @@ record LookupClientActor(
     }
 
     /**
-     * Adds a check of a lookup. It runs at the end of the simulation. The answer must equal a scan of all records, at
-     * some moment during the lookup.
+     * Registers a lookup to check at the end of the simulation. A scan of the log, as it was at some moment during the
+     * lookup, must give the same answer.
      *
      * @param mark start of the lookup, from {@link PartitionSimulationModel#mark}
      */

@@ -26,14 +26,14 @@ public final class ModelHistory<M> {
     }
 
     /**
-     * Returns the position of the current state. To check a request, call this method before the request, and pass its
+     * Returns the index of the current state. To check a request, call this method before the request, and pass its
      * result to {@link #during} after the request.
      */
     public int mark() {
         return moments.size() - 1;
     }
 
-    /** Returns all states that the model has had since {@link #mark} returned this position. */
+    /** Returns all states that the model has had since {@link #mark} returned this index. */
     public List<M> during(int mark) {
         return List.copyOf(moments.subList(mark, moments.size()));
     }

@@ -88,8 +88,8 @@ final class PartitionSimulationModel {
     }
 
     /**
-     * Adds a check of a lookup. It runs at the end of the simulation. The answer must equal a scan of all records, at
-     * some moment during the lookup.
+     * Registers a lookup to check at the end of the simulation. A scan of the log, as it was at some moment during the
+     * lookup, must give the same answer.
      *
      * @param mark start of the lookup, from {@link #mark}
      */
@@ -130,8 +130,8 @@ final class PartitionSimulationModel {
     }
 
     /**
-     * Checks that a time-index entry is true. The entry contains a range of offsets and a maximum timestamp. No batch
-     * in this range may have a larger timestamp.
+     * Checks that a time-index entry is correct. The entry contains a range of offsets and a maximum timestamp. No
+     * batch in this range may have a larger timestamp.
      */
     void assertTrue(TimeIndexEntry entry) {
         assertThat(batches)

@@ -68,8 +68,8 @@ public final class SimulatedProcess {
     }
 
     /**
-     * Calls something outside of the stores, such as the function of a user. The call can fail in the same ways as a
-     * store call, and the process can crash.
+     * Calls an external service, such as the function of a subscription. The call can fail in the same ways as a store
+     * call, and the process can crash.
      */
     public <T> T callOutside(StoreCall call, Supplier<T> action) {
         return host.running.faults().intercept(call, action);

@@ -76,8 +76,8 @@ final class StoreFaultInterceptor implements StoreInterceptor, RuntimeEnvironmen
     }
 
     /**
-     * Chooses at random whether a failed write is lost, applied now, or applied later. Returns whether the process must
-     * expect that the write took effect.
+     * Chooses at random whether a failed write is lost, applied now, or applied later. Returns true if the error must
+     * report the outcome as unknown.
      */
     private boolean hasUnknownEffect(Supplier<?> action) {
         switch (random.nextInt(5)) {

@@ -176,8 +176,8 @@ final class TransactionSimulation {
         env.clock().advance(Duration.ofMinutes(16));
         maintain(process);
         if (!jumps.isEmpty() && faults.oneIn() > 0) {
-            // If the clock jumps during a request, the due entry of a transaction may be lost. Then maintenance does
-            // not see the transaction. The daily sweep restores the entry.
+            // If the clock jumps during a request, a transaction may drop out of the maintenance queue.
+            // The daily sweep puts it back.
             passDays(process, 1);
         }
         assertNothingIsOpen();

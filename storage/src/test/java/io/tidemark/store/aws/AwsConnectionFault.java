@@ -25,7 +25,7 @@ enum AwsConnectionFault {
     ERROR_503(false),
     THROTTLED(false),
     /**
-     * The client gets the reply that access is denied. A retry cannot succeed after this fault, {@link #MISSING} and
+     * The client gets the reply that access is denied. This fault is permanent, like {@link #MISSING} and
      * {@link #OTHER_REGION}.
      */
     DENIED(false),

@@ -59,7 +59,7 @@ class AwsErrorConverterTest {
     }
 
     @Test
-    void writeIsReportedAsPossiblyAppliedIfOnlyItsRetryIsRejected() {
+    void failedRetryOfAWriteIsReportedAsPossiblyApplied() {
         assertThat(translated(reply(400, "ThrottlingException"), WRITE, 2).effect())
                 .isEqualTo(Effect.UNKNOWN);
         assertThat(translated(noReply("no connection", new ConnectException()), WRITE, 2)

@@ -74,8 +74,8 @@ class DynamoFaultsIT {
     }
 
     /**
-     * Returns all faults after which a retry can succeed, except the late ones. Late faults make a test slow, and have
-     * the same result as {@link AwsConnectionFault#DROPPED_REPLY}.
+     * Returns all faults after which a retry can succeed, except delays. Delays make a test slow, and have the same
+     * result as {@link AwsConnectionFault#DROPPED_REPLY}.
      */
     static Stream<AwsConnectionFault> quickFaults() {
         return Stream.of(AwsConnectionFault.values())
@@ -117,11 +117,11 @@ class DynamoFaultsIT {
     }
 
     /**
-     * The reply to a false condition contains the stored item. If the reply is cut off, the item must not seem to be
-     * missing.
+     * If the condition of a write fails, the reply contains the stored item. If the reply is cut off, the item must not
+     * seem to be missing.
      */
     @Test
-    void writeFailsIfTheReplyToAFalseConditionIsIncomplete() {
+    void truncatedReplyToFailedConditionalPutIsReportedAsOutage() {
         ItemKey key = given("cut");
         PROXY.injectOnce("PutItem", AwsConnectionFault.CUT_REPLY);
         assertUnavailable(

@@ -86,8 +86,8 @@ public final class FaultProxy implements AutoCloseable {
     }
 
     /**
-     * Sends the requests and replies that the proxy has held back because of late faults. Then waits until the proxy
-     * has handled all requests.
+     * Sends the requests and replies that the proxy has held back to simulate delays. Then waits until the proxy has
+     * handled all requests.
      */
     void releaseLate() {
         awaitAccepted();

@@ -52,7 +52,7 @@ final class LossyAwsConnection implements AutoCloseable {
     }
 
     /**
-     * Returns stores for a test that injects this fault. If the fault is a late one, these stores have a short timeout,
+     * Returns stores for a test that injects this fault. If the fault is a delay, these stores have a short timeout,
      * because the test waits until it expires.
      */
     AwsStores stores(AwsConnectionFault fault) {

@@ -79,7 +79,7 @@ class LostAwsRepliesIT {
     }
 
     @WithEachTemporaryFault
-    void batchIsAppendedOnceIfTheReplyToItsSmallObjectIsLost(AwsConnectionFault fault) {
+    void smallBatchIsAppendedOnceIfTheReplyToItsUploadIsLost(AwsConnectionFault fault) {
         LogWithLostRequests log = logWithOneBatch("small-" + fault, WIRE.stores(fault));
         PROXY.injectOnce("PutItem", fault);
         assertThat(baseOffset(log.produce("second", 20, Optional.empty()))).isEqualTo(1);
@@ -205,7 +205,7 @@ class LostAwsRepliesIT {
     }
 
     /**
-     * Checks how many requests of this operation the SDK has sent. After a late fault there may be more than
+     * Checks how many requests of this operation the SDK has sent. After an injected delay there may be more than
      * {@code needed}: the timeout is short, so it can expire for a retry too.
      */
     private static void assertSent(String operation, int needed, AwsConnectionFault fault) {

@@ -59,7 +59,7 @@ class S3FaultsIT {
         assertThat(WIRE.stores(fault).objects().putIfAbsent("put/" + fault, CONTENT))
                 .isTrue();
         PROXY.releaseLate();
-        // Late faults are tested with a short timeout. It can also expire for the first retry, and then the SDK retries
+        // Delays are tested with a short timeout. It can also expire for the first retry, and then the SDK retries
         // again.
         assertThat(PROXY.sent("PutObject")).isBetween(fault == AwsConnectionFault.NONE ? 1 : 2, fault.isLate() ? 3 : 2);
         assertThat(objects.get("put/" + fault, 0, 99)).contains(CONTENT);
@@ -107,8 +107,8 @@ class S3FaultsIT {
     }
 
     /**
-     * Returns all faults after which a retry can succeed, except the late ones. Late faults make a test slow, and have
-     * the same result as {@link AwsConnectionFault#DROPPED_REPLY}.
+     * Returns all faults after which a retry can succeed, except delays. Delays make a test slow, and have the same
+     * result as {@link AwsConnectionFault#DROPPED_REPLY}.
      */
     static Stream<AwsConnectionFault> quickFaults() {
         return Stream.of(AwsConnectionFault.values()).filter(fault -> fault.isTemporary() && !fault.isLate());

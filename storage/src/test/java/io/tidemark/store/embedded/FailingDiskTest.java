@@ -90,7 +90,7 @@ class FailingDiskTest {
         assertContainsAfterReopening(FIRST, Optional.empty());
     }
 
-    /** The checkpoint fails in each of its file operations in turn. Then it succeeds, and no write is lost. */
+    /** Makes one file operation of the checkpoint fail in each case. After the disk recovers, no write may be lost. */
     @ParameterizedTest
     @CsvSource({"DATABASE,true", "DATABASE,false", "DATABASE_JOURNAL,true", "DATABASE_JOURNAL,false"})
     void writesFailWhileTheCheckpointFailsAndSucceedAgainAfterwards(StoreFile file, boolean sync) {

@@ -31,7 +31,7 @@ class ItemUpdateEvaluatorTest {
             ItemValue.Dictionary.EMPTY));
 
     @Test
-    void repeatedUpdateOfIdempotentAppendChangesNothing() {
+    void conditionalAppendSentTwiceIsAppliedOnce() {
         ItemUpdate append = ItemUpdate.builder()
                 .when(ItemCondition.equal(ItemValuePath.of("high"), ItemValue.of(100)))
                 .when(ItemCondition.listShorterThan(ItemValuePath.of("tail"), 2))

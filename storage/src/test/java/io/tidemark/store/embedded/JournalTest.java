@@ -82,7 +82,7 @@ class JournalTest {
      * contained the first entry. 3. After the restart, the journal must not return the old entries.
      */
     @Test
-    void oldEntriesDoNotReturnAfterPowerLossWhileTheyAreOverwritten() throws IOException {
+    void powerLossDuringOverwriteDoesNotRestoreClearedEntries() throws IOException {
         Path file = directory.resolve("journal");
         try (Journal journal = new Journal(new WithoutFirstSector(file), MAX_BYTES)) {
             append(journal, "old");

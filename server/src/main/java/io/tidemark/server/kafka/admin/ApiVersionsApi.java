@@ -12,7 +12,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
 import org.apache.kafka.common.requests.ApiVersionsResponse;
 
-/** Answers ApiVersions requests: the first request of each client, which asks for the versions of all requests. */
+/** Answers ApiVersions requests. Each client sends one first, to learn which request versions the server supports. */
 public final class ApiVersionsApi {
     /** Epoch of the list of features. Java clients ignore the features if the epoch is negative. */
     private static final long FEATURES_EPOCH = 0;

@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * Thread-safe.
  */
 public final class ConsumerGroups implements AutoCloseable {
-    /** How often the server looks for partitions without a leader. */
+    /** How often the server looks for partitions of {@code __consumer_offsets} without a leader. */
     private static final Duration LOOK = Duration.ofSeconds(1);
 
     /** How often the coordinator gets the list of topics, while clients use groups. */
@@ -116,8 +116,8 @@ public final class ConsumerGroups implements AutoCloseable {
     }
 
     /**
-     * Makes this server the leader of partitions without a leader. A server that does not share its stores does this
-     * only once, for all partitions.
+     * Makes this server the leader of {@code __consumer_offsets} partitions that have none. A server that does not
+     * share its stores does this only once, for all partitions.
      */
     private void lead() {
         if (!hasLooked || servers.hasOthers()) {

@@ -11,14 +11,15 @@ import org.apache.kafka.coordinator.common.runtime.PartitionWriter.Listener;
  * What this server knows about one partition of {@code __consumer_offsets}. Thread-safe.
  *
  * <p>Kafka's coordinator counts the offsets of its records itself, and expects no other writer. But Tidemark can write
- * transaction markers at any time. So the coordinator gets its own offsets, which count only its own records.
+ * transaction markers at any time. So the coordinator sees separate offsets, which count only its records and can
+ * differ from the log's offsets.
  */
 final class CoordinatorPartition {
     static final TopicName TOPIC = new TopicName("__consumer_offsets");
 
     private final TopicPartition name;
 
-    /** Ids of producers that have committed offsets in a transaction that is still open for the coordinator. */
+    /** Ids of producers with transactional offset commits whose marker the coordinator has not yet received. */
     private final Set<Long> openTransactions = ConcurrentHashMap.newKeySet();
 
     private volatile Optional<Listener> listener = Optional.empty();
@@ -47,8 +48,8 @@ final class CoordinatorPartition {
     }
 
     /**
-     * Returns the value of {@code lead} that this server has written into the head of the partition. The server's
-     * appends are rejected if another server has replaced this value.
+     * Returns the fencing token that this server has written into the head of the partition. The server's appends are
+     * rejected if another server has replaced this value.
      */
     String lead() {
         return lead;
@@ -109,7 +110,7 @@ final class CoordinatorPartition {
         return isLoaded;
     }
 
-    /** Returns the number of the newest load. */
+    /** Returns a counter that grows each time the coordinator begins to load this partition or gives it up. */
     synchronized int loads() {
         return loads;
     }

@@ -48,8 +48,8 @@ final class Elections {
     private volatile Optional<TopicImages> topics = Optional.empty();
 
     /**
-     * Identifies the leader of a partition. The partition's head contains this value as a text, in the field
-     * {@code lead}.
+     * Fencing token that identifies the leader of a partition. The partition's head contains this value as a text, in
+     * the field {@code lead}.
      *
      * @param start identifies the server process; a restarted server has a new value
      * @param election a number that this server process uses only once
@@ -169,11 +169,10 @@ final class Elections {
     }
 
     /**
-     * Makes this server the leader of the partition, by writing a new value of {@code lead} into the partition's head
-     * item. Appends that were sent earlier contain the old value. So they are rejected, even if this server has sent
-     * them.
+     * Makes this server the leader of the partition, by writing a new fencing token into the partition's head item.
+     * Appends that were sent earlier contain the old value. So they are rejected, even if this server has sent them.
      *
-     * @return the new value of {@code lead} in the head
+     * @return the new fencing token
      */
     String lead(TopicPartition partition) {
         Topic topic = value(tidemark.topics().describe(partition.topic()));

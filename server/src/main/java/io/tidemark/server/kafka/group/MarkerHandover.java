@@ -10,11 +10,11 @@ import org.apache.kafka.coordinator.group.GroupCoordinator;
 import org.apache.kafka.server.common.TransactionVersion;
 
 /**
- * Tells the coordinator which transactions have ended. In Kafka, this is a request between brokers. In Tidemark, the
- * marker in the log is the only message, because any process can end a transaction. Thread-safe.
+ * Tells the coordinator which transactions have ended. In Kafka, a WriteTxnMarkers request does this. In Tidemark, any
+ * process can end a transaction, so this class reads the markers from the log. Thread-safe.
  */
 final class MarkerHandover {
-    /** The coordinator only needs the producer id. */
+    /** Placeholder for the producer epoch of a marker. The coordinator needs only the producer id. */
     private static final short ANY_EPOCH = 0;
 
     private final CoordinatorLogReader log;
@@ -33,7 +33,7 @@ final class MarkerHandover {
      */
     void run(CoordinatorPartition partition) {
         if (!runIfLoaded(partition)) {
-            // after the first error, clients wait; after the second one, they look for the other server
+            // Clients retry after COORDINATOR_LOAD_IN_PROGRESS. After NOT_COORDINATOR, they look for another server.
             throw elections.isElected(partition)
                     ? new CoordinatorLoadInProgressException("The coordinator of this group is starting.")
                     : new NotCoordinatorException("Another server coordinates this group.");
@@ -42,7 +42,7 @@ final class MarkerHandover {
 
     /** Does the same as {@link #run}. Returns false if this server does not coordinate the groups of the partition. */
     boolean runIfLoaded(CoordinatorPartition partition) {
-        // the lock keeps the markers in order, and lets no load end meanwhile
+        // The lock keeps the markers in order. It also keeps a reload of the partition from completing meanwhile.
         synchronized (partition) {
             if (!partition.isLoaded()) {
                 return false;

@@ -38,7 +38,7 @@ final class TopicImages {
         this.coordinator = coordinator;
     }
 
-    /** Called when a client uses groups. */
+    /** Records that a client has sent a group request, so the list of topics must be refreshed. */
     void use() {
         isUsed = true;
     }

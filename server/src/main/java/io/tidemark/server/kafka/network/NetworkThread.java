@@ -39,7 +39,10 @@ public final class NetworkThread implements Runnable, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NetworkThread.class);
     private static final long POLL_MS = 300;
 
-    /** Maximum size of a request without records. Its small names and numbers need much more memory as Java objects. */
+    /**
+     * Maximum size of a request without records. It is low, because parsed fields need much more memory than their
+     * bytes.
+     */
     private static final int MAX_BYTES_WITHOUT_RECORDS = 2 << 20;
 
     private final RequestRegistry served;

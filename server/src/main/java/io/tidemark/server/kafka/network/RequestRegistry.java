@@ -36,14 +36,14 @@ public final class RequestRegistry {
         this.isSilent = isSilent;
     }
 
-    /** Serves all versions of a kind of request with a handler that does not block. */
+    /** Registers a non-blocking handler for all versions of an API key. */
     public <R extends AbstractRequest> void add(ApiKeys api, Class<R> type, RequestHandler<R> handler) {
         ApiVersion versions = api.toApiVersionForApiResponse(false, ListenerType.BROKER)
                 .orElseThrow(() -> new IllegalArgumentException(api + " is not for clients"));
         served.put(api, new Served<>(versions, type, handler));
     }
 
-    /** Serves all versions of a kind of request with a handler that may block. It runs on a worker thread. */
+    /** Registers a blocking handler for all versions of an API key. The handler runs on a worker thread. */
     public <R extends AbstractRequest> void addBlocking(
             ApiKeys api, Class<R> type, Function<R, AbstractResponse> handler) {
         add(
@@ -53,7 +53,10 @@ public final class RequestRegistry {
                         CompletableFuture.supplyAsync(() -> KafkaReply.of(handler.apply(request)), workers));
     }
 
-    /** Like {@link #addBlocking}, but rejects late requests. See {@link RequestSource#mayChangeTransaction}. */
+    /**
+     * Like {@link #addBlocking}, but rejects the request if its client has disconnected or this server's heartbeat is
+     * too old. See {@link RequestSource#mayChangeTransaction}.
+     */
     public <R extends AbstractRequest> void addTransactional(
             ApiKeys api, Class<R> type, Function<R, AbstractResponse> handler) {
         add(

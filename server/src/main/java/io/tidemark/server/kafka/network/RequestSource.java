@@ -18,8 +18,8 @@ public record RequestSource(RequestContext context, BooleanSupplier isOpen, Bool
 
     /**
      * Returns whether the request may still change a transaction. A client that has closed the connection may already
-     * write its next transaction, and a late request would change that one. A silent server may have been frozen, so it
-     * does not know yet which connections are closed.
+     * write its next transaction, and a late request would change that one. A server whose heartbeat is too old may
+     * have been frozen, so it does not know yet which connections are closed.
      */
     public boolean mayChangeTransaction() {
         return !isServerSilent.getAsBoolean() && isOpen.getAsBoolean();

@@ -100,8 +100,7 @@ final class UnansweredRequests {
      * @param receiving the request that is being received
      */
     boolean isStalled(Optional<NetworkReceive> receiving, long nowMs, long maxMs) {
-        // If the request has no memory yet, the server has not read it. The request then waits until other connections
-        // release memory, and not for its client.
+        // A request without a buffer waits for the server to free memory. Its client is not stalled.
         int received = receiving
                 .filter(NetworkReceive::memoryAllocated)
                 .map(NetworkReceive::bytesRead)

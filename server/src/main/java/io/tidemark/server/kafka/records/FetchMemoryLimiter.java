@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class FetchMemoryLimiter {
     private static final int PAGE_BYTES = 8 << 10;
 
-    /** The pool grows in steps of 2^11 pages, which is 16 MiB. */
+    /** The pool grows in steps of 2^11 Netty memory pages, which is 16 MiB. */
     private static final int GROWTH_EXPONENT = 11;
 
     /** Buffers outside of the heap, which a socket can send without another copy. All threads share one arena. */

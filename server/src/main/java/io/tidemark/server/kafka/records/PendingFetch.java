@@ -122,7 +122,7 @@ final class PendingFetch {
             answer(answers, reserved);
             return;
         }
-        // A fetch keeps no records in memory while it waits. It reads the records that it has found again later.
+        // A fetch keeps no records in memory while it waits. It reads them again after the wait.
         reserved.release();
         Optional<List<FetchResult>> empty = sizeBytes(answers) == 0 ? Optional.of(answers) : Optional.empty();
         CompletableFuture<?> unused = watch.nextChange(offsets(answers), changes)

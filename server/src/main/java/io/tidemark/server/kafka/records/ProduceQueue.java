@@ -18,17 +18,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Appends the Produce requests of each connection in groups, and in their order. Thread-safe.
+ * Combines consecutive Produce requests of a connection into request groups, and appends these in order. Thread-safe.
  *
  * <p>A busy client sends several requests without waiting for answers. A group of them needs only one object and one
- * head update. So the queue counts how many requests the client sends at once, and a group waits for that many.
- * A client that sends one request at a time never waits. Several groups of a connection can run at the same time.
+ * head update. So the queue counts how many requests the client sends at once, and a group waits for that many. A
+ * client that sends one request at a time never waits. Several groups of a connection can run at the same time.
  */
 final class ProduceQueue {
-    /** Maximum time that a group waits for more requests. */
+    /** Maximum time that a request group waits for more requests. */
     static final Duration MAX_WAIT = Duration.ofMillis(3);
 
-    /** A group of this size does not wait for more requests. */
+    /** A request group of this size does not wait for more requests. */
     static final int FULL_GROUP_BYTES = 512 << 10;
 
     private static final int MAX_REMEMBERED_CONNECTIONS = 1_000;
@@ -37,7 +37,7 @@ final class ProduceQueue {
     private final Executor workers;
     private final Duration maxWait;
 
-    /** The connections with unanswered requests. The lock of this queue guards them and their groups. */
+    /** The connections with unanswered requests. The lock of this queue guards them and their request groups. */
     private final Map<String, Connection> busy = new HashMap<>();
 
     /** For each connection: how many requests were unanswered when its last request arrived. */
@@ -90,7 +90,7 @@ final class ProduceQueue {
             return answer;
         }
 
-        /** Forgets a group that was appended or has failed. */
+        /** Removes a request group that was appended or has failed. */
         private void remove(RequestGroup group) {
             synchronized (ProduceQueue.this) {
                 unanswered -= group.close().size();
@@ -133,7 +133,7 @@ final class ProduceQueue {
             return answers.thenApply(all -> all.get(index));
         }
 
-        /** Waits until the group is full, or the time is up. Then appends its requests. */
+        /** Waits until this request group is full, or the time is up. Then appends its requests. */
         List<List<ResultOrError<Produced>>> append(String connectionId) {
             try {
                 boolean unused = closed.await(maxWait.toNanos(), TimeUnit.NANOSECONDS);

@@ -12,7 +12,7 @@ final class CoordinatorPartitionTest {
     private final List<String> reported = new ArrayList<>();
 
     @Test
-    void onlyTheNewestLoadIsReportedToTheCoordinatorAsComplete() {
+    void partitionLoadFailsIfANewerLoadHasBegun() {
         int first = partition.unloaded();
         partition.led(first, "first");
         int second = partition.unloaded();

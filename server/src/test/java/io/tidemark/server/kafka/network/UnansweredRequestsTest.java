@@ -218,7 +218,7 @@ final class UnansweredRequestsTest {
     }
 
     @Test
-    void requestsOfClosedConnectionAreStillHandledInOrderAndReleased() {
+    void requestsOfClosedConnectionStillRunInOrderAndFreeTheirMemory() {
         receiveProduce();
         receiveMetadata();
         receiveMetadata();
@@ -234,7 +234,7 @@ final class UnansweredRequestsTest {
     }
 
     @Test
-    void clientThatDoesNotReadItsAnswerIsStalled() throws IOException {
+    void connectionCountsAsStalledIfAnswerIsNotReadInTime() throws IOException {
         receiveProduce();
         complete(0, PRODUCED);
         assertThat(connection.nextToSend(1_000)).isPresent();

@@ -34,7 +34,9 @@ final class PublishedExactlyOnceTestsIT extends PublishedTestRunner {
                 .toList());
     }
 
-    /** Leaves out the variants that only change the threads of the client. They have a second parameter. */
+    /**
+     * Selects at most one variant of a test for each group protocol. Skips variants that differ only in client threads.
+     */
     private static DiscoverySelector variants(Method test) {
         DiscoverySelector all = selectMethod(EosIntegrationTest.class, test);
         boolean hasThreads = test.getParameterCount() == 2;

@@ -5,7 +5,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.platform.engine.DiscoverySelector;
 
-/** Tests of consumers that subscribe, and poll too late. */
+/** Kafka's tests of topic subscriptions, and of consumers that poll too late. */
 @EnabledIfSystemProperty(named = "tidemark.thorough", matches = "true")
 final class PublishedSubscriptionTestsIT extends PublishedTestRunner {
     static Stream<List<DiscoverySelector>> tests() {

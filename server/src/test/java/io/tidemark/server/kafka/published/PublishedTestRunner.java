@@ -39,14 +39,14 @@ abstract class PublishedTestRunner {
             "writes records of the far future to topics of Kafka Streams; a broker allows it for all topics at once";
 
     /**
-     * The consumer's log shows the cause: if metadata arrives between two checks of the consumer, it sends no request
-     * until the timeout of poll(). The same test with the classic consumer runs.
+     * Reason to skip a flaky test. If metadata arrives at the wrong moment, the consumer sends no request until the
+     * timeout of poll(). The same test with the classic consumer runs.
      */
     private static final String CLIENT_WAITS = "fails at times, because the client does not send a fetch request";
 
     /**
-     * The consumer's log shows the cause: after an interrupt, it can stop its network thread before this thread has sent
-     * the request to leave. The server then removes the member after the session timeout.
+     * Reason to skip a flaky test. After an interrupt, the consumer can stop its network thread before this thread has
+     * sent the request to leave. The server then removes the member after the session timeout.
      */
     private static final String CLIENT_STAYS = "fails at times, because the client does not ask to leave its group";
 
@@ -98,7 +98,7 @@ abstract class PublishedTestRunner {
                 .configurationParameter("junit.jupiter.extensions.autodetection.enabled", "true")
                 .build();
         SummaryGeneratingListener listener = new SummaryGeneratingListener();
-        // without the listeners of the build, which expect only the tests of this project
+        // Disable the build's JUnit listeners, because they expect only the tests of this project.
         Launcher launcher = LauncherFactory.create(LauncherConfig.builder()
                 .enableTestExecutionListenerAutoRegistration(false)
                 .enableLauncherSessionListenerAutoRegistration(false)

@@ -10,9 +10,9 @@ final class FetchMemoryLimiterTest {
 
     private final FetchMemoryLimiter memory = new FetchMemoryLimiter(2L * ANSWER_BYTES);
 
-    /** Without reuse, the answers would need 80 GB. */
+    /** Allocates 10,000 answers of 8 MiB. They would need 80 GB if released buffers were not reused. */
     @Test
-    void sentAnswersReuseMemoryWithoutChangingAnUnsentAnswer() {
+    void reuseOfReleasedBuffersDoesNotOverwriteUnsentAnswer() {
         FetchMemoryLimiter.Reserved unsent = memory.reserve(ANSWER_BYTES).orElseThrow();
         ByteBuffer records = unsent.allocate(ANSWER_BYTES / 4).putInt(0, -1);
 

@@ -92,7 +92,7 @@ final class PartitionWatchTest {
     }
 
     @Test
-    void appendDuringTheReadOfAFetchWakesTheFetch() {
+    void fetchDoesNotMissAppendThatHappensWhileItReads() {
         ends.put(ORDERS, 5L);
         long changes = watch.startWatching(List.of(ORDERS));
         watch.changed(ORDERS);
@@ -127,7 +127,7 @@ final class PartitionWatchTest {
     }
 
     @Test
-    void offsetsOfIdlePartitionsAreReadTogetherAndLessAndLessOften() {
+    void idlePartitionsArePolledTogetherWithBackoff() {
         List<TopicPartition> partitions = IntStream.range(0, 12)
                 .mapToObj(partition -> new TopicPartition(new TopicName("orders"), partition))
                 .toList();
@@ -171,7 +171,7 @@ final class PartitionWatchTest {
     }
 
     @Test
-    void recentOffsetsReturnsNothingAfterOneSecond() {
+    void cachedOffsetsAreExpiredAfterOneSecond() {
         ends.put(ORDERS, 5L);
         CompletableFuture<Boolean> change = waitAtEnd(ORDERS);
         assertThat(watch.recentOffsets(ORDERS)).contains(offsets(5));

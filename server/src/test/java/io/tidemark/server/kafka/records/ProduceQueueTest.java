@@ -31,7 +31,7 @@ final class ProduceQueueTest {
     private int sequence;
 
     @Test
-    void fiveRequestsOfABusyClientShareOneObjectAndOneHeadUpdate() {
+    void fivePipelinedRequestsNeedOneObjectWriteAndOneHeadUpdate() {
         ProduceQueue queue = queue(Duration.ZERO);
         assertThat(send(queue, 5, SMALL_BYTES)).containsExactly(0L, 1L, 2L, 3L, 4L);
         int before = calls.count();
@@ -62,7 +62,7 @@ final class ProduceQueueTest {
     }
 
     @Test
-    void lastRequestOfABusyClientIsAppendedAlone() {
+    void requestAfterABurstIsAppendedEvenIfNoMoreRequestsFollow() {
         ProduceQueue queue = queue(ProduceQueue.MAX_WAIT);
         assertThat(send(queue, 5, SMALL_BYTES)).hasSize(5);
 

@@ -1,6 +1,5 @@
 /**
- * Files and directories whose content survives a crash after a sync, also if the thread is interrupted. The embedded
- * stores use them.
+ * Classes that write and sync files and directories, even if the thread is interrupted. The embedded stores use them.
  */
 @NullMarked
 package io.tidemark.store.embedded.files;

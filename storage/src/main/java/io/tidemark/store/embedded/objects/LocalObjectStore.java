@@ -37,13 +37,10 @@ public final class LocalObjectStore implements ObjectStore, Closeable {
     /** Maximum size of an object in a shared file. */
     static final int MAX_PACKED_BYTES = 1 << 20;
 
-    /** Maximum size of all new objects in memory. One more object can exceed it. */
+    /** Limit for the total size of the unsynced objects in memory. The last added object may exceed the limit. */
     static final int MAX_NEW_BYTES = 16 << 20;
 
-    /**
-     * Free space that new objects leave on the disk. The item store needs it on a full disk, so that users can delete
-     * topics to make room.
-     */
+    /** Disk space reserved for the item store, so that users can still delete topics when the disk is almost full. */
     static final long RESERVED_BYTES = 64 << 20;
 
     private static final int LOCKS = 1_024;
@@ -59,8 +56,8 @@ public final class LocalObjectStore implements ObjectStore, Closeable {
     private final AtomicLong newBytes = new AtomicLong();
 
     /**
-     * Locks that a thread holds while it creates an object. The key says which one. Otherwise, two threads could create
-     * objects with the same key, one in a shared file and one in its own file.
+     * Locks that a thread holds while it creates an object. The object key selects the lock. Without locks, two threads
+     * could create objects with the same key, one in a shared file and one in its own file.
      */
     private final List<Object> locks = Stream.generate(Object::new).limit(LOCKS).toList();
 
@@ -116,7 +113,7 @@ public final class LocalObjectStore implements ObjectStore, Closeable {
     }
 
     private boolean containsSmall(String key) {
-        // This order matters, because sync() can move the object at the same time.
+        // Check newObjects first, because a concurrent sync() can move the object from there to packed.
         return newObjects.containsKey(key) || packed.contains(key);
     }
 
@@ -184,7 +181,7 @@ public final class LocalObjectStore implements ObjectStore, Closeable {
 
     @Override
     public void close() throws IOException {
-        // no confirmed item refers to an object that is not synced yet
+        // unsynced objects can be dropped, because no stored item refers to them
         packed.close();
     }
 

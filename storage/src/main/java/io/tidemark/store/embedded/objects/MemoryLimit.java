@@ -6,7 +6,7 @@ import io.tidemark.store.StoreUnavailableException.Kind;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Limits how much memory an item store and an object store in memory use together. Above the limit, they reject writes.
+ * Limits how much memory the in-memory item store and object store use together. Above the limit, they reject writes.
  * Otherwise, the process would end with an OutOfMemoryError. Thread-safe.
  */
 public final class MemoryLimit {
@@ -16,7 +16,7 @@ public final class MemoryLimit {
 
     /**
      * Creates a limit for a process with this heap. Objects can use half of it. The rest is for running requests and
-     * garbage. Items can use an eighth more, so that topics can still be deleted when objects have used their half.
+     * garbage. Items may use another eighth of the heap, so that topics can still be deleted when no more objects fit.
      */
     MemoryLimit(long heapBytes) {
         this.maxObjectBytes = heapBytes / 2;
@@ -28,7 +28,7 @@ public final class MemoryLimit {
     }
 
     /**
-     * Counts changed items.
+     * Adds the size change of written items to the used memory.
      *
      * @param bytes how much more memory they need than before; negative if they need less
      * @throws StoreUnavailableException if there is not enough memory left
@@ -38,7 +38,7 @@ public final class MemoryLimit {
     }
 
     /**
-     * Counts the content of an object.
+     * Adds the size of an object to the used memory.
      *
      * @throws StoreUnavailableException if there is not enough memory left
      */

@@ -107,7 +107,7 @@ public final class MemoryObjectStore implements ObjectStore {
         private final String key;
         private final List<Bytes> pieces = new ArrayList<>();
 
-        /** The newest parts. Together they are smaller than a piece. */
+        /** Buffer of appended bytes. They move to {@code pieces} when they reach {@code PIECE_BYTES}. */
         private final List<Bytes> parts = new ArrayList<>();
 
         private int partBytes;
@@ -148,7 +148,7 @@ public final class MemoryObjectStore implements ObjectStore {
             return isNew;
         }
 
-        /** Gives back the memory, unless the object was created. */
+        /** Releases the memory reserved for the appended bytes, unless they were stored as an object. */
         @Override
         public void close() {
             memory.removeObject(countedBytes);

@@ -58,7 +58,7 @@ final class PackFile implements Closeable {
     /**
      * An object in a file.
      *
-     * @param position the position of its first field
+     * @param position where the object's header begins in the file, in bytes
      * @param sizeBytes the size of its content
      */
     record PackedObject(PackFile file, String key, long position, int sizeBytes) {
@@ -176,7 +176,7 @@ final class PackFile implements Closeable {
         file.write(object.contentPosition(), content);
     }
 
-    /** Removes what a failed call of {@link #add} has written. Otherwise, it could appear after a crash. */
+    /** Removes the objects that a failed {@link #add} has written, so that they cannot reappear after a crash. */
     void removeUnsynced() throws IOException {
         if (file.length() > end) {
             file.setLength(end);
@@ -211,7 +211,7 @@ final class PackFile implements Closeable {
         return bytes;
     }
 
-    /** Says that all objects of this file were copied to other files. */
+    /** Marks this file as unused. Call this after all its objects were copied to other files. */
     void setUnused() {
         usedBytes = 0;
     }

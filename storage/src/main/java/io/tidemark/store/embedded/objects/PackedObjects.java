@@ -179,8 +179,8 @@ final class PackedObjects implements Closeable {
                 .filter(Objects::nonNull)
                 .toList();
         try {
-            // After a failure, the files can contain copies of these objects that the index does not know. After a
-            // crash, these copies would return.
+            // An earlier failure may have left copies of these objects that are not in the index. Remove them,
+            // or the deleted objects would reappear after a crash.
             if (newest.isPresent()) {
                 newest.get().removeUnsynced();
             }
@@ -196,12 +196,15 @@ final class PackedObjects implements Closeable {
         Map<PackFile, List<PackedObject>> byFile = objects.stream().collect(groupingBy(PackedObject::file));
         for (Map.Entry<PackFile, List<PackedObject>> entry : byFile.entrySet()) {
             entry.getKey().delete(entry.getValue());
-            // keeps the new copy, if this was an old one
+            // keep the index entry if it already points to a newer copy of the object
             entry.getValue().forEach(object -> index.remove(object.key(), object));
         }
     }
 
-    /** Removes the files of which less than half is in use. If this fails, the next deletion tries it again. */
+    /**
+     * Removes files that are more than half unused, after moving their live objects. After a failure, the next deletion
+     * retries.
+     */
     private void freeSpace() {
         try {
             for (PackFile file : files) {

@@ -66,7 +66,7 @@ class LocalObjectStoreTest extends ObjectStoreContract {
     }
 
     @Test
-    void allNewObjectsNeedOneSync() {
+    void severalSmallObjectsShareOneDiskSync() {
         long before = syncs();
         for (int i = 0; i < 100; i++) {
             store.putIfAbsent("o" + i, Bytes.utf8("x"));
@@ -95,7 +95,7 @@ class LocalObjectStoreTest extends ObjectStoreContract {
     }
 
     @Test
-    void fullDiskRejectsObjectsWhenTooManyAreNew() {
+    void putOnFullDiskFailsOnceTheMemoryBufferIsFull() {
         diskFiles.fault = event -> true;
         Bytes content = Bytes.wrap(new byte[LocalObjectStore.MAX_PACKED_BYTES]);
         int fitting = LocalObjectStore.MAX_NEW_BYTES / content.size();
@@ -110,7 +110,7 @@ class LocalObjectStoreTest extends ObjectStoreContract {
     }
 
     @Test
-    void checkFailsIfTheDiskIsAlmostFull() throws IOException {
+    void freeSpaceCheckFailsIfTheDiskIsAlmostFull() throws IOException {
         PackedObjects.Limits limits = PackedObjects.Limits.DEFAULT;
         try (LocalObjectStore full =
                 LocalObjectStore.open(directory.resolve("full"), diskFiles, limits, Long.MAX_VALUE)) {
@@ -139,7 +139,7 @@ class LocalObjectStoreTest extends ObjectStoreContract {
     }
 
     @Test
-    void objectsOfAnEarlierVersionAreStillThere() throws IOException {
+    void smallObjectInItsOwnFileFromOlderReleaseCanBeReadAndDeleted() throws IOException {
         FileObjectStore earlier = FileObjectStore.open(directory.resolve("objects"), directory.resolve("side"));
         earlier.putIfAbsent("data/1", Bytes.utf8("old"));
         store.putIfAbsent("data/0", Bytes.utf8("a"));

@@ -40,10 +40,10 @@ class PackedObjectsCrashTest {
 
     private final SplittableRandom random = new SplittableRandom(SEED);
 
-    /** The objects after each call of the store. */
+    /** The expected content of the store after each put or delete. */
     private final List<Map<String, Bytes>> states = new ArrayList<>(List.of(Map.of()));
 
-    /** The objects as they would be after each call if it did not fail. */
+    /** For each put or delete, the content that the store would have if the call had succeeded. */
     private final List<Map<String, Bytes>> attempts = new ArrayList<>();
 
     @Test
@@ -131,8 +131,8 @@ class PackedObjectsCrashTest {
     }
 
     /**
-     * Opens a store with these files. It must contain the objects after the acknowledged calls. The next call may have
-     * had no effect yet, or only a part of its effect. If the previous call has failed, its object may exist.
+     * Opens a store with these files. All acknowledged puts and deletes must be visible. The next call may have had no
+     * effect yet, or only a part of its effect. If the previous call has failed, its object may exist.
      */
     private void assertContains(Contents contents, int acknowledged) throws IOException {
         Map<String, Bytes> before = states.get(acknowledged);

@@ -47,7 +47,7 @@ class PackedObjectsTest {
     }
 
     @Test
-    void diskSpaceIsFreeWhenMostObjectsOfAFileAreDeleted() throws IOException {
+    void deletingMostObjectsOfAFileFreesDiskSpace() throws IOException {
         put(0, 40);
         store.delete(names(0, 40).filter(name -> !name.endsWith("0")).toList());
         assertThat(diskUsage()).isLessThan(10 * OBJECT_BYTES);
@@ -59,7 +59,7 @@ class PackedObjectsTest {
     }
 
     @Test
-    void readerGetsObjectWhileItsFileIsRemoved() throws Exception {
+    void objectStaysReadableWhileItIsMovedToAnotherFile() throws Exception {
         put(0, 1);
         AtomicBoolean stopped = new AtomicBoolean();
         List<Integer> reads = ConcurrentRunner.run(3, thread -> {
@@ -98,7 +98,7 @@ class PackedObjectsTest {
     }
 
     @Test
-    void objectsAreDeletedEvenIfTheOthersCannotBeMovedOnAFullDisk() throws IOException {
+    void deleteOnFullDiskSucceedsAndKeepsTheOtherObjects() throws IOException {
         put(0, 4);
         files.fault =
                 event -> event instanceof Change.Written write && write.bytes().size() > 1;
@@ -114,7 +114,7 @@ class PackedObjectsTest {
      * restart, the copy in the old file must not return.
      */
     @Test
-    void deletedObjectDoesNotReturnFromAFileThatCouldNotBeRemoved() throws IOException {
+    void deletedObjectStaysDeletedAfterRestartDespiteStaleCopyInOldFile() throws IOException {
         put(0, 4);
         files.fault = event -> event instanceof Change.Truncated;
         store.delete(names(1, 4).toList());
@@ -140,7 +140,7 @@ class PackedObjectsTest {
     }
 
     @Test
-    void errorNamesDamagedFile() throws IOException {
+    void errorContainsNameOfDamagedFile() throws IOException {
         put(0, 8);
         store.close();
         try (RandomAccessFile file = new RandomAccessFile(directory.resolve("1").toFile(), "rw")) {

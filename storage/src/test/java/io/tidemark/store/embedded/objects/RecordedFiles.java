@@ -17,7 +17,7 @@ final class RecordedFiles implements PackedObjects.FileOpener {
 
     final List<Event> events = new ArrayList<>();
 
-    /** Says which changes and syncs fail from now on. They have no effect. */
+    /** Selects the file changes and syncs that must fail. A failed operation leaves the file unchanged. */
     Predicate<Event> fault = event -> false;
 
     /** The change or sync of a file, or the end of a call that the test made. */
@@ -63,7 +63,7 @@ final class RecordedFiles implements PackedObjects.FileOpener {
         return sectors;
     }
 
-    /** The contents of all files after some of the events. */
+    /** The contents of all files, rebuilt by replaying recorded changes. */
     static final class Contents {
         final Map<String, byte[]> byFile = new HashMap<>();
 

@@ -145,7 +145,7 @@ public final class RaftClusterInvocationContext implements TestTemplateInvocatio
             return new KafkaConsumer<>(all);
         }
 
-        /** The server itself creates the topic for groups, when a client asks for a coordinator. */
+        /** The server itself creates {@code __consumer_offsets} when a client asks for a coordinator. */
         @Override
         public void createTopic(String name, int partitions, short replicas) throws InterruptedException {
             if (name.equals(Topic.GROUP_METADATA_TOPIC_NAME)) {
@@ -155,7 +155,7 @@ public final class RaftClusterInvocationContext implements TestTemplateInvocatio
             }
         }
 
-        /** Asks for so many groups that each partition of the topic stores at least one of them. */
+        /** Waits until {@code __consumer_offsets} is loaded, by describing enough groups to reach every partition. */
         private void awaitCoordinators() throws InterruptedException {
             List<String> groups =
                     IntStream.range(0, 50).mapToObj(number -> "group-" + number).toList();

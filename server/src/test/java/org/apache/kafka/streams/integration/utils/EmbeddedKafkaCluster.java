@@ -35,7 +35,7 @@ public final class EmbeddedKafkaCluster {
             // Kafka's tests set this for each group, and the server has no settings for single groups
             "group.streams.num.standby.replicas", "1"));
 
-    /** A broker looks for transactions after their timeout that often. In Tidemark, maintenance does it. */
+    /** How often maintenance aborts timed-out transactions. A Kafka broker uses the same interval. */
     private static final Duration MAINTENANCE = Duration.ofSeconds(10);
 
     private final Map<String, String> topicConfigs = new HashMap<>();

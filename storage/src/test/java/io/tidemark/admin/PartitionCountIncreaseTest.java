@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-final class PartitionGrowthTest {
+final class PartitionCountIncreaseTest {
     private static final TopicName ORDERS = new TopicName("orders");
 
     /**
@@ -47,7 +47,7 @@ final class PartitionGrowthTest {
 
     @ParameterizedTest
     @ValueSource(ints = {Integer.MIN_VALUE, -1, 0, 1, 2, NewTopic.MAX_PARTITIONS + 1})
-    void partitionCountThatIsNotHigherThanBeforeOrAboveTheLimitIsRefused(int count) {
+    void addingPartitionsIsRefusedIfNewCountIsTooLowOrTooHigh(int count) {
         given(topics.create(request("orders", 2)));
 
         assertThat(error(topics.grow(ORDERS, count, false))).isEqualTo(KafkaError.INVALID_PARTITIONS);
@@ -77,9 +77,9 @@ final class PartitionGrowthTest {
             if (call == GROW_CALLS && stop == Stop.AFTER) {
                 assertThat(error(again)).as(description).isEqualTo(KafkaError.INVALID_PARTITIONS);
             } else {
-                // The crash may have left heads of new partitions behind. Sweeps do not raise the field "floor" in such
-                // heads, so the second request must raise it. A head rejects batches whose objects are older than its
-                // floor.
+                // The crash may have left heads of new partitions behind. A head rejects batches that were uploaded
+                // before its "floor" time. Sweeps do not update leftover heads, so the second request must raise that
+                // time.
                 long floorMs = crashed.now().minusSeconds(300).toEpochMilli();
                 assertThat(crashed.head(given(again).partition(2)).floorMs())
                         .as(description)

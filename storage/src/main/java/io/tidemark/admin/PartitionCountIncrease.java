@@ -34,7 +34,7 @@ import java.util.Optional;
  * request that adds partitions. If the topic is deleted, {@link TopicDeletion} finds and deletes them, because heads
  * are written in order, without gaps.
  */
-final class PartitionGrowth {
+final class PartitionCountIncrease {
     /**
      * Maximum number of times that one request tries to commit. A try fails if another request changes the topic first.
      */
@@ -45,7 +45,7 @@ final class PartitionGrowth {
     private final UncachedTopicReader topics;
     private final SubscriptionStore subscriptions;
 
-    PartitionGrowth(ItemStore items, RuntimeEnvironment environment) {
+    PartitionCountIncrease(ItemStore items, RuntimeEnvironment environment) {
         this.items = items;
         this.environment = environment;
         this.topics = new UncachedTopicReader(items, environment.executor());
@@ -105,9 +105,9 @@ final class PartitionGrowth {
     }
 
     /**
-     * Writes the empty head of a new partition. If a crashed request has already written this head, raises its floor:
-     * the head rejects batch objects that are older than the floor. The old floor can be too low, because sweeps raise
-     * it only in partitions that belong to the topic.
+     * Writes the empty head of a new partition. A head rejects batches that were uploaded before a certain time, its
+     * floor. If a crashed request has already written the head, only raises the floor. This is needed because the
+     * orphan sweep does not update heads above the partition count.
      */
     private void putHead(PartitionId partition, long floorMs) {
         ItemKey key = PartitionHead.key(partition);
@@ -142,8 +142,8 @@ final class PartitionGrowth {
     }
 
     /**
-     * Makes each request that is adding partitions to this topic start again. The request then finds all subscriptions
-     * that were stored before this call.
+     * Forces running requests that add partitions to this topic to retry. The retry sees all subscriptions that were
+     * stored before this call.
      *
      * @return the current topic, or UNKNOWN_TOPIC_OR_PARTITION if it was deleted
      */
