@@ -18,8 +18,8 @@ public final class AuditCommand {
     private AuditCommand() {}
 
     public static void main(String[] arguments) {
-        LogConfiguration.formatLines();
-        LogConfiguration.setLevel(LogLevel.ERROR);
+        LoggingSetup.formatLines();
+        LoggingSetup.setLevel(LogLevel.ERROR);
         int status = run(List.of(arguments), System.out, System.err);
         if (status != 0) {
             System.exit(status);

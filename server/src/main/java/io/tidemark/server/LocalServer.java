@@ -95,8 +95,8 @@ public final class LocalServer implements AutoCloseable {
     }
 
     private static int serve(ServerOptions options) {
-        LogConfiguration.formatLines();
-        LogConfiguration.setLevel(options.logLevel());
+        LoggingSetup.formatLines();
+        LoggingSetup.setLevel(options.logLevel());
         try {
             if (!options.isForThisMachineOnly()) {
                 LOG.warn(

@@ -26,9 +26,8 @@ public sealed interface LogPart permits LogSegment, BatchReferencePage {
     long newestObjectMs();
 
     /**
-     * Returns an offset from which a search for timestamps above {@code timestampMs} can start. In a page, this is the
-     * base offset of the first batch with such a timestamp. In a segment, it is the base offset of the first block with
-     * such a timestamp. Returns empty if no timestamp is above {@code timestampMs}.
+     * Returns where a search for a timestamp above {@code timestampMs} can start; empty if there is no such timestamp.
+     * This is the base offset of the first batch, or block of batches, that contains one.
      */
     Optional<Long> firstOffsetAbove(long timestampMs);
 }

@@ -52,7 +52,7 @@ public final class Maintenance {
     private final MaintenanceQueue queue;
     private final TopicCache topics;
     private final EndTransactionsStep endTransactions;
-    private final PurgeAndSweepSteps globalSteps;
+    private final TopicAndObjectCleanup globalSteps;
     private final LastMaintenanceRun lastRun;
     private final LruCache<PartitionId, Instant> nextReadsOfParked = new LruCache<>(MAX_PARTITIONS_REMEMBERED);
 
@@ -72,7 +72,7 @@ public final class Maintenance {
                 topics, new TailWriter(new PartitionHeadStore(items), environment), environment);
         this.endTransactions =
                 new EndTransactionsStep(queue, new TransactionCoordinator(items, markers, environment).expiry());
-        this.globalSteps = new PurgeAndSweepSteps(objects, items, environment, settings);
+        this.globalSteps = new TopicAndObjectCleanup(objects, items, environment, settings);
         this.lastRun = new LastMaintenanceRun(items);
     }
 

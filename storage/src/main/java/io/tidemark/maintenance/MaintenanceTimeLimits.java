@@ -14,7 +14,7 @@ final class MaintenanceTimeLimits {
     private static final Duration MAX_BUDGET = Maintenance.MAX_RUN_TIME.minusMinutes(1);
 
     /**
-     * A scheduled run reserves one fifth of its time for {@link PurgeAndSweepSteps}. So these steps run even if many
+     * A scheduled run reserves one fifth of its time for {@link TopicAndObjectCleanup}. So these steps run even if many
      * partitions are due.
      */
     private static final int RESERVED_PART = 5;

@@ -44,7 +44,7 @@ final class GroupAppend {
 
     private final PartitionHeadStore heads;
     private final FullTailBackoff fullTail;
-    private final LostAppend lostAppend;
+    private final LostAppendSearch lostAppend;
     private final RuntimeEnvironment environment;
 
     /**
@@ -57,7 +57,7 @@ final class GroupAppend {
     GroupAppend(TailWriter tails, RuntimeEnvironment environment) {
         this.heads = tails.heads();
         this.fullTail = new FullTailBackoff(tails, environment);
-        this.lostAppend = new LostAppend(heads, environment);
+        this.lostAppend = new LostAppendSearch(heads, environment);
         this.environment = environment;
     }
 
@@ -237,15 +237,15 @@ final class GroupAppend {
         /** Finds out whether a head update with a lost reply has taken effect. */
         private void findOut(List<PendingBatch> sent, PartitionHead before) {
             boolean isLate = sent.stream().allMatch(batch -> batch.deadline().hasPassed(environment.clock()));
-            LostAppend.Result result = isLate
-                    ? new LostAppend.Result.Unclear()
+            LostAppendSearch.Result result = isLate
+                    ? new LostAppendSearch.Result.Unclear()
                     : lostAppend.find(
                             partition,
                             sent.get(0).reference().orElseThrow(),
                             before.offsets().high());
-            if (result instanceof LostAppend.Result.Found found) {
+            if (result instanceof LostAppendSearch.Result.Found found) {
                 appended(sent, found.baseOffset(), found.head());
-            } else if (result instanceof LostAppend.Result.Unclear) {
+            } else if (result instanceof LostAppendSearch.Result.Unclear) {
                 sent.forEach(batch -> end(batch, Outcome.NotConfirmed.UNCLEAR));
             }
         }

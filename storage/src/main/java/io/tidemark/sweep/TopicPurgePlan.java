@@ -10,21 +10,21 @@ import java.util.Optional;
 enum TopicPurgePlan {
     /** Do nothing yet, because a process may still be creating or deleting the topic. */
     WAIT,
-    /** Delete only the cleanup request, because the topic exists and is in use. */
+    /** Delete only the purge entry, because the topic exists and is in use. */
     DELETE_ENTRY,
     /**
-     * Delete all items of the topic, but keep the cleanup request. A slow process may still write items of this topic,
+     * Delete all items of the topic, but keep the purge entry. A slow process may still write items of this topic,
      * so a later run must delete them again.
      */
     DELETE_ITEMS,
-    /** Delete all items of the topic and the cleanup request. No process can write items of this topic any more. */
+    /** Delete all items of the topic and the purge entry. No process can write items of this topic any more. */
     DELETE_ITEMS_AND_ENTRY;
 
     /** Time to wait after the creation or deletion of a topic began, until all writes in progress have ended. */
     static final Duration SETTLE_TIME = Duration.ofHours(1);
 
     /**
-     * Returns whether to wait, to delete the topic's items, or to drop the cleanup request.
+     * Returns whether to wait, to delete the topic's items, or to drop the purge entry.
      *
      * @param topic the topic that now has the name in the entry, if any. It can be a newer topic with another id. The
      *     caller must first read the entry, and then the topic. If the caller read the topic first, the topic could be

@@ -96,7 +96,7 @@ final class LostReplyTest {
     private static ResultOrError<Produced> appendWithUnclearOutcome(Bytes batch, Loss loss) {
         Trial trial = new Trial(3, true);
         FaultInjector gate = new FaultInjector().lose(StoreCall::isHeadUpdate, 1, loss);
-        for (int i = 0; i < LostAppend.MAX_TRIES; i++) {
+        for (int i = 0; i < LostAppendSearch.MAX_TRIES; i++) {
             gate.lose(StoreCall::isHeadUpdate, 1, Loss.NO_EFFECT);
         }
         ResultOrError<Produced> answer = trial.append(batch, gate);

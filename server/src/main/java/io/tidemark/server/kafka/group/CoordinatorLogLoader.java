@@ -32,7 +32,7 @@ final class CoordinatorLogLoader implements CoordinatorLoader<CoordinatorRecord>
     public CompletableFuture<LoadSummary> load(TopicPartition tp, CoordinatorPlayback<CoordinatorRecord> coordinator) {
         CompletableFuture<LoadSummary> done = new CompletableFuture<>();
         CoordinatorPartition partition = elections.partition(tp.partition());
-        int number = partition.unloaded();
+        int number = partition.markUnloaded();
         try {
             workers.execute(() -> load(partition, number, coordinator, done));
         } catch (RejectedExecutionException e) {

@@ -60,12 +60,12 @@ final class CoordinatorPartition {
     }
 
     /**
-     * Called when the coordinator begins to load the partition, or when this server is no longer the leader of the
-     * partition. Any load that has begun before is then outdated.
+     * Marks the partition as not loaded, and makes any running load outdated. Call this before a load, and when this
+     * server is no longer the leader.
      *
-     * @return the number of the load that begins
+     * @return the number for the next load
      */
-    synchronized int unloaded() {
+    synchronized int markUnloaded() {
         isLoaded = false;
         return ++loads;
     }

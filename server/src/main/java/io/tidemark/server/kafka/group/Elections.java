@@ -150,7 +150,7 @@ final class Elections {
     /** Gives up the leadership of a partition. Its groups get the error NOT_COORDINATOR from now on. */
     void resign(CoordinatorPartition partition) {
         elected.remove(partition.number());
-        partition.unloaded();
+        partition.markUnloaded();
         coordinator.orElseThrow().onResignation(partition.number(), OptionalInt.of(epochs.incrementAndGet()));
     }
 

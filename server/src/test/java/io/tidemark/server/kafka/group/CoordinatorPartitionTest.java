@@ -13,9 +13,9 @@ final class CoordinatorPartitionTest {
 
     @Test
     void partitionLoadFailsIfANewerLoadHasBegun() {
-        int first = partition.unloaded();
+        int first = partition.markUnloaded();
         partition.led(first, "first");
-        int second = partition.unloaded();
+        int second = partition.markUnloaded();
         partition.led(second, "second");
 
         assertThatThrownBy(() -> partition.led(first, "late")).hasMessageContaining("another load");

@@ -4,13 +4,13 @@ import java.util.logging.Handler;
 import java.util.logging.Logger;
 
 /** Configures the log that commands write to standard error. */
-final class LogConfiguration {
+final class LoggingSetup {
     private static final Logger ROOT = Logger.getLogger("");
 
     /** Keeps the logger from being garbage-collected. Java would create a new logger, without the log level. */
     private static final Logger OURS = Logger.getLogger("io.tidemark");
 
-    private LogConfiguration() {}
+    private LoggingSetup() {}
 
     /** Sets the log level of Tidemark's own classes. Libraries never log more than warnings and errors. */
     static void setLevel(LogLevel level) {

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * Runs the two maintenance steps that do not belong to a single partition. The purge deletes the items of deleted
  * topics, and the sweep deletes unused objects. Thread-safe.
  */
-final class PurgeAndSweepSteps {
+final class TopicAndObjectCleanup {
     /**
      * Minimum time between two checks whether the purge or the sweep is due. This saves reads, because a maintenance
      * run starts every minute.
@@ -28,7 +28,7 @@ final class PurgeAndSweepSteps {
 
     private static final int SWEEPS_FOR_SPACE = 2;
 
-    private static final Logger LOG = LoggerFactory.getLogger(PurgeAndSweepSteps.class);
+    private static final Logger LOG = LoggerFactory.getLogger(TopicAndObjectCleanup.class);
 
     private final ItemStore items;
     private final Clock clock;
@@ -43,7 +43,7 @@ final class PurgeAndSweepSteps {
      */
     private volatile int sweepsLeft;
 
-    PurgeAndSweepSteps(
+    TopicAndObjectCleanup(
             ObjectStore objects, ItemStore items, RuntimeEnvironment environment, MaintenanceSettings settings) {
         this.items = items;
         this.clock = environment.clock();

@@ -22,7 +22,7 @@ import java.util.Optional;
  * <p>First raises the fencing counter {@code turn} in the head. If the append arrives after that, the head rejects it,
  * because it was planned with a lower number. Then searches the log for the batch of the append.
  */
-final class LostAppend {
+final class LostAppendSearch {
     /** Maximum number of tries to raise the fencing counter {@code turn} in the head. */
     static final int MAX_TRIES = 4;
 
@@ -39,7 +39,7 @@ final class LostAppend {
     private final PartitionHeadStore heads;
     private final RuntimeEnvironment environment;
 
-    LostAppend(PartitionHeadStore heads, RuntimeEnvironment environment) {
+    LostAppendSearch(PartitionHeadStore heads, RuntimeEnvironment environment) {
         this.heads = heads;
         this.environment = environment;
     }
