@@ -30,6 +30,7 @@ public record ObjectId(Bytes bytes) {
 
     private static final int RANDOM_BYTES = 10;
     private static final byte SMALL = (byte) 0x80;
+    private static final char FIRST_SMALL_DIGIT = '4';
     private static final long TIME_MASK = (1L << 47) - 1;
 
     private static final String DIGITS = "0123456789abcdefghjkmnpqrstvwxyz";
@@ -73,6 +74,13 @@ public record ObjectId(Bytes bytes) {
     public static Optional<ObjectId> ofKey(String key) {
         return parse(key.substring(key.lastIndexOf('/') + 1))
                 .filter(id -> id.objectKey().equals(key));
+    }
+
+    /** Returns the object id in the key of a small object. Returns empty for any other key. */
+    static Optional<ObjectId> ofSmallKey(String key) {
+        // The first digit contains the highest bit. Check it first, because parsing the whole key is slow.
+        boolean isSmall = key.length() >= ULID_CHARS && key.charAt(key.length() - ULID_CHARS) >= FIRST_SMALL_DIGIT;
+        return isSmall ? ofKey(key) : Optional.empty();
     }
 
     /** Parses the text that {@link #ulid} returns. Returns empty for any other text. */

@@ -32,8 +32,7 @@ public final class SmallObjectItem {
 
     /** Returns the key of the item for this object key. Returns empty if the object is stored in the bucket. */
     public static Optional<ItemKey> key(String objectKey) {
-        return ObjectId.ofKey(objectKey)
-                .filter(ObjectId::isSmall)
+        return ObjectId.ofSmallKey(objectKey)
                 .map(id -> new ItemKey(PARTITION_KEY_PREFIX + id.slice() / SHARDS, sortKey(objectKey)));
     }
 

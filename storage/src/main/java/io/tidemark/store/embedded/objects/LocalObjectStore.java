@@ -150,7 +150,8 @@ public final class LocalObjectStore implements ObjectStore, Closeable {
     @Override
     public Optional<Bytes> get(String key, long position, int length) {
         ObjectStore.checkRange(position, length);
-        return Optional.ofNullable(newObjects.get(ObjectStore.checkKey(key)))
+        // No small object has an invalid key. So such a key reaches the file store, which rejects it.
+        return Optional.ofNullable(newObjects.get(key))
                 .map(content -> content.part(position, length))
                 .or(() -> packed.get(key, position, length))
                 .or(() -> files.get(key, position, length));
