@@ -4,11 +4,12 @@ import io.tidemark.admin.TopicAdmin;
 import io.tidemark.cluster.LeaderLog;
 import io.tidemark.cluster.ServerDirectory;
 import io.tidemark.delivery.Subscriptions;
-import io.tidemark.log.ActiveProducer;
 import io.tidemark.log.DeleteRecords;
 import io.tidemark.log.DeleteRecordsRequest;
 import io.tidemark.log.DescribePartitions;
+import io.tidemark.log.DescribePartitions.ActiveProducer;
 import io.tidemark.log.Fetch;
+import io.tidemark.log.FetchPrefetcher;
 import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchResult;
 import io.tidemark.log.FoundOffset;
@@ -71,6 +72,7 @@ public final class Tidemark {
     private final AppendRecords appendRecords;
     private final ListOffsets listOffsets;
     private final Fetch fetch;
+    private final FetchPrefetcher prefetcher;
     private final MultiPartitionFetch multiPartitionFetch;
     private final DescribePartitions descriptions;
     private final DeleteRecords deleteRecords;
@@ -89,7 +91,8 @@ public final class Tidemark {
         TopicCache topicCache = new TopicCache(items, environment.clock());
         PartitionFinder partitions = new PartitionFinder(topicCache);
         PartitionHeadStore heads = new PartitionHeadStore(items);
-        ObjectStore cached = new RecentObjectCache(objects, settings.cacheBytes());
+        // Local objects need no cache. They are in memory, or the operating system caches their files.
+        ObjectStore cached = objects.isLocal() ? objects : new RecentObjectCache(objects, settings.cacheBytes());
         PartitionReader partitionReader = new PartitionReader(heads, cached);
         this.topics = new TopicAdmin(items, environment, topicCache);
         this.tails = new TailWriter(heads, environment, settings.sealsInBackground());
@@ -104,7 +107,8 @@ public final class Tidemark {
         this.listOffsets = new ListOffsets(partitions, partitionReader, environment.executor());
         this.fetch = new Fetch(partitions, partitionReader, environment);
         this.descriptions = new DescribePartitions(partitions, heads, environment.clock());
-        this.multiPartitionFetch = new MultiPartitionFetch(fetch, descriptions, environment.executor());
+        this.prefetcher = new FetchPrefetcher(fetch, partitions, heads, environment);
+        this.multiPartitionFetch = new MultiPartitionFetch(prefetcher, descriptions, environment.executor());
         this.deleteRecords = new DeleteRecords(partitions, tails, environment.executor());
         this.servers = new ServerDirectory(items);
         this.leaderLog = new LeaderLog(partitions, heads, append, transactions::addPartitions);
@@ -233,6 +237,11 @@ public final class Tidemark {
      */
     public List<FetchResult> fetch(List<FetchRequest> requests, int maxSizeBytes) {
         return multiPartitionFetch.fetch(requests, maxSizeBytes);
+    }
+
+    /** Reads batches in the background, so that {@link #fetch(List, int)} can answer this request faster. */
+    public void prefetch(FetchRequest request) {
+        prefetcher.start(request);
     }
 
     /** Returns where the log of each partition begins and ends, in the order of the list. Reads no records. */

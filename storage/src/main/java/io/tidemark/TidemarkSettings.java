@@ -9,7 +9,8 @@ import java.time.Duration;
  *
  * @param maxTransactionTimeout longest timeout that a producer can request for its transactions, like Kafka's
  *     {@code transaction.max.timeout.ms}
- * @param cacheBytes how many bytes of its newest batches the process keeps in memory for readers
+ * @param cacheBytes how many bytes of its newest batches the process keeps in memory for readers. Local stores
+ *     do not use this cache.
  * @param sealsInBackground whether another thread seals long tails, so that appends do not wait for it. A Lambda
  *     function cannot do this, because Lambda freezes the process between requests.
  */

@@ -97,7 +97,7 @@ record FetchReader(FetchRequest request, PartitionSnapshot snapshot) {
     private List<LogSpan> spansToRead(long from, long end) {
         List<LogSpan> chosen = new ArrayList<>();
         long left = maxSizeBytes();
-        Iterator<LogSpan> spans = snapshot.manySpansFrom(from);
+        Iterator<LogSpan> spans = snapshot.manySpansFrom(from, left);
         while (spans.hasNext() && (left > 0 || chosen.isEmpty())) {
             LogSpan span = spans.next();
             if (span.baseOffset() >= end) {

@@ -17,4 +17,9 @@ public record FetchRequest(
         int maxSizeBytes,
         IsolationLevel isolation,
         Duration maxWait,
-        Optional<Integer> currentLeaderEpoch) {}
+        Optional<Integer> currentLeaderEpoch) {
+
+    public FetchRequest withOffset(long newOffset) {
+        return new FetchRequest(partition, newOffset, maxSizeBytes, isolation, maxWait, currentLeaderEpoch);
+    }
+}

@@ -79,6 +79,30 @@ public record FetchedBatches(
                 List.of());
     }
 
+    /** Returns the offsets of the partition at the time of the fetch. */
+    public PartitionOffsets offsets() {
+        return new PartitionOffsets(logStartOffset, lastStableOffset, highWatermark);
+    }
+
+    /** Returns the total size of the batches. */
+    public int sizeBytes() {
+        int sizeBytes = 0;
+        for (StoredBatch batch : batches) {
+            sizeBytes += batch.sizeBytes();
+        }
+        return sizeBytes;
+    }
+
+    FetchedBatches withOffsets(PartitionOffsets offsets) {
+        return new FetchedBatches(
+                offsets.highWatermark(),
+                offsets.lastStableOffset(),
+                offsets.logStartOffset(),
+                nextOffset,
+                batches,
+                abortedTransactions);
+    }
+
     /** Returns a copy without batches. The next fetch must start at {@code offset} again. */
     FetchedBatches withoutBatches(long offset) {
         return new FetchedBatches(highWatermark, lastStableOffset, logStartOffset, offset, List.of(), List.of());

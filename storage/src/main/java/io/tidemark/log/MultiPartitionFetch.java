@@ -2,7 +2,6 @@ package io.tidemark.log;
 
 import io.tidemark.partition.ParallelCalls;
 import io.tidemark.record.ResultOrError;
-import io.tidemark.record.StoredBatch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,12 +12,12 @@ import java.util.concurrent.Executor;
  * Thread-safe.
  */
 public final class MultiPartitionFetch {
-    private final Fetch fetch;
+    private final FetchPrefetcher prefetcher;
     private final DescribePartitions descriptions;
     private final Executor executor;
 
-    public MultiPartitionFetch(Fetch fetch, DescribePartitions descriptions, Executor executor) {
-        this.fetch = fetch;
+    public MultiPartitionFetch(FetchPrefetcher prefetcher, DescribePartitions descriptions, Executor executor) {
+        this.prefetcher = prefetcher;
         this.descriptions = descriptions;
         this.executor = executor;
     }
@@ -43,7 +42,7 @@ public final class MultiPartitionFetch {
             List<FetchRequest> group = rest.subList(0, countFitting(rest, left));
             int limit = (int) Math.max(left, 0);
             List<FetchResult> read =
-                    ParallelCalls.map(executor, group, request -> fetch.fetch(limited(request, limit)));
+                    ParallelCalls.map(executor, group, request -> prefetcher.fetch(limited(request, limit)));
             for (int i = 0; i < group.size(); i++) {
                 long allowed = Math.min(left, group.get(i).maxSizeBytes());
                 FetchResult answer = isFirst ? read.get(i) : withoutLargeBatch(group.get(i), read.get(i), allowed);
@@ -108,8 +107,6 @@ public final class MultiPartitionFetch {
     }
 
     private static long sizeBytes(FetchResult answer) {
-        return answer instanceof FetchedBatches fetched
-                ? fetched.batches().stream().mapToLong(StoredBatch::sizeBytes).sum()
-                : 0;
+        return answer instanceof FetchedBatches fetched ? fetched.sizeBytes() : 0;
     }
 }

@@ -25,6 +25,9 @@ import java.util.NoSuchElementException;
 public final class LogIterator<T extends LogPart> implements Iterator<T> {
     private static final int ITEMS_PER_QUERY = 64;
 
+    /** A query reads this many pages more than estimated, because pages differ in size. */
+    private static final int SPARE_PAGES = 4;
+
     private final ItemStore items;
     private final PartitionId partition;
     private final Class<T> type;
@@ -38,8 +41,16 @@ public final class LogIterator<T extends LogPart> implements Iterator<T> {
      */
     private long entriesEnd;
 
+    /** Number of items until the limit of the last query is reached. The next query can have another limit. */
+    private int entriesLeft;
+
     private long next;
-    private boolean readsAhead;
+
+    /** Size of the batches that the caller expects to read; 0 if it is unknown. */
+    private long expectedBytes;
+
+    /** Size of the batches in the last page that was read; 0 before the first page. */
+    private long lastPageBytes;
 
     /**
      * Offset ranges of the log parts. Segments cover {@code from} to {@code merged}, pages continue up to
@@ -72,11 +83,11 @@ public final class LogIterator<T extends LogPart> implements Iterator<T> {
     }
 
     /**
-     * Turns on read-ahead, and returns this iterator. If the pages begin exactly at the requested offset, the first
-     * query then reads many pages instead of one. This saves a query for callers that need several pages.
+     * Sets how many bytes of batches the caller expects to read, and returns this iterator. A query then reads about
+     * as many pages as these batches need.
      */
-    LogIterator<T> readingAhead() {
-        readsAhead = true;
+    LogIterator<T> expecting(long sizeBytes) {
+        expectedBytes = sizeBytes;
         return this;
     }
 
@@ -105,16 +116,22 @@ public final class LogIterator<T extends LogPart> implements Iterator<T> {
 
     private LogPart readItem() {
         boolean isSegment = next < bounds.merged();
-        if (next >= entriesEnd) {
-            entries = new ItemIterator(items, isSegment ? segments() : pages());
+        if (next >= entriesEnd || entriesLeft == 0) {
+            ItemRangeQuery query = isSegment ? segments() : pages();
+            entries = new ItemIterator(items, query);
+            entriesLeft = query.limit();
         }
+        entriesLeft--;
         if (!entries.hasNext()) {
             throw missing();
         }
         ItemQueryResult.Entry entry = entries.next();
-        return isSegment
-                ? LogSegment.decode(entry.key(), entry.item())
-                : BatchReferencePage.decode(entry.key(), entry.item());
+        if (isSegment) {
+            return LogSegment.decode(entry.key(), entry.item());
+        }
+        BatchReferencePage page = BatchReferencePage.decode(entry.key(), entry.item());
+        lastPageBytes = page.sizeBytes();
+        return page;
     }
 
     private ItemRangeQuery segments() {
@@ -129,11 +146,18 @@ public final class LogIterator<T extends LogPart> implements Iterator<T> {
         // a page begins exactly where the segments end, so a search for the page that contains this offset is not
         // needed
         boolean isPageBegin = next == bounds.merged();
-        if (isFirst() && !(readsAhead && isPageBegin)) {
+        if (isFirst() && !(expectedBytes > 0 && isPageBegin)) {
             return BatchReferencePage.atOrBelow(partition, next);
         }
         entriesEnd = bounds.sealed();
-        return BatchReferencePage.between(partition, next, entriesEnd, ITEMS_PER_QUERY);
+        return BatchReferencePage.between(partition, next, entriesEnd, pagesPerQuery());
+    }
+
+    private int pagesPerQuery() {
+        if (expectedBytes <= 0 || lastPageBytes == 0) {
+            return ITEMS_PER_QUERY;
+        }
+        return (int) Math.min(ITEMS_PER_QUERY, expectedBytes / lastPageBytes + SPARE_PAGES);
     }
 
     /**

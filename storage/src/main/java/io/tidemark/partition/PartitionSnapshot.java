@@ -94,9 +94,11 @@ public final class PartitionSnapshot {
     /**
      * Returns the same spans as {@link #spansFrom}. A caller that needs many spans causes fewer queries with this
      * method.
+     *
+     * @param expectedBytes total size of the spans that the caller expects to use
      */
-    public Iterator<LogSpan> manySpansFrom(long offset) {
-        return spans(LogIterator.of(items, partition, head, offset).readingAhead(), offset);
+    public Iterator<LogSpan> manySpansFrom(long offset, long expectedBytes) {
+        return spans(LogIterator.of(items, partition, head, offset).expecting(expectedBytes), offset);
     }
 
     private Iterator<LogSpan> spans(Iterator<LogPart> parts, long offset) {

@@ -10,6 +10,7 @@ import static io.tidemark.simulation.TopicEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Tidemark;
+import io.tidemark.log.DescribePartitions.ActiveProducer;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
 import io.tidemark.producer.ProducerEpoch;

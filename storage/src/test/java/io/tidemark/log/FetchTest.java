@@ -17,6 +17,9 @@ import io.tidemark.simulation.StoreCall.Kind;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.store.metered.MeteredItemStore;
+import io.tidemark.store.metered.StoreMeter;
+import io.tidemark.store.metered.StoreUsage;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import java.time.Duration;
@@ -81,6 +84,37 @@ final class FetchTest {
             assertThat(fetched.nextOffset()).isEqualTo(900);
             assertThat(fetched.batches().get(0).lastOffset()).isBetween(offset, offset + 1);
         }
+    }
+
+    @Test
+    void smallFetchFromLongLogReadsFewPages() {
+        for (int i = 0; i < 600; i++) {
+            append(1);
+        }
+        int twoPages = 32 * fetched(0, 1).sizeBytes();
+
+        // after the page with the offset, the fetch reads 2 estimated pages and 4 spare pages
+        assertThat(itemReads(1, twoPages).returned() - itemReads(1, 1).returned())
+                .isEqualTo(2 + 4);
+        assertThat(fetched(15, Integer.MIN_VALUE).batches()).hasSize(1);
+    }
+
+    @Test
+    void fetchOfSmallPagesAfterLargePageNeedsThreeQueries() {
+        append(10_000);
+        for (int i = 0; i < 600; i++) {
+            append(1);
+        }
+
+        assertThat(itemReads(10_000, 100_000).queries()).isEqualTo(3);
+    }
+
+    /** Returns the reads of one fetch, without those of batches. */
+    private StoreUsage.ItemReads itemReads(long offset, int sizeBytes) {
+        StoreMeter meter = new StoreMeter();
+        Tidemark metered = new Tidemark(env.objects(), new MeteredItemStore(env.items(), meter), env.environment());
+        assertThat(TopicEnvironment.fetch(metered, 0, offset, sizeBytes)).isInstanceOf(FetchedBatches.class);
+        return meter.reading().itemReads();
     }
 
     @Test

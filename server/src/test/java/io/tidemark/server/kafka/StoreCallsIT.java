@@ -6,10 +6,12 @@ import io.tidemark.server.kafka.network.NetworkLimits;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.StoreCall.Kind;
 import io.tidemark.simulation.StoreInterceptor;
+import io.tidemark.store.ConditionWaiter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
@@ -23,6 +25,9 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.requests.FetchRequest;
+import org.apache.kafka.common.requests.FetchResponse;
 import org.junit.jupiter.api.Test;
 
 /** Checks how the server uses its stores: which calls it avoids, and which ones run at the same time. */
@@ -98,6 +103,47 @@ final class StoreCallsIT {
         }
         assertThat(calls.count(Kind.PUT_OBJECT)).isEqualTo(10);
         assertThat(calls.count(Kind.GET_OBJECT)).isZero();
+    }
+
+    @Test
+    void serverPrefetchesForConsumerThatIsBehindAndReadsEachObjectOnce() throws Exception {
+        CallCounter calls = new CallCounter();
+        TopicPartition partition = new TopicPartition("behind", 0);
+        try (TestServer server = new TestServer(NetworkLimits.DEFAULT, calls);
+                KafkaServer other = server.another();
+                KafkaProducer<String, String> producer =
+                        server.producer(Map.of("bootstrap.servers", other.bootstrapServers()));
+                RawClient consumer = new RawClient(server.port())) {
+            // Another server appends the batches, so they are not in the cache of this server.
+            for (int i = 0; i < 4; i++) {
+                producer.send(new ProducerRecord<>("behind", 0, "key", "x".repeat(10_000)))
+                        .get();
+            }
+
+            consumer.call(fetchOfOneBatch(partition, 0));
+            ConditionWaiter.holds("the second batch is read", () -> calls.count(Kind.GET_OBJECT) >= 2);
+            for (int offset = 1; offset < 4; offset++) {
+                FetchResponse answer = (FetchResponse) consumer.call(fetchOfOneBatch(partition, offset));
+                assertThat(FetchResponse.recordsOrFail(answer.data()
+                                        .responses()
+                                        .get(0)
+                                        .partitions()
+                                        .get(0))
+                                .records())
+                        .extracting(record -> record.offset())
+                        .containsExactly((long) offset);
+            }
+        }
+
+        assertThat(calls.count(Kind.GET_OBJECT)).isEqualTo(4);
+    }
+
+    private static FetchRequest fetchOfOneBatch(TopicPartition partition, long offset) {
+        short versionWithTopicNames = 12;
+        FetchRequest.PartitionData data =
+                new FetchRequest.PartitionData(Uuid.ZERO_UUID, offset, -1, 15_000, Optional.empty());
+        return FetchRequest.Builder.forConsumer(versionWithTopicNames, 0, 1, Map.of(partition, data))
+                .build();
     }
 
     @Test

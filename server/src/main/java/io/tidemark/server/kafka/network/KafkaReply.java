@@ -4,26 +4,18 @@ import java.util.Optional;
 import org.apache.kafka.common.requests.AbstractResponse;
 
 /**
- * The answer to a Kafka request, and the memory to release after it was sent.
+ * The answer to a Kafka request, and the action to run after it was sent.
  *
  * @param response the answer; empty if the client does not want one (acks=0)
- * @param memory released when the answer was sent or the connection is closed
+ * @param afterSend runs when the answer was sent or the connection is closed, for example to release memory
  */
-public record KafkaReply(Optional<AbstractResponse> response, Memory memory) {
-
-    /** Memory that an answer occupies. */
-    @FunctionalInterface
-    public interface Memory {
-        Memory NONE = () -> {};
-
-        void release();
-    }
+public record KafkaReply(Optional<AbstractResponse> response, Runnable afterSend) {
 
     public static KafkaReply of(AbstractResponse response) {
-        return new KafkaReply(Optional.of(response), Memory.NONE);
+        return new KafkaReply(Optional.of(response), () -> {});
     }
 
     public static KafkaReply none() {
-        return new KafkaReply(Optional.empty(), Memory.NONE);
+        return new KafkaReply(Optional.empty(), () -> {});
     }
 }

@@ -25,7 +25,7 @@ final class PendingRequest {
     private volatile boolean isReleased;
 
     /** @param bytes the answer as it is sent; empty if the client does not want one */
-    private record WrittenAnswer(Optional<Send> bytes, KafkaReply.Memory memory) {}
+    private record WrittenAnswer(Optional<Send> bytes, Runnable afterSend) {}
 
     PendingRequest(NetworkReceive receive, RequestContext context, AbstractRequest request) {
         this.receive = receive;
@@ -79,9 +79,9 @@ final class PendingRequest {
 
     private WrittenAnswer write(KafkaReply reply) {
         try {
-            return new WrittenAnswer(reply.response().map(context::buildResponseSend), reply.memory());
+            return new WrittenAnswer(reply.response().map(context::buildResponseSend), reply.afterSend());
         } catch (RuntimeException e) {
-            reply.memory().release();
+            reply.afterSend().run();
             throw e;
         }
     }
@@ -109,7 +109,7 @@ final class PendingRequest {
         isReleased = true;
         CompletableFuture<WrittenAnswer> unused = answer.whenComplete((written, failure) -> {
             if (written != null) {
-                written.memory().release();
+                written.afterSend().run();
             }
             releaseRequest();
         });

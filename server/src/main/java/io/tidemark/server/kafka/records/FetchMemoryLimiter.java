@@ -3,7 +3,6 @@ package io.tidemark.server.kafka.records;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
-import io.tidemark.server.kafka.network.KafkaReply;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +43,7 @@ final class FetchMemoryLimiter {
     }
 
     /** Memory that one answer has reserved. */
-    final class Reserved implements KafkaReply.Memory {
+    final class Reserved {
         private final AtomicLong bytes;
         private final List<ByteBuf> buffers = new ArrayList<>();
 
@@ -64,8 +63,7 @@ final class FetchMemoryLimiter {
             return buffer.nioBuffer(0, sizeBytes);
         }
 
-        @Override
-        public synchronized void release() {
+        synchronized void release() {
             buffers.forEach(ByteBuf::release);
             buffers.clear();
             shrinkTo(0);

@@ -137,8 +137,7 @@ final class FetchRequestConverter {
         if (batches.isEmpty()) {
             return MemoryRecords.EMPTY;
         }
-        ByteBuffer buffer =
-                buffers.apply(batches.stream().mapToInt(StoredBatch::sizeBytes).sum());
+        ByteBuffer buffer = buffers.apply(fetched.sizeBytes());
         batches.forEach(batch -> batch.writeTo(buffer));
         return MemoryRecords.readableRecords(buffer.flip());
     }

@@ -5,7 +5,6 @@ import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchResult;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.PartitionOffsets;
-import io.tidemark.record.StoredBatch;
 import io.tidemark.server.kafka.network.KafkaReply;
 import io.tidemark.topic.TopicPartition;
 import java.time.Duration;
@@ -140,11 +139,36 @@ final class PendingFetch {
 
     private void answer(List<FetchResult> answers, FetchMemoryLimiter.Reserved reserved) {
         try {
-            reply.complete(new KafkaReply(Optional.of(topics.response(answers, reserved::allocate)), reserved));
+            List<FetchRequest> next = readsToPrefetch(answers);
+            // The prefetch starts after the answer was sent, so that it does not slow down the sending.
+            reply.complete(new KafkaReply(Optional.of(topics.response(answers, reserved::allocate)), () -> {
+                reserved.release();
+                next.forEach(tidemark::prefetch);
+            }));
         } catch (RuntimeException | Error e) {
             reserved.release();
             reply.completeExceptionally(e);
         }
+    }
+
+    /** Returns the consumer's next read for each partition in which it is behind by more than one answer. */
+    private List<FetchRequest> readsToPrefetch(List<FetchResult> answers) {
+        List<FetchRequest> next = new ArrayList<>();
+        // If the size limit of the whole answer can be reached, the size of each next read is unknown.
+        if (reads.stream().mapToLong(FetchRequest::maxSizeBytes).sum() > topics.maxBytes()) {
+            return next;
+        }
+        for (int i = 0; i < reads.size(); i++) {
+            FetchRequest read = reads.get(i);
+            if (answers.get(i) instanceof FetchedBatches fetched && fetched.sizeBytes() <= read.maxSizeBytes()) {
+                long answered = fetched.nextOffset() - read.offset();
+                long behind = fetched.offsets().end(read.isolation()) - fetched.nextOffset();
+                if (answered > 0 && behind > answered) {
+                    next.add(read.withOffset(fetched.nextOffset()));
+                }
+            }
+        }
+        return next;
     }
 
     private boolean isEnough(List<FetchResult> answers) {
@@ -170,10 +194,7 @@ final class PendingFetch {
         Map<TopicPartition, PartitionOffsets> offsets = new HashMap<>();
         for (int i = 0; i < reads.size(); i++) {
             FetchedBatches fetched = (FetchedBatches) answers.get(i);
-            offsets.put(
-                    reads.get(i).partition(),
-                    new PartitionOffsets(
-                            fetched.logStartOffset(), fetched.lastStableOffset(), fetched.highWatermark()));
+            offsets.put(reads.get(i).partition(), fetched.offsets());
         }
         return offsets;
     }
@@ -182,9 +203,7 @@ final class PendingFetch {
         long size = 0;
         for (FetchResult answer : answers) {
             if (answer instanceof FetchedBatches fetched) {
-                size += fetched.batches().stream()
-                        .mapToLong(StoredBatch::sizeBytes)
-                        .sum();
+                size += fetched.sizeBytes();
             }
         }
         return size;

@@ -1,0 +1,153 @@
+package io.tidemark.log;
+
+import io.tidemark.partition.PartitionErrorConverter;
+import io.tidemark.partition.PartitionFinder;
+import io.tidemark.partition.PartitionFinder.Found;
+import io.tidemark.partition.PartitionHeadStore;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.store.RuntimeEnvironment;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads the batches for an expected fetch in the background, while the consumer handles its last answer. Thread-safe.
+ *
+ * <p>Prefetching does not change the answers. Each fetch still reads the head, to get the current offsets. Compacted
+ * topics are not prefetched, because their batches can change.
+ */
+public final class FetchPrefetcher {
+
+    /** Maximum number of prefetched answers in memory. At this limit, no more prefetches start. */
+    static final int MAX_ANSWERS = 32;
+
+    /** Maximum size of a prefetched answer. It is Kafka's default for {@code max.partition.fetch.bytes}. */
+    static final int MAX_ANSWER_BYTES = 1 << 20;
+
+    /** A prefetched answer expires after this time. */
+    static final Duration MAX_AGE = Duration.ofSeconds(30);
+
+    private static final Logger LOG = LoggerFactory.getLogger(FetchPrefetcher.class);
+
+    private final Fetch fetch;
+    private final PartitionFinder partitions;
+    private final PartitionHeadStore heads;
+    private final RuntimeEnvironment environment;
+    private final Map<FetchRequest, Prefetch> prefetches = new HashMap<>();
+
+    /**
+     * A read in the background.
+     *
+     * @param claimed set when the read begins, or when a fetch cancels it
+     * @param result completes with empty if the read has no usable answer
+     */
+    private record Prefetch(Instant expiry, AtomicBoolean claimed, CompletableFuture<Optional<Prefetched>> result) {}
+
+    private record Prefetched(Found partition, FetchedBatches answer) {}
+
+    public FetchPrefetcher(
+            Fetch fetch, PartitionFinder partitions, PartitionHeadStore heads, RuntimeEnvironment environment) {
+        this.fetch = fetch;
+        this.partitions = partitions;
+        this.heads = heads;
+        this.environment = environment;
+    }
+
+    /** Starts to read the batches for this request. Does not wait for the read. */
+    public void start(FetchRequest request) {
+        Prefetch prefetch = new Prefetch(
+                environment.clock().instant().plus(MAX_AGE), new AtomicBoolean(), new CompletableFuture<>());
+        if (request.maxSizeBytes() <= MAX_ANSWER_BYTES && add(request, prefetch)) {
+            environment.runInBackground(() -> run(request, prefetch));
+        }
+    }
+
+    private void run(FetchRequest request, Prefetch prefetch) {
+        try {
+            if (!prefetch.claimed().getAndSet(true)) {
+                prefetch.result().complete(find(request).flatMap(partition -> read(request, partition)));
+            }
+        } catch (RuntimeException e) {
+            LOG.debug("prefetch failed, partition={}", request.partition(), e);
+        } finally {
+            if (prefetch.result().getNow(Optional.empty()).isEmpty()) {
+                prefetch.result().complete(Optional.empty());
+                remove(request, prefetch);
+            }
+        }
+    }
+
+    private Optional<Prefetched> read(FetchRequest request, Found partition) {
+        if (partition.topic().config().isCompacted()
+                || !(fetch.fetch(request, partition) instanceof FetchedBatches answer)) {
+            return Optional.empty();
+        }
+        // An answer that reaches the end of the log is stale after the next append.
+        boolean reachesEnd = answer.nextOffset() >= answer.offsets().end(request.isolation());
+        if (reachesEnd || answer.sizeBytes() > MAX_ANSWER_BYTES) {
+            return Optional.empty();
+        }
+        return Optional.of(new Prefetched(partition, answer));
+    }
+
+    /** Answers a request like {@link Fetch#fetch(FetchRequest)}. Uses the prefetched batches if they are still valid. */
+    FetchResult fetch(FetchRequest request) {
+        return PartitionErrorConverter.guard(
+                request.partition(),
+                () -> take(request)
+                        .flatMap(this::awaitOrCancel)
+                        .flatMap(prefetched -> withCurrentOffsets(request, prefetched))
+                        .orElseGet(() -> fetch.fetch(request)),
+                FetchResult.FailedFetch::new);
+    }
+
+    /** Waits for a read that has begun. Cancels a read that has not, because all threads may be busy with fetches. */
+    private Optional<Prefetched> awaitOrCancel(Prefetch prefetch) {
+        if (!prefetch.claimed().getAndSet(true)) {
+            return Optional.empty();
+        }
+        environment.sleeper().await(prefetch.result());
+        return prefetch.result().join();
+    }
+
+    /** Returns the answer with the current offsets. Returns empty if the topic has changed or the records are deleted. */
+    private Optional<FetchResult> withCurrentOffsets(FetchRequest request, Prefetched prefetched) {
+        return find(request)
+                .filter(prefetched.partition()::equals)
+                .flatMap(partition -> heads.read(partition.id()))
+                .map(head -> PartitionStatus.of(head).offsets())
+                .filter(offsets -> offsets.logStartOffset() <= request.offset())
+                .map(prefetched.answer()::withOffsets);
+    }
+
+    private Optional<Found> find(FetchRequest request) {
+        ResultOrError<Found> found = LeaderEpochCheck.check(request.currentLeaderEpoch())
+                .then(current -> partitions.find(request.partition()));
+        return found instanceof ResultOrError.Success<Found> success ? Optional.of(success.value()) : Optional.empty();
+    }
+
+    private synchronized boolean add(FetchRequest request, Prefetch prefetch) {
+        removeExpired();
+        return prefetches.size() < MAX_ANSWERS && prefetches.putIfAbsent(request, prefetch) == null;
+    }
+
+    private synchronized Optional<Prefetch> take(FetchRequest request) {
+        removeExpired();
+        return Optional.ofNullable(prefetches.remove(request));
+    }
+
+    private synchronized void remove(FetchRequest request, Prefetch prefetch) {
+        prefetches.remove(request, prefetch);
+    }
+
+    private void removeExpired() {
+        Instant now = environment.clock().instant();
+        prefetches.values().removeIf(prefetch -> !now.isBefore(prefetch.expiry()));
+    }
+}
