@@ -1,9 +1,9 @@
 package io.tidemark;
 
 import io.tidemark.admin.TopicAdmin;
-import io.tidemark.cluster.LeaderLog;
-import io.tidemark.cluster.ServerDirectory;
-import io.tidemark.delivery.Subscriptions;
+import io.tidemark.cluster.InternalTopicWriter;
+import io.tidemark.cluster.ServerRegistry;
+import io.tidemark.delivery.SubscriptionService;
 import io.tidemark.log.DeleteRecords;
 import io.tidemark.log.DeleteRecordsRequest;
 import io.tidemark.log.DescribePartitions;
@@ -20,19 +20,19 @@ import io.tidemark.log.PartitionStatus;
 import io.tidemark.maintenance.Maintenance;
 import io.tidemark.maintenance.MaintenanceReport;
 import io.tidemark.maintenance.MaintenanceRequest;
-import io.tidemark.partition.CombinedObjectStore;
 import io.tidemark.partition.PartitionFinder;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.PartitionReader;
 import io.tidemark.partition.RecentObjectCache;
+import io.tidemark.partition.SizeRoutingObjectStore;
 import io.tidemark.partition.TailWriter;
 import io.tidemark.partition.TopicCache;
 import io.tidemark.produce.Append;
 import io.tidemark.produce.AppendRecords;
+import io.tidemark.produce.BatchAppendResult;
+import io.tidemark.produce.ProduceRecordsRequest;
 import io.tidemark.produce.ProduceRequest;
-import io.tidemark.produce.Produced;
-import io.tidemark.produce.ProducedRecord;
-import io.tidemark.produce.RecordsRequest;
+import io.tidemark.produce.RecordAppendResult;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.store.ItemStore;
@@ -76,9 +76,9 @@ public final class Tidemark {
     private final MultiPartitionFetch multiPartitionFetch;
     private final DescribePartitions descriptions;
     private final DeleteRecords deleteRecords;
-    private final LeaderLog leaderLog;
-    private final ServerDirectory servers;
-    private final Subscriptions subscriptions;
+    private final InternalTopicWriter leaderLog;
+    private final ServerRegistry servers;
+    private final SubscriptionService subscriptions;
     private final Maintenance maintenance;
     private volatile Consumer<TopicPartition> appendListener = partition -> {};
 
@@ -87,7 +87,7 @@ public final class Tidemark {
     }
 
     public Tidemark(ObjectStore bucket, ItemStore items, RuntimeEnvironment environment, TidemarkSettings settings) {
-        ObjectStore objects = CombinedObjectStore.of(bucket, items, environment.executor());
+        ObjectStore objects = SizeRoutingObjectStore.of(bucket, items, environment.executor());
         TopicCache topicCache = new TopicCache(items, environment.clock());
         PartitionFinder partitions = new PartitionFinder(topicCache);
         PartitionHeadStore heads = new PartitionHeadStore(items);
@@ -110,11 +110,11 @@ public final class Tidemark {
         this.prefetcher = new FetchPrefetcher(fetch, partitions, heads, environment);
         this.multiPartitionFetch = new MultiPartitionFetch(prefetcher, descriptions, environment.executor());
         this.deleteRecords = new DeleteRecords(partitions, tails, environment.executor());
-        this.servers = new ServerDirectory(items);
-        this.leaderLog = new LeaderLog(partitions, heads, append, transactions::addPartitions);
-        this.subscriptions = new Subscriptions(
+        this.servers = new ServerRegistry(items);
+        this.leaderLog = new InternalTopicWriter(partitions, heads, append, transactions::addPartitions);
+        this.subscriptions = new SubscriptionService(
                 items,
-                new Subscriptions.LogAccess(
+                new SubscriptionService.LogAccess(
                         topics, partitions, heads, partitionReader, fetch, listOffsets, this::produce),
                 environment);
         this.maintenance = new Maintenance(objects, items, environment, settings.maintenance());
@@ -126,7 +126,7 @@ public final class Tidemark {
     }
 
     /** Returns the object that manages subscriptions, and delivers records to their functions. */
-    public Subscriptions subscriptions() {
+    public SubscriptionService subscriptions() {
         return subscriptions;
     }
 
@@ -136,7 +136,7 @@ public final class Tidemark {
      *
      * @return one answer for each batch, in the order of the request
      */
-    public List<ResultOrError<Produced>> produce(ProduceRequest request) {
+    public List<ResultOrError<BatchAppendResult>> produce(ProduceRequest request) {
         return announce(request, append.produce(request));
     }
 
@@ -151,11 +151,12 @@ public final class Tidemark {
      * @return a function that appends the batches, and returns the answers of each request. It must be called, because
      *     later batches wait for these.
      */
-    public Supplier<List<List<ResultOrError<Produced>>>> beginProduce(List<ProduceRequest> requests, Object source) {
-        Supplier<List<ResultOrError<Produced>>> rest = append.beginAll(requests, source);
+    public Supplier<List<List<ResultOrError<BatchAppendResult>>>> beginProduce(
+            List<ProduceRequest> requests, Object source) {
+        Supplier<List<ResultOrError<BatchAppendResult>>> rest = append.beginAll(requests, source);
         return () -> {
-            List<ResultOrError<Produced>> all = rest.get();
-            List<List<ResultOrError<Produced>>> answers = new ArrayList<>();
+            List<ResultOrError<BatchAppendResult>> all = rest.get();
+            List<List<ResultOrError<BatchAppendResult>>> answers = new ArrayList<>();
             int from = 0;
             for (ProduceRequest request : requests) {
                 int to = from + request.batches().size();
@@ -166,7 +167,8 @@ public final class Tidemark {
         };
     }
 
-    private List<ResultOrError<Produced>> announce(ProduceRequest request, List<ResultOrError<Produced>> answers) {
+    private List<ResultOrError<BatchAppendResult>> announce(
+            ProduceRequest request, List<ResultOrError<BatchAppendResult>> answers) {
         for (int i = 0; i < answers.size(); i++) {
             if (answers.get(i) instanceof ResultOrError.Success) {
                 appendListener.accept(request.batches().get(i).partition());
@@ -183,8 +185,8 @@ public final class Tidemark {
      *
      * @return one answer for each record, in the order of the request
      */
-    public List<ResultOrError<ProducedRecord>> produceRecords(RecordsRequest request) {
-        List<ResultOrError<ProducedRecord>> answers = appendRecords.produce(request);
+    public List<ResultOrError<RecordAppendResult>> produceRecords(ProduceRecordsRequest request) {
+        List<ResultOrError<RecordAppendResult>> answers = appendRecords.produce(request);
         Set<TopicPartition> appended = new HashSet<>();
         answers.forEach(
                 answer -> answer.map(record -> appended.add(new TopicPartition(request.topic(), record.partition()))));
@@ -265,12 +267,12 @@ public final class Tidemark {
     }
 
     /** Returns the list of servers that clients can reach. */
-    public ServerDirectory servers() {
+    public ServerRegistry servers() {
         return servers;
     }
 
     /** Returns the object that writes to internal topics. Clients cannot write to these topics. */
-    public LeaderLog leaderLog() {
+    public InternalTopicWriter leaderLog() {
         return leaderLog;
     }
 

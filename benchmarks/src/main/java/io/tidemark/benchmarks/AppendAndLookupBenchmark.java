@@ -1,7 +1,7 @@
 package io.tidemark.benchmarks;
 
 import io.tidemark.log.FoundOffset;
-import io.tidemark.produce.Produced;
+import io.tidemark.produce.BatchAppendResult;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -46,7 +46,7 @@ public class AppendAndLookupBenchmark {
     }
 
     @Benchmark
-    public Produced appendTenRecords() {
+    public BatchAppendResult appendTenRecords() {
         return log.append();
     }
 }

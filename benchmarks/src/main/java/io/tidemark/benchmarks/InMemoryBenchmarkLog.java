@@ -5,9 +5,9 @@ import io.tidemark.admin.NewTopic;
 import io.tidemark.log.FoundOffset;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.log.ListOffsetsRequest;
+import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
-import io.tidemark.produce.Produced;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.CompressionCodec;
@@ -57,7 +57,7 @@ final class InMemoryBenchmarkLog {
         }
     }
 
-    Produced append() {
+    BatchAppendResult append() {
         long timestampMs = beginMs + batches++ * STEP_MS;
         List<NewRecord> records = new ArrayList<>(RECORDS);
         for (int i = 0; i < RECORDS; i++) {

@@ -4,7 +4,7 @@ import io.quarkus.runtime.StartupEvent;
 import io.tidemark.Tidemark;
 import io.tidemark.TidemarkSettings;
 import io.tidemark.functions.delivery.DeliveryAccess;
-import io.tidemark.functions.delivery.LambdaTarget;
+import io.tidemark.functions.delivery.LambdaSubscriberInvoker;
 import io.tidemark.functions.invocation.InvocationLogger;
 import io.tidemark.functions.invocation.InvocationRunner;
 import io.tidemark.functions.invocation.JsonLogFormatter;
@@ -111,7 +111,7 @@ final class HandlerDependencyFactory {
 
     private static DeliveryAccess delivery(FunctionSettings settings) {
         return settings.stores() instanceof FunctionSettings.StoreLocation.Aws
-                ? LambdaTarget.access(
+                ? LambdaSubscriberInvoker.access(
                         settings.delivery(), FunctionSettings.DELIVERY_HANDLERS.contains(settings.handler()))
                 : DeliveryAccess.NONE;
     }

@@ -17,10 +17,10 @@ import io.tidemark.functions.json.ProduceReplyJson;
 import io.tidemark.functions.json.ProduceRequestJson;
 import io.tidemark.functions.json.ProducerRequestFields;
 import io.tidemark.functions.route.HttpLambdaFunction;
+import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
-import io.tidemark.produce.Produced;
-import io.tidemark.produce.ProducedRecord;
+import io.tidemark.produce.RecordAppendResult;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.TopicName;
@@ -77,7 +77,8 @@ public final class ProduceHandler implements RequestHandler<APIGatewayV2HTTPEven
         return ApiReply.json(MULTI_STATUS, new ProduceReplyJson(service.clusterId(), topic).batch(body, answers));
     }
 
-    private List<ResultOrError<ProducedRecord>> produce(ApiRequest request, ProduceRequestJson body, TopicName topic) {
+    private List<ResultOrError<RecordAppendResult>> produce(
+            ApiRequest request, ProduceRequestJson body, TopicName topic) {
         FunctionInvocation invocation = request.invocation();
         var answers = service.tidemark().produceRecords(body.toRequest(topic).within(invocation.deadline()));
         errorForRetry(answers, body.producer().isIdempotent()).ifPresent(error -> {
@@ -96,14 +97,14 @@ public final class ProduceHandler implements RequestHandler<APIGatewayV2HTTPEven
      * failed for a temporary reason, and a retry would store no record twice.
      */
     private static Optional<HttpError> errorForRetry(
-            List<ResultOrError<ProducedRecord>> answers, boolean isIdempotent) {
+            List<ResultOrError<RecordAppendResult>> answers, boolean isIdempotent) {
         List<KafkaErrorDetails> errors = new ArrayList<>();
-        for (ResultOrError<ProducedRecord> answer : answers) {
-            if (answer instanceof ResultOrError.Failure<ProducedRecord> refused) {
+        for (ResultOrError<RecordAppendResult> answer : answers) {
+            if (answer instanceof ResultOrError.Failure<RecordAppendResult> refused) {
                 errors.add(refused.details());
             }
         }
-        boolean nothingStored = errors.size() == answers.size() && !errors.contains(Produced.OUTCOME_UNKNOWN);
+        boolean nothingStored = errors.size() == answers.size() && !errors.contains(BatchAppendResult.OUTCOME_UNKNOWN);
         return errors.stream()
                 .filter(error -> nothingStored || isIdempotent)
                 .map(KafkaToHttpError::problem)
@@ -115,7 +116,7 @@ public final class ProduceHandler implements RequestHandler<APIGatewayV2HTTPEven
         TopicPartition partition = request.partition();
         ProducerRequestFields.requireNoIdempotencyKey(request);
         FunctionInvocation invocation = request.invocation();
-        Produced produced = KafkaToHttpError.valueOfProduce(service.tidemark()
+        BatchAppendResult produced = KafkaToHttpError.valueOfProduce(service.tidemark()
                 .produce(new ProduceRequest(
                         ProducerRequestFields.transactionalId(request),
                         List.of(new PartitionBatch(partition, request.body())),

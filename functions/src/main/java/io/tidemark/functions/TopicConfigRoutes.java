@@ -2,11 +2,11 @@ package io.tidemark.functions;
 
 import io.tidemark.functions.http.ApiReply;
 import io.tidemark.functions.http.ApiRequest;
+import io.tidemark.functions.http.ErrorTextShortener;
 import io.tidemark.functions.http.HttpError;
 import io.tidemark.functions.http.HttpErrorException;
 import io.tidemark.functions.http.KafkaToHttpError;
 import io.tidemark.functions.http.RouteHandler;
-import io.tidemark.functions.http.ShortenedInput;
 import io.tidemark.functions.json.TopicReplyJson;
 import io.tidemark.functions.json.TopicRequestJson;
 import io.tidemark.topic.Topic;
@@ -47,7 +47,7 @@ final class TopicConfigRoutes {
                 .findFirst()
                 .map(config -> ApiReply.json(200, resources.config(topic, config)))
                 .orElseThrow(() -> new HttpErrorException(
-                        new HttpError(40400, "There is no topic config \"" + ShortenedInput.text(name) + "\".")));
+                        new HttpError(40400, "There is no topic config \"" + ErrorTextShortener.text(name) + "\".")));
     }
 
     private ApiReply update(ApiRequest request) {

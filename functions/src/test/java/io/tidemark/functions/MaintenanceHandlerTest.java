@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.Tidemark;
 import io.tidemark.admin.NewTopic;
-import io.tidemark.produce.RecordsRequest;
+import io.tidemark.produce.ProduceRecordsRequest;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
 import io.tidemark.store.RuntimeEnvironment;
@@ -71,8 +71,11 @@ class MaintenanceHandlerTest {
     private void produce() {
         tidemark.topics().create(new NewTopic("logs", Optional.of(2), Map.of("retention.ms", "-1")));
         NewRecord line = new NewRecord(1_000, Optional.empty(), Optional.of(Bytes.utf8("line")), List.of());
-        tidemark.produceRecords(new RecordsRequest(
-                TOPIC, List.of(new RecordsRequest.Entry(Optional.of(0), line)), Optional.empty(), Optional.empty()));
+        tidemark.produceRecords(new ProduceRecordsRequest(
+                TOPIC,
+                List.of(new ProduceRecordsRequest.Entry(Optional.of(0), line)),
+                Optional.empty(),
+                Optional.empty()));
     }
 
     private Tidemark tidemark(Clock clock) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Tidemark;
 import io.tidemark.admin.NewTopic;
-import io.tidemark.produce.RecordsRequest;
+import io.tidemark.produce.ProduceRecordsRequest;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
 import io.tidemark.store.RuntimeEnvironment;
@@ -69,10 +69,10 @@ class SlowMaintenanceAlarmTest {
         TopicName topic = new TopicName("logs");
         tidemark.topics().create(new NewTopic("logs", Optional.of(PARTITIONS), Map.of("retention.ms", "-1")));
         NewRecord line = new NewRecord(1_000, Optional.empty(), Optional.of(Bytes.utf8("line")), List.of());
-        tidemark.produceRecords(new RecordsRequest(
+        tidemark.produceRecords(new ProduceRecordsRequest(
                 topic,
                 IntStream.range(0, PARTITIONS)
-                        .mapToObj(partition -> new RecordsRequest.Entry(Optional.of(partition), line))
+                        .mapToObj(partition -> new ProduceRecordsRequest.Entry(Optional.of(partition), line))
                         .toList(),
                 Optional.empty(),
                 Optional.empty()));

@@ -61,7 +61,7 @@ public final class LocalServer implements AutoCloseable {
     private record Background(
             Optional<GroupEndpoints> groups,
             FunctionSchedule maintenance,
-            LocalDelivery delivery,
+            LocalSubscriptionDelivery delivery,
             Executor storeCalls) {}
 
     private LocalServer(OpenedStores stores, HttpListener listener, KafkaServer kafka, Background background) {
@@ -144,7 +144,7 @@ public final class LocalServer implements AutoCloseable {
         RuntimeEnvironment environment = new RuntimeEnvironment(
                 system.clock(), system.random(), largeCalls.pausing(system.sleeper()), system.executor());
         BrokerSettings settings = options.brokerSettings();
-        LocalDelivery delivery = new LocalDelivery(options.location());
+        LocalSubscriptionDelivery delivery = new LocalSubscriptionDelivery(options.location());
         Tidemark tidemark = new Tidemark(
                 stores.objects(),
                 delivery.watched(stores.items()),

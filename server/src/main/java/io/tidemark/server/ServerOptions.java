@@ -1,7 +1,7 @@
 package io.tidemark.server;
 
 import io.tidemark.maintenance.MaintenanceSettings;
-import io.tidemark.server.http.HttpAccess;
+import io.tidemark.server.http.HttpAccessSettings;
 import io.tidemark.server.kafka.admin.BrokerSettings;
 import io.tidemark.transaction.TransactionCoordinator;
 import java.net.InetAddress;
@@ -33,7 +33,7 @@ record ServerOptions(
         Duration maxTransactionTimeout,
         Optional<Duration> maintenanceInterval,
         LogLevel logLevel,
-        HttpAccess access) {
+        HttpAccessSettings access) {
     static final String USAGE = """
         usage: tidemark local [--port PORT] [--kafka-port PORT] [--host HOST] [--log-level LEVEL]
                               [--maintenance-interval SECONDS | off] [--max-transaction-timeout SECONDS]
@@ -76,7 +76,7 @@ record ServerOptions(
             TransactionCoordinator.DEFAULT_MAX_TIMEOUT,
             Optional.of(Duration.ofSeconds(30)),
             LogLevel.WARN,
-            HttpAccess.LOCAL);
+            HttpAccessSettings.LOCAL);
 
     private static final int MAX_PORT = 65_535;
     private static final int MAX_TRANSACTION_SECONDS = 2_000_000;
@@ -155,13 +155,14 @@ record ServerOptions(
                 "--maintenance-interval " + text + " is neither off nor a number of seconds of 1 or more");
     }
 
-    private static HttpAccess access(HttpAccess before, String name, String value) {
+    private static HttpAccessSettings access(HttpAccessSettings before, String name, String value) {
         return switch (name) {
             case "--allow-host" ->
-                new HttpAccess(before.host(), with(before.allowedHosts(), value), before.allowedOrigins());
+                new HttpAccessSettings(before.host(), with(before.allowedHosts(), value), before.allowedOrigins());
             case "--allow-origin" ->
-                new HttpAccess(before.host(), before.allowedHosts(), with(before.allowedOrigins(), origin(value)));
-            default -> new HttpAccess(value, before.allowedHosts(), before.allowedOrigins());
+                new HttpAccessSettings(
+                        before.host(), before.allowedHosts(), with(before.allowedOrigins(), origin(value)));
+            default -> new HttpAccessSettings(value, before.allowedHosts(), before.allowedOrigins());
         };
     }
 
@@ -237,7 +238,7 @@ record ServerOptions(
                 port, kafkaPort, location, advertised, maxTransactionTimeout, newInterval, logLevel, access);
     }
 
-    ServerOptions withAccess(HttpAccess newAccess) {
+    ServerOptions withAccess(HttpAccessSettings newAccess) {
         return new ServerOptions(
                 port, kafkaPort, location, advertised, maxTransactionTimeout, maintenanceInterval, logLevel, newAccess);
     }

@@ -2,8 +2,8 @@ package io.tidemark.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.server.kafka.CopyObserver;
 import io.tidemark.server.kafka.TopicCopier;
+import io.tidemark.server.kafka.TopicCopyChecker;
 import io.tidemark.store.ConditionWaiter;
 import io.tidemark.store.aws.AwsSettings;
 import io.tidemark.store.aws.AwsTestEndpoint;
@@ -38,7 +38,7 @@ final class FrozenServerIT {
         try (FaultProxy proxy = new FaultProxy(stores.endpoint().orElseThrow());
                 ServerProcess first = start(stores, proxy, firstPort);
                 ServerProcess second = start(stores, proxy, secondPort);
-                CopyObserver observer = new CopyObserver(addresses);
+                TopicCopyChecker observer = new TopicCopyChecker(addresses);
                 TopicCopier one = TopicCopier.start(addresses, protocol, 0);
                 TopicCopier other = TopicCopier.start(addresses, protocol, 1)) {
             List<TopicCopier> copiers = List.of(one, other);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.server.http.HttpAccess;
+import io.tidemark.server.http.HttpAccessSettings;
 import io.tidemark.server.kafka.admin.BrokerSettings;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -28,7 +28,7 @@ class ServerOptionsTest {
                         Duration.ofMinutes(15),
                         Optional.of(Duration.ofSeconds(30)),
                         LogLevel.WARN,
-                        HttpAccess.LOCAL));
+                        HttpAccessSettings.LOCAL));
     }
 
     @Test
@@ -119,7 +119,7 @@ class ServerOptionsTest {
     void hostAndAllowedHostNamesAndOriginsCanBeSet() {
         assertThat(parse("--host", "0.0.0.0", "--allow-host", "a", "--allow-origin", "https://b", "--allow-host", "c"))
                 .contains(ServerOptions.DEFAULT.withAccess(
-                        new HttpAccess("0.0.0.0", Set.of("a", "c"), Set.of("https://b"))));
+                        new HttpAccessSettings("0.0.0.0", Set.of("a", "c"), Set.of("https://b"))));
         assertRejected("--allow-origin b.com is not an origin such as https://example.com", "--allow-origin", "b.com");
     }
 

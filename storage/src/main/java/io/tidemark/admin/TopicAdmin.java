@@ -29,7 +29,7 @@ public final class TopicAdmin {
     private final TopicDeletion deletion;
     private final TopicConfigAlteration alteration;
     private final PartitionCountIncrease growth;
-    private final TopicIds ids;
+    private final TopicByIdFinder ids;
     private final TopicCache cache;
 
     /**
@@ -42,7 +42,7 @@ public final class TopicAdmin {
         this.deletion = new TopicDeletion(items, environment);
         this.alteration = new TopicConfigAlteration(items, environment);
         this.growth = new PartitionCountIncrease(items, environment);
-        this.ids = new TopicIds(store, cache, environment.clock());
+        this.ids = new TopicByIdFinder(store, cache, environment.clock());
         this.cache = cache;
     }
 

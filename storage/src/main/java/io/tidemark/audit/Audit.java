@@ -8,7 +8,7 @@ import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.TopicItem;
 import io.tidemark.layout.TopicPurgeEntry;
 import io.tidemark.layout.TransactionItem;
-import io.tidemark.partition.CombinedObjectStore;
+import io.tidemark.partition.SizeRoutingObjectStore;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemKey;
@@ -48,7 +48,7 @@ public final class Audit {
     private final Clock clock;
 
     public Audit(ObjectStore objects, ItemStore items, Clock clock) {
-        this.objects = CombinedObjectStore.of(objects, items, Runnable::run);
+        this.objects = SizeRoutingObjectStore.of(objects, items, Runnable::run);
         this.items = items;
         this.clock = clock;
     }

@@ -71,13 +71,13 @@ final class AbortedTransactionLoader {
     }
 
     /**
-     * Creates a {@link TransactionTracker}, which finds the batches of these aborted transactions. The compaction pass
+     * Creates a {@link RemovableTransactionTracker}, which finds the batches of these aborted transactions. The compaction pass
      * must give it each batch, in offset order.
      *
      * @param openProducers ids of the producers whose transaction is open where the pass starts to read
      */
-    TransactionTracker newTracker(Set<Long> openProducers) {
-        return new TransactionTracker(loaded, openProducers);
+    RemovableTransactionTracker newTracker(Set<Long> openProducers) {
+        return new RemovableTransactionTracker(loaded, openProducers);
     }
 
     /**

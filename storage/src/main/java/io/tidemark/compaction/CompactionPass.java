@@ -67,10 +67,10 @@ final class CompactionPass {
 
     CompactionOutcome run(UncompactedRange range, int mapSizeBytes) {
         Optional<CompactionCursor> cursor = readCursor();
-        CompactionPassStart start = CompactionPassStart.of(task, range, cursor);
+        CompactionPassOffsets start = CompactionPassOffsets.of(task, range, cursor);
         Instant mapUntil = start.mapUntil(environment.clock().instant(), task.end());
         AbortedTransactionLoader aborted = new AbortedTransactionLoader(items, task, start.mapTo());
-        UncompactedKeys keys = new UncompactedKeys(range.from(), aborted.end(), mapSizeBytes);
+        NewestOffsetByKey keys = new NewestOffsetByKey(range.from(), aborted.end(), mapSizeBytes);
         try {
             readKeys(keys, range.from(), aborted, mapUntil);
             rewriteSegments(start, keys, aborted);
@@ -90,8 +90,8 @@ final class CompactionPass {
      * Reads the record keys of the segments that are not compacted yet. Stops when the memory for keys is full or the
      * time is over. Always reads at least one segment, so that every pass makes progress.
      */
-    private void readKeys(UncompactedKeys keys, long from, AbortedTransactionLoader aborted, Instant until) {
-        TransactionTracker transactions = aborted.newTracker(Set.of());
+    private void readKeys(NewestOffsetByKey keys, long from, AbortedTransactionLoader aborted, Instant until) {
+        RemovableTransactionTracker transactions = aborted.newTracker(Set.of());
         LogIterator<LogSegment> dirty = LogIterator.ofSegments(items, task.partition(), from, aborted.end());
         while (dirty.hasNext() && !keys.isFull()) {
             LogSegment segment = dirty.next();
@@ -112,8 +112,9 @@ final class CompactionPass {
      * maintenance run is over, saves the progress for the next run. Always handles at least one segment, so that every
      * run makes progress.
      */
-    private void rewriteSegments(CompactionPassStart start, UncompactedKeys keys, AbortedTransactionLoader aborted) {
-        TransactionTracker transactions = aborted.newTracker(start.openProducers());
+    private void rewriteSegments(
+            CompactionPassOffsets start, NewestOffsetByKey keys, AbortedTransactionLoader aborted) {
+        RemovableTransactionTracker transactions = aborted.newTracker(start.openProducers());
         OutdatedRecordRemover filter = new OutdatedRecordRemover(
                 keys, transactions, task.now(), task.config().deleteRetention());
         LogIterator<LogSegment> segments = LogIterator.ofSegments(items, task.partition(), start.next(), keys.end());
@@ -182,7 +183,7 @@ final class CompactionPass {
     }
 
     /** Stores how far this compaction pass has come, so that the next maintenance run can continue it. */
-    private void saveCursor(UncompactedKeys keys, long next, TransactionTracker transactions) {
+    private void saveCursor(NewestOffsetByKey keys, long next, RemovableTransactionTracker transactions) {
         CompactionCursor cursor =
                 new CompactionCursor(task.head().offsets().cleaned(), keys.end(), next, transactions.openProducers());
         items.put(CompactionCursor.key(task.partition()), cursor.encode(), List.of());
@@ -197,7 +198,7 @@ final class CompactionPass {
                 segmentsRewritten);
     }
 
-    private CompactionOutcome commit(UncompactedKeys keys, boolean more, Optional<CompactionCursor> cursor) {
+    private CompactionOutcome commit(NewestOffsetByKey keys, boolean more, Optional<CompactionCursor> cursor) {
         ItemUpdate update = ItemUpdate.builder()
                 .when(ItemFormatVersion.currentCondition())
                 .when(ItemCondition.equal(

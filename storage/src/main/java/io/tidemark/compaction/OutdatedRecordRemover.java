@@ -20,7 +20,7 @@ import java.util.Set;
 final class OutdatedRecordRemover {
     private final KeyOffsetTable keys;
     private final long mappedTo;
-    private final TransactionTracker transactions;
+    private final RemovableTransactionTracker transactions;
     private final Instant now;
     private final long horizonMs;
     private final Set<Long> keptMarkers = new HashSet<>();
@@ -30,7 +30,7 @@ final class OutdatedRecordRemover {
      *     marker remains for the same time after compaction has removed all records of its transaction.
      */
     OutdatedRecordRemover(
-            UncompactedKeys dirty, TransactionTracker transactions, Instant now, Duration deleteRetention) {
+            NewestOffsetByKey dirty, RemovableTransactionTracker transactions, Instant now, Duration deleteRetention) {
         this.keys = dirty.newestOffsets();
         this.mappedTo = dirty.end();
         this.transactions = transactions;

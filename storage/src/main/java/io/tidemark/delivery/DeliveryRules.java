@@ -1,6 +1,6 @@
 package io.tidemark.delivery;
 
-import io.tidemark.delivery.DeliveryTarget.Answer;
+import io.tidemark.delivery.SubscriberInvoker.Answer;
 import io.tidemark.layout.Subscription;
 import io.tidemark.layout.SubscriptionCursor;
 import io.tidemark.layout.SubscriptionCursor.Attempts;
@@ -56,7 +56,7 @@ record DeliveryRules(Subscription subscription) {
     }
 
     /** Decides how delivery continues after this answer of the function. */
-    Decision afterCall(SubscriptionCursor cursor, NextRecords sent, Answer answer, Instant now) {
+    Decision afterCall(SubscriptionCursor cursor, RecordsToDeliver sent, Answer answer, Instant now) {
         if (answer instanceof Answer.Failed failed) {
             return afterFailure(cursor, sent, failed, now);
         }
@@ -87,7 +87,7 @@ record DeliveryRules(Subscription subscription) {
     SubscriptionCursor afterRefusal(SubscriptionCursor cursor, Answer.Unavailable answer, Instant now) {
         Attempts before = cursor.attempts();
         int refusals = before.refusals() + 1;
-        Duration pause = answer.mayRun() ? DeliveryTarget.CALL_LIMIT : pauseAfter(refusals);
+        Duration pause = answer.mayRun() ? SubscriberInvoker.CALL_LIMIT : pauseAfter(refusals);
         return cursor.with(
                 cursor.state(),
                 new Attempts(
@@ -99,7 +99,7 @@ record DeliveryRules(Subscription subscription) {
                         shortened(answer.error())));
     }
 
-    private Decision afterFailure(SubscriptionCursor cursor, NextRecords sent, Answer.Failed failed, Instant now) {
+    private Decision afterFailure(SubscriptionCursor cursor, RecordsToDeliver sent, Answer.Failed failed, Instant now) {
         int count = sent.records().size();
         if (failed.firstFailed().isEmpty() && count > 1) {
             Attempts halved = new Attempts(

@@ -38,15 +38,15 @@ final class SubscriptionCreation {
 
     private final TopicAdmin topics;
     private final SubscriptionStore store;
-    private final StartOffsets offsets;
-    private final DeadLetters deadLetters;
+    private final SubscriptionStartFinder offsets;
+    private final DeadLetterTopics deadLetters;
     private final RuntimeEnvironment environment;
 
     SubscriptionCreation(
             TopicAdmin topics,
             SubscriptionStore store,
-            StartOffsets offsets,
-            DeadLetters deadLetters,
+            SubscriptionStartFinder offsets,
+            DeadLetterTopics deadLetters,
             RuntimeEnvironment environment) {
         this.topics = topics;
         this.store = store;
@@ -136,14 +136,14 @@ final class SubscriptionCreation {
     }
 
     private ResultOrError<Optional<TopicName>> deadLetterTopic(SubscriptionRequest request, SubscriptionName name) {
-        boolean isForDeadLetters = DeadLetters.isDeadLetterTopic(request.topic());
+        boolean isForDeadLetters = DeadLetterTopics.isDeadLetterTopic(request.topic());
         if (isForDeadLetters && request.deadLetters().orElse(false)) {
             return refused("A subscription of a topic with dead letters has no dead letters itself.");
         }
         if (isForDeadLetters || !request.deadLetters().orElse(true)) {
             return ResultOrError.of(Optional.empty());
         }
-        return DeadLetters.topicOf(request.topic(), name)
+        return DeadLetterTopics.topicOf(request.topic(), name)
                 .then(deadLetters::createTopic)
                 .map(created -> Optional.of(created.name()));
     }

@@ -16,7 +16,7 @@ import java.util.Optional;
  * @param baseOffset the base offset of the first batch
  * @param references 1 to {@link #MAX_REFERENCES} references, in offset order
  */
-public record BatchReferencePage(long baseOffset, List<BatchReference> references) implements LogPart {
+public record BatchReferencePage(long baseOffset, List<BatchReference> references) implements SegmentOrPage {
     public static final int MAX_REFERENCES = 128;
 
     private static final String PREFIX = "B#";

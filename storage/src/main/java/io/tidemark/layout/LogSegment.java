@@ -31,7 +31,7 @@ import java.util.Optional;
  */
 public record LogSegment(
         long beginOffset, long lastOffset, ObjectId object, long sizeBytes, long newestObjectMs, List<Block> blocks)
-        implements LogPart {
+        implements SegmentOrPage {
     /** Maximum size of a new segment, which maintenance builds by merging batches. */
     public static final int MAX_SIZE_BYTES = 128 << 20;
 

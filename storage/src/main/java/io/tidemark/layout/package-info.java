@@ -24,13 +24,13 @@
  * <tr><td>same</td><td>{@code S#<begin offset>}</td><td>{@link io.tidemark.layout.LogSegment}</td></tr>
  * <tr><td>same</td><td>{@code I<version>#<timestamp>}</td><td>{@link io.tidemark.layout.TimeIndexEntry}</td></tr>
  * <tr><td>same</td><td>{@code A#<marker offset>}</td><td>{@link io.tidemark.layout.AbortedTransaction}</td></tr>
- * <tr><td>same</td><td>{@code Y#<producer id>}</td><td>{@link io.tidemark.layout.ParkedProducer}</td></tr>
+ * <tr><td>same</td><td>{@code Y#<producer id>}</td><td>{@link io.tidemark.layout.ParkedProducerItem}</td></tr>
  * <tr><td>same</td><td>{@code C}</td><td>{@link io.tidemark.layout.CompactionCursor}</td></tr>
  * <tr><td>same</td><td>{@code V#<subscription>}</td><td>{@link io.tidemark.layout.SubscriptionCursor}</td></tr>
  * <tr><td>{@code V}</td><td>{@code <topic id>#<subscription>}</td>
  * <td>{@link io.tidemark.layout.Subscription}</td></tr>
  * <tr><td>{@code W}</td><td>{@code <time>#<topic id>#<partition>#<subscription>}</td>
- * <td>{@link io.tidemark.layout.DeliveryNote}</td></tr>
+ * <td>{@link io.tidemark.layout.DeliveryReminder}</td></tr>
  * </table>
  *
  * <p>The object {@code data/<hex>/<ulid>} contains the batches of one produce request

@@ -1,6 +1,6 @@
 package io.tidemark.log;
 
-import io.tidemark.layout.LogPart;
+import io.tidemark.layout.SegmentOrPage;
 import io.tidemark.partition.DataMovedException;
 import io.tidemark.partition.LogSpan;
 import io.tidemark.partition.PartitionSnapshot;
@@ -47,7 +47,7 @@ final class TimestampLookup {
         if (timestampMs > snapshot.head().sealedMax().maxTimestampMs()) {
             return Math.max(low, snapshot.head().offsets().sealed());
         }
-        if (timestampMs <= LogPart.NO_TIMESTAMP) {
+        if (timestampMs <= SegmentOrPage.NO_TIMESTAMP) {
             return low;
         }
         return snapshot.indexEntry(timestampMs)
@@ -68,7 +68,7 @@ final class TimestampLookup {
     Optional<OffsetAndTimestamp> maximum() {
         long largestMs = snapshot.head().maxTimestampMs();
         Optional<OffsetAndTimestamp> match = atOrAfter(largestMs);
-        return match.isPresent() || largestMs == LogPart.NO_TIMESTAMP ? match : maximumOfAllSpans();
+        return match.isPresent() || largestMs == SegmentOrPage.NO_TIMESTAMP ? match : maximumOfAllSpans();
     }
 
     /**
@@ -80,7 +80,7 @@ final class TimestampLookup {
      */
     private Optional<OffsetAndTimestamp> maximumOfAllSpans() {
         Optional<OffsetAndTimestamp> inFirstSpan = Optional.empty();
-        long largestMs = LogPart.NO_TIMESTAMP;
+        long largestMs = SegmentOrPage.NO_TIMESTAMP;
         Iterator<LogSpan> spans = snapshot.spansFrom(snapshot.logStartOffset());
         while (spans.hasNext()) {
             LogSpan span = spans.next();
@@ -94,7 +94,7 @@ final class TimestampLookup {
             return inFirstSpan;
         }
         Optional<OffsetAndTimestamp> match = atOrAfter(largestMs);
-        if (match.isEmpty() && largestMs > LogPart.NO_TIMESTAMP) {
+        if (match.isEmpty() && largestMs > SegmentOrPage.NO_TIMESTAMP) {
             throw new DataMovedException("a compaction has deleted the record with the largest timestamp");
         }
         return match;

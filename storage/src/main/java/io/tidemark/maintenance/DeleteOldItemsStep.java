@@ -2,9 +2,9 @@ package io.tidemark.maintenance;
 
 import io.tidemark.layout.AbortedTransaction;
 import io.tidemark.layout.BatchReferencePage;
-import io.tidemark.layout.LogPart;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PartitionHead;
+import io.tidemark.layout.SegmentOrPage;
 import io.tidemark.layout.TimeIndexEntry;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.Item;
@@ -56,7 +56,7 @@ final class DeleteOldItemsStep implements MaintenanceStep {
      * @param maxTimestampMs largest timestamp of the segments and pages below the log start
      */
     private record Removed(int count, boolean conflict, long maxTimestampMs) {
-        static final Removed NOTHING = new Removed(0, false, LogPart.NO_TIMESTAMP);
+        static final Removed NOTHING = new Removed(0, false, SegmentOrPage.NO_TIMESTAMP);
 
         Removed with(ConditionalWriteResult<Item> outcome, long timestampMs) {
             long max = Math.max(maxTimestampMs, timestampMs);
@@ -101,7 +101,7 @@ final class DeleteOldItemsStep implements MaintenanceStep {
                 break;
             }
             boolean isBelowLogStart = page.lastOffset() < offsets.low();
-            long timestampMs = isBelowLogStart ? page.maxTimestampMs() : LogPart.NO_TIMESTAMP;
+            long timestampMs = isBelowLogStart ? page.maxTimestampMs() : SegmentOrPage.NO_TIMESTAMP;
             removed = removed.with(items.delete(stored.key(), List.of()), timestampMs);
         }
         return removed;

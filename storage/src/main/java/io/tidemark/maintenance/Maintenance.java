@@ -6,9 +6,9 @@ import io.tidemark.layout.DuePartitionEntry;
 import io.tidemark.layout.DueTransactionEntry;
 import io.tidemark.layout.LastMaintenanceRun;
 import io.tidemark.layout.MaintenanceQueueEntry;
-import io.tidemark.partition.CombinedObjectStore;
 import io.tidemark.partition.ParallelCalls;
 import io.tidemark.partition.PartitionHeadStore;
+import io.tidemark.partition.SizeRoutingObjectStore;
 import io.tidemark.partition.TailSealer;
 import io.tidemark.partition.TailWriter;
 import io.tidemark.partition.TopicCache;
@@ -62,7 +62,7 @@ public final class Maintenance {
 
     public Maintenance(
             ObjectStore bucket, ItemStore items, RuntimeEnvironment environment, MaintenanceSettings settings) {
-        this.objects = CombinedObjectStore.of(bucket, items, environment.executor());
+        this.objects = SizeRoutingObjectStore.of(bucket, items, environment.executor());
         this.items = items;
         this.environment = environment;
         this.settings = settings;
@@ -114,7 +114,7 @@ public final class Maintenance {
                 new DeleteOldItemsStep(limited),
                 new MergePagesStep(limited, objects, environment, settings.mergeMaxAge()),
                 new CompactLogStep(new LogCompaction(limited, objects, environment, mapSizeBytes)),
-                new ParkProducersStep(limited, environment, nextReadsOfParked));
+                new ParkIdleProducersStep(limited, environment, nextReadsOfParked));
     }
 
     private void runTransactions(

@@ -1,9 +1,9 @@
 package io.tidemark.maintenance;
 
 import io.tidemark.layout.BatchReferencePage;
-import io.tidemark.layout.LogPart;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PartitionHead;
+import io.tidemark.layout.SegmentOrPage;
 import io.tidemark.layout.TimeIndexEntry;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.store.ConditionalWriteResult;
@@ -108,7 +108,7 @@ final class RebuildTimeIndexStep implements MaintenanceStep {
             return true;
         }
         return max.since() < job.head().offsets().low()
-                && max.maxTimestampMs() > LogPart.NO_TIMESTAMP
+                && max.maxTimestampMs() > SegmentOrPage.NO_TIMESTAMP
                 && maxTimestampBelowLogStart(job) >= max.maxTimestampMs();
     }
 
@@ -119,7 +119,7 @@ final class RebuildTimeIndexStep implements MaintenanceStep {
     private long maxTimestampBelowLogStart(MaintenanceStepInput job) {
         PartitionHead.Offsets offsets = job.head().offsets();
         long segmentsEnd = Math.min(offsets.low(), offsets.merged());
-        long max = LogPart.NO_TIMESTAMP;
+        long max = SegmentOrPage.NO_TIMESTAMP;
         if (segmentsEnd > 0) {
             ItemRangeQuery segments = LogSegment.between(job.partition(), 0, segmentsEnd, ITEMS_PER_QUERY);
             max = maxTimestamp(segments, LogSegment::decode, job.head());
@@ -136,12 +136,13 @@ final class RebuildTimeIndexStep implements MaintenanceStep {
      * Returns the largest timestamp of the segments or pages in this range that are below the log start. Ignores data
      * that the current time index does not cover.
      */
-    private long maxTimestamp(ItemRangeQuery range, BiFunction<ItemKey, Item, LogPart> decoder, PartitionHead head) {
-        long max = LogPart.NO_TIMESTAMP;
+    private long maxTimestamp(
+            ItemRangeQuery range, BiFunction<ItemKey, Item, SegmentOrPage> decoder, PartitionHead head) {
+        long max = SegmentOrPage.NO_TIMESTAMP;
         ItemIterator stored = new ItemIterator(items, range);
         while (stored.hasNext()) {
             ItemQueryResult.Entry entry = stored.next();
-            LogPart part = decoder.apply(entry.key(), entry.item());
+            SegmentOrPage part = decoder.apply(entry.key(), entry.item());
             if (head.sealedMax().since() <= part.lastOffset()
                     && part.lastOffset() < head.offsets().low()) {
                 max = Math.max(max, part.maxTimestampMs());

@@ -1,8 +1,8 @@
 package io.tidemark.maintenance;
 
 import io.tidemark.layout.ItemFormatVersion;
-import io.tidemark.layout.LogPart;
 import io.tidemark.layout.PartitionHead;
+import io.tidemark.layout.SegmentOrPage;
 import io.tidemark.partition.LogIterator;
 import io.tidemark.partition.LogStartUpdateBuilder;
 import io.tidemark.partition.PartitionHeadStore;
@@ -74,9 +74,9 @@ final class RetentionStep implements MaintenanceStep {
 
     private TimePlan planByTime(MaintenanceStepInput job, Duration limit) {
         long low = job.head().offsets().low();
-        LogIterator<LogPart> parts = parts(job);
+        LogIterator<SegmentOrPage> parts = parts(job);
         while (parts.hasNext()) {
-            LogPart part = parts.next();
+            SegmentOrPage part = parts.next();
             // compare the age with the limit: the sum of timestamp and limit could overflow
             long ageMs = job.now().toEpochMilli() - timeMs(part);
             if (ageMs <= limit.toMillis()) {
@@ -91,7 +91,7 @@ final class RetentionStep implements MaintenanceStep {
      * Returns when a segment, page or batch becomes older than {@code retention.ms} allows. Returns empty if this time
      * is too large for a {@code long}.
      */
-    private static Optional<Instant> expiry(LogPart part, Duration limit) {
+    private static Optional<Instant> expiry(SegmentOrPage part, Duration limit) {
         try {
             return Optional.of(Instant.ofEpochMilli(Math.addExact(timeMs(part), limit.toMillis())));
         } catch (ArithmeticException e) {
@@ -103,17 +103,17 @@ final class RetentionStep implements MaintenanceStep {
      * Returns the timestamp that decides how old a segment, page or batch is: its largest record timestamp. If no
      * record has a timestamp, returns the time when the newest batch was stored.
      */
-    private static long timeMs(LogPart part) {
-        return part.maxTimestampMs() == LogPart.NO_TIMESTAMP ? part.newestObjectMs() : part.maxTimestampMs();
+    private static long timeMs(SegmentOrPage part) {
+        return part.maxTimestampMs() == SegmentOrPage.NO_TIMESTAMP ? part.newestObjectMs() : part.maxTimestampMs();
     }
 
-    private LogIterator<LogPart> parts(MaintenanceStepInput job) {
+    private LogIterator<SegmentOrPage> parts(MaintenanceStepInput job) {
         return LogIterator.of(
                 items, job.partition(), job.head(), job.head().offsets().low());
     }
 
     /**
-     * Last offset and size of a {@link LogPart}. A long log has many parts, so only these two values are kept in
+     * Last offset and size of a {@link SegmentOrPage}. A long log has many parts, so only these two values are kept in
      * memory.
      */
     private record PartSize(long lastOffset, long sizeBytes) {}

@@ -1,8 +1,8 @@
 package io.tidemark.maintenance;
 
 import io.tidemark.layout.ItemFormatVersion;
-import io.tidemark.layout.LogPart;
 import io.tidemark.layout.PartitionHead;
+import io.tidemark.layout.SegmentOrPage;
 import io.tidemark.layout.TimeIndexEntry;
 import io.tidemark.partition.LogIterator;
 import io.tidemark.store.ItemCondition;
@@ -42,7 +42,7 @@ final class TimeIndexBuilder {
         Optional<TimeIndexEntry> highest = highestEntry(head);
         this.since = highest.map(TimeIndexEntry::since).orElse(head.offsets().low());
         this.builtTo = highest.map(TimeIndexEntry::offset).orElse(since);
-        this.maxTimestampMs = highest.map(TimeIndexEntry::timestampMs).orElse(LogPart.NO_TIMESTAMP);
+        this.maxTimestampMs = highest.map(TimeIndexEntry::timestampMs).orElse(SegmentOrPage.NO_TIMESTAMP);
     }
 
     /**
@@ -64,12 +64,12 @@ final class TimeIndexBuilder {
      * @return false if the time was over before all sealed data was indexed
      */
     boolean extendTo(PartitionHead head, BooleanSupplier isOver) {
-        LogIterator<LogPart> log = LogIterator.of(items, partition, head, builtTo);
+        LogIterator<SegmentOrPage> log = LogIterator.of(items, partition, head, builtTo);
         while (builtTo < head.offsets().sealed() && log.hasNext()) {
             if (isOver.getAsBoolean()) {
                 return false;
             }
-            LogPart part = log.next();
+            SegmentOrPage part = log.next();
             if (part.maxTimestampMs() > maxTimestampMs) {
                 writeEntry(part);
             }
@@ -79,7 +79,7 @@ final class TimeIndexBuilder {
         return true;
     }
 
-    private void writeEntry(LogPart part) {
+    private void writeEntry(SegmentOrPage part) {
         long offset = part.firstOffsetAbove(maxTimestampMs).orElseThrow();
         TimeIndexEntry entry = new TimeIndexEntry(part.maxTimestampMs(), offset, maxTimestampMs, since);
         items.put(TimeIndexEntry.key(partition, newVersion, entry.timestampMs()), entry.encode(), List.of());

@@ -1,6 +1,6 @@
 package io.tidemark.partition;
 
-import io.tidemark.layout.LogPart;
+import io.tidemark.layout.SegmentOrPage;
 import io.tidemark.partition.LogSpan.Source;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.CorruptBatchException;
@@ -41,10 +41,10 @@ public final class BatchLoader {
      * Splits segments or pages into chunks. A caller can load one chunk after the other, and needs little memory. A
      * chunk is a list of spans for one call of {@link #load}. Leaves out the spans that end below {@code from}.
      */
-    public static List<List<LogSpan>> chunks(PartitionId partition, List<? extends LogPart> parts, long from) {
+    public static List<List<LogSpan>> chunks(PartitionId partition, List<? extends SegmentOrPage> parts, long from) {
         List<List<LogSpan>> chunks = new ArrayList<>();
         long sizeBytes = 0;
-        for (LogPart part : parts) {
+        for (SegmentOrPage part : parts) {
             for (LogSpan span : LogSpan.of(partition, part)) {
                 if (span.lastOffset() < from) {
                     continue;

@@ -2,9 +2,9 @@ package io.tidemark.partition;
 
 import io.tidemark.layout.BatchReferenceAtOffset;
 import io.tidemark.layout.BatchReferencePage;
-import io.tidemark.layout.LogPart;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PartitionHead;
+import io.tidemark.layout.SegmentOrPage;
 import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemQueryResult;
 import io.tidemark.store.ItemRangeQuery;
@@ -22,7 +22,7 @@ import java.util.NoSuchElementException;
  * <p>{@link #next} throws {@link DataMovedException} if a part of the log is missing. The usual reason is that
  * maintenance has moved this part since the head was read.
  */
-public final class LogIterator<T extends LogPart> implements Iterator<T> {
+public final class LogIterator<T extends SegmentOrPage> implements Iterator<T> {
     private static final int ITEMS_PER_QUERY = 64;
 
     /** A query reads this many pages more than estimated, because pages differ in size. */
@@ -73,13 +73,13 @@ public final class LogIterator<T extends LogPart> implements Iterator<T> {
      * Returns an iterator over the log, from {@code from} to the high watermark of the head. It begins with the
      * segment, page or tail batch that contains {@code from}.
      */
-    public static LogIterator<LogPart> of(ItemStore items, PartitionId partition, PartitionHead head, long from) {
+    public static LogIterator<SegmentOrPage> of(ItemStore items, PartitionId partition, PartitionHead head, long from) {
         PartitionHead.Offsets offsets = head.offsets();
         Bounds bounds = new Bounds(from, offsets.merged(), offsets.sealed(), offsets.high());
         List<BatchReferenceAtOffset> tail = head.placedTail().stream()
                 .filter(batch -> batch.lastOffset() >= from)
                 .toList();
-        return new LogIterator<>(items, partition, LogPart.class, bounds, tail);
+        return new LogIterator<>(items, partition, SegmentOrPage.class, bounds, tail);
     }
 
     /**
@@ -106,7 +106,7 @@ public final class LogIterator<T extends LogPart> implements Iterator<T> {
         if (!hasNext()) {
             throw new NoSuchElementException();
         }
-        LogPart part = next < bounds.sealed() ? readItem() : nextOfTail();
+        SegmentOrPage part = next < bounds.sealed() ? readItem() : nextOfTail();
         if (part.beginOffset() > next || part.lastOffset() < next) {
             throw missing();
         }
@@ -114,7 +114,7 @@ public final class LogIterator<T extends LogPart> implements Iterator<T> {
         return type.cast(part);
     }
 
-    private LogPart readItem() {
+    private SegmentOrPage readItem() {
         boolean isSegment = next < bounds.merged();
         if (next >= entriesEnd || entriesLeft == 0) {
             ItemRangeQuery query = isSegment ? segments() : pages();

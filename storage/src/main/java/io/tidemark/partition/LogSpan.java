@@ -3,8 +3,8 @@ package io.tidemark.partition;
 import io.tidemark.layout.BatchReference;
 import io.tidemark.layout.BatchReferenceAtOffset;
 import io.tidemark.layout.BatchReferencePage;
-import io.tidemark.layout.LogPart;
 import io.tidemark.layout.LogSegment;
+import io.tidemark.layout.SegmentOrPage;
 import io.tidemark.record.TransactionMarker;
 import io.tidemark.topic.PartitionId;
 import java.util.ArrayList;
@@ -50,7 +50,7 @@ public record LogSpan(Source source, int sizeBytes, long baseOffset, long lastOf
     }
 
     /** Splits a segment into its blocks, or a page into its batches. Returns them in offset order. */
-    static List<LogSpan> of(PartitionId partition, LogPart part) {
+    static List<LogSpan> of(PartitionId partition, SegmentOrPage part) {
         return part instanceof LogSegment segment
                 ? of(partition, segment)
                 : ((BatchReferencePage) part).placed().stream().map(LogSpan::of).toList();

@@ -1,8 +1,8 @@
 package io.tidemark.partition;
 
 import io.tidemark.layout.ItemFormatVersion;
-import io.tidemark.layout.LogPart;
 import io.tidemark.layout.PartitionHead;
+import io.tidemark.layout.SegmentOrPage;
 import io.tidemark.store.ItemCondition;
 import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ItemValue;
@@ -35,7 +35,7 @@ public final class LogStartUpdateBuilder {
             return update;
         }
         return update.when(ItemCondition.equal(PartitionHead.SEALED, ItemValue.of(offsets.sealed())))
-                .set(PartitionHead.MAX_TIMESTAMP, ItemValue.of(LogPart.NO_TIMESTAMP))
+                .set(PartitionHead.MAX_TIMESTAMP, ItemValue.of(SegmentOrPage.NO_TIMESTAMP))
                 .set(PartitionHead.SINCE, ItemValue.of(low));
     }
 }

@@ -1,7 +1,7 @@
 package io.tidemark.partition;
 
-import io.tidemark.layout.LogPart;
 import io.tidemark.layout.PartitionHead;
+import io.tidemark.layout.SegmentOrPage;
 import io.tidemark.layout.TimeIndexEntry;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.store.ItemQueryResult;
@@ -101,7 +101,7 @@ public final class PartitionSnapshot {
         return spans(LogIterator.of(items, partition, head, offset).expecting(expectedBytes), offset);
     }
 
-    private Iterator<LogSpan> spans(Iterator<LogPart> parts, long offset) {
+    private Iterator<LogSpan> spans(Iterator<SegmentOrPage> parts, long offset) {
         return StreamSupport.stream(Spliterators.spliteratorUnknownSize(parts, Spliterator.ORDERED), false)
                 .flatMap(part -> LogSpan.of(partition, part).stream())
                 .filter(span -> span.lastOffset() >= offset)

@@ -31,7 +31,7 @@ public final class TailWriter {
 
     private final PartitionHeadStore heads;
     private final TailSealer sealer;
-    private final ProducerParking parking;
+    private final ParkedProducerStore parking;
     private final MaintenanceScheduler scheduler;
     private final RuntimeEnvironment environment;
     private final AtomicInteger longestTail = new AtomicInteger();
@@ -49,7 +49,7 @@ public final class TailWriter {
         this.sealsInBackground = sealsInBackground;
         this.heads = heads;
         this.sealer = new TailSealer(heads, environment.executor());
-        this.parking = new ProducerParking(heads, environment.executor());
+        this.parking = new ParkedProducerStore(heads, environment.executor());
         this.scheduler = new MaintenanceScheduler(heads.items(), environment);
         this.environment = environment;
     }
@@ -58,7 +58,7 @@ public final class TailWriter {
         return heads;
     }
 
-    public ProducerParking parking() {
+    public ParkedProducerStore parking() {
         return parking;
     }
 

@@ -35,7 +35,7 @@ import java.util.function.Supplier;
 public final class Append {
     private final PartitionFinder partitions;
     private final BatchValidator validator;
-    private final ArrivalOrder order = new ArrivalOrder();
+    private final ProducerBatchOrder order = new ProducerBatchOrder();
     private final AppendStages stages;
     private final TailWriter tails;
     private final RuntimeEnvironment environment;
@@ -54,12 +54,12 @@ public final class Append {
     }
 
     /** Appends each batch to its partition. Returns the answers in the order of the request. */
-    public List<ResultOrError<Produced>> produce(ProduceRequest request) {
+    public List<ResultOrError<BatchAppendResult>> produce(ProduceRequest request) {
         return begin(validate(request), Optional.empty()).get();
     }
 
     /** Begins to append batches. See {@link io.tidemark.Tidemark#beginProduce}. */
-    public Supplier<List<ResultOrError<Produced>>> beginAll(List<ProduceRequest> requests, Object source) {
+    public Supplier<List<ResultOrError<BatchAppendResult>>> beginAll(List<ProduceRequest> requests, Object source) {
         List<ResultOrError<PendingBatch>> validated = new ArrayList<>();
         requests.forEach(request -> validated.addAll(validate(request)));
         return begin(validated, Optional.of(source));
@@ -125,7 +125,7 @@ public final class Append {
      * @return a function that appends the batches, and returns the answers in the order of the request. It must be
      *     called, because later batches of the same producers wait for these batches.
      */
-    Supplier<List<ResultOrError<Produced>>> begin(
+    Supplier<List<ResultOrError<BatchAppendResult>>> begin(
             List<ResultOrError<PendingBatch>> validated, Optional<Object> source) {
         List<PendingBatch> valid = new ArrayList<>();
         validated.forEach(batch -> batch.map(valid::add));
@@ -134,7 +134,7 @@ public final class Append {
             try {
                 stages.run(valid);
             } finally {
-                valid.forEach(batch -> batch.place().ifPresent(ArrivalOrder.Place::leave));
+                valid.forEach(batch -> batch.place().ifPresent(ProducerBatchOrder.Place::leave));
             }
             return validated.stream()
                     .map(answer -> answer.then(batch -> batch.answer().orElseThrow()))

@@ -7,7 +7,7 @@ import io.tidemark.producer.IdempotencyKey;
 import io.tidemark.producer.ProducerState;
 import io.tidemark.producer.ProducerTransaction;
 import io.tidemark.producer.SequenceRules;
-import io.tidemark.producer.TransactionRules;
+import io.tidemark.producer.TransactionalBatchRules;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ProducerIdAndSequence;
@@ -145,7 +145,7 @@ sealed interface AppendDecision {
         if (known.isEmpty() && transactional && batch.addsPartitions() && stamp.baseSequence() != 0) {
             return SequenceRules.gap(stamp, 0);
         }
-        return TransactionRules.decide(
+        return TransactionalBatchRules.decide(
                 known,
                 batch.lead().isPresent() ? SequenceRules.withNextSequence(known, stamp) : stamp,
                 batch.content().recordCount(),

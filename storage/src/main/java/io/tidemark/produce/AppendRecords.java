@@ -56,7 +56,7 @@ public final class AppendRecords {
     }
 
     /** Appends the records. Returns the answers in the order of the request. */
-    public List<ResultOrError<ProducedRecord>> produce(RecordsRequest request) {
+    public List<ResultOrError<RecordAppendResult>> produce(ProduceRecordsRequest request) {
         Set<Integer> named = new HashSet<>();
         request.records().forEach(entry -> entry.partition().ifPresent(named::add));
         // an error concerns all partitions of the topic, so the log message may name any of them
@@ -69,7 +69,7 @@ public final class AppendRecords {
         return produce(request, ((ResultOrError.Success<Topic>) topic).value());
     }
 
-    private List<ResultOrError<ProducedRecord>> produce(RecordsRequest request, Topic topic) {
+    private List<ResultOrError<RecordAppendResult>> produce(ProduceRecordsRequest request, Topic topic) {
         List<PartitionRecords> groups = grouped(request, topic);
         if (request.producer().isPresent() && groups.size() > 1) {
             return refused(
@@ -85,11 +85,11 @@ public final class AppendRecords {
         }
         List<ResultOrError<PendingBatch>> batches =
                 groups.stream().map(group -> batch(request, topic, group)).toList();
-        List<ResultOrError<Produced>> produced =
+        List<ResultOrError<BatchAppendResult>> produced =
                 append.begin(batches, Optional.empty()).get();
-        Map<Integer, ResultOrError<ProducedRecord>> answers = new TreeMap<>();
+        Map<Integer, ResultOrError<RecordAppendResult>> answers = new TreeMap<>();
         for (int i = 0; i < groups.size(); i++) {
-            ResultOrError<Produced> answer = produced.get(i);
+            ResultOrError<BatchAppendResult> answer = produced.get(i);
             ResultOrError<Map<Long, Long>> timestamps =
                     batches.get(i).then(batch -> answer.then(offsets -> storedTimestamps(batch, offsets)));
             answers.putAll(groups.get(i).answers(answer, timestamps));
@@ -101,7 +101,7 @@ public final class AppendRecords {
      * If the batch is a duplicate, returns the timestamps with which its records were first stored, by offset. Leaves
      * out records that were deleted since. If the batch is no duplicate, returns an empty map.
      */
-    private ResultOrError<Map<Long, Long>> storedTimestamps(PendingBatch batch, Produced produced) {
+    private ResultOrError<Map<Long, Long>> storedTimestamps(PendingBatch batch, BatchAppendResult produced) {
         if (!batch.isDuplicate()) {
             return ResultOrError.of(Map.of());
         }
@@ -111,7 +111,7 @@ public final class AppendRecords {
                         .orElse(Map.of())));
     }
 
-    private static Map<Long, Long> timestamps(PartitionSnapshot snapshot, Produced batch) {
+    private static Map<Long, Long> timestamps(PartitionSnapshot snapshot, BatchAppendResult batch) {
         Map<Long, Long> timestamps = new HashMap<>();
         Iterator<LogSpan> spans = snapshot.spansFrom(Math.max(batch.baseOffset(), snapshot.logStartOffset()));
         if (spans.hasNext()) {
@@ -123,16 +123,16 @@ public final class AppendRecords {
         return timestamps;
     }
 
-    private static List<ResultOrError<ProducedRecord>> refused(RecordsRequest request, String message) {
+    private static List<ResultOrError<RecordAppendResult>> refused(ProduceRecordsRequest request, String message) {
         return Collections.nCopies(
                 request.records().size(), ResultOrError.failure(KafkaError.INVALID_REQUEST, message));
     }
 
-    private List<PartitionRecords> grouped(RecordsRequest request, Topic topic) {
+    private List<PartitionRecords> grouped(ProduceRecordsRequest request, Topic topic) {
         int keyless = keylessPartition(request, topic);
         Map<Integer, PartitionRecords> groups = new LinkedHashMap<>();
         for (int i = 0; i < request.records().size(); i++) {
-            RecordsRequest.Entry entry = request.records().get(i);
+            ProduceRecordsRequest.Entry entry = request.records().get(i);
             int partition = entry.partition().orElseGet(() -> chosen(entry.record(), topic, keyless));
             groups.computeIfAbsent(partition, PartitionRecords::new).add(i, entry.record());
         }
@@ -140,7 +140,7 @@ public final class AppendRecords {
     }
 
     /** Chooses the partition for the records that have neither a key nor a partition. */
-    private int keylessPartition(RecordsRequest request, Topic topic) {
+    private int keylessPartition(ProduceRecordsRequest request, Topic topic) {
         if (topic.partitionCount() == 1) {
             return 0;
         }
@@ -156,7 +156,7 @@ public final class AppendRecords {
                 .orElse(keyless);
     }
 
-    private ResultOrError<PendingBatch> batch(RecordsRequest request, Topic topic, PartitionRecords group) {
+    private ResultOrError<PendingBatch> batch(ProduceRecordsRequest request, Topic topic, PartitionRecords group) {
         TopicPartition name = new TopicPartition(topic.name(), group.partition());
         PendingBatch.Client client =
                 new PendingBatch.Client(request.transactionalId(), true, request.deadline(), Optional.empty());
@@ -165,7 +165,7 @@ public final class AppendRecords {
                         prepare(request, topic, group).map(content -> new PendingBatch(name, found, content, client)));
     }
 
-    private ResultOrError<ValidatedBatch> prepare(RecordsRequest request, Topic topic, PartitionRecords group) {
+    private ResultOrError<ValidatedBatch> prepare(ProduceRecordsRequest request, Topic topic, PartitionRecords group) {
         ResultOrError<ValidatedBatch> prepared = write(request, topic, group);
         // Build the batch again without the rejected records. Repeat this until all remaining records are valid,
         // because one error lists only a limited number of invalid records.
@@ -177,7 +177,7 @@ public final class AppendRecords {
         return prepared;
     }
 
-    private ResultOrError<ValidatedBatch> write(RecordsRequest request, Topic topic, PartitionRecords group) {
+    private ResultOrError<ValidatedBatch> write(ProduceRecordsRequest request, Topic topic, PartitionRecords group) {
         List<RecordError> tooLarge = tooLarge(group.records());
         if (!tooLarge.isEmpty()) {
             return ResultOrError.failure(
@@ -194,7 +194,7 @@ public final class AppendRecords {
                         request.transactionalId(), request.idempotencyKey().isPresent(), batch));
     }
 
-    private static Optional<ProducerIdAndSequence> stamp(RecordsRequest request, Topic topic) {
+    private static Optional<ProducerIdAndSequence> stamp(ProduceRecordsRequest request, Topic topic) {
         return request.producer().or(() -> request.idempotencyKey().map(key -> IdempotencyKey.stamp(topic.id(), key)));
     }
 

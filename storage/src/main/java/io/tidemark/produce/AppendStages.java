@@ -13,7 +13,7 @@ import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.PartitionHeadStore.CachedHead;
 import io.tidemark.partition.TailWriter;
 import io.tidemark.produce.AppendDecision.Need;
-import io.tidemark.produce.GroupAppend.Outcome;
+import io.tidemark.produce.BatchGroupAppender.Outcome;
 import io.tidemark.produce.PendingBatch.BegunTransaction;
 import io.tidemark.producer.ProducerTransaction;
 import io.tidemark.record.KafkaError;
@@ -62,7 +62,7 @@ final class AppendStages {
     private final PartitionFinder partitions;
     private final TailWriter tails;
     private final PartitionHeadStore heads;
-    private final GroupAppend groups;
+    private final BatchGroupAppender groups;
     private final TransactionPartitionAdder partitionAdder;
     private final RuntimeEnvironment environment;
 
@@ -84,7 +84,7 @@ final class AppendStages {
         this.partitions = partitions;
         this.tails = tails;
         this.heads = tails.heads();
-        this.groups = new GroupAppend(tails, environment);
+        this.groups = new BatchGroupAppender(tails, environment);
         this.partitionAdder = partitionAdder;
         this.environment = environment;
         this.objects = new BatchObjectWriter(objects, heads, environment, this::appendTogether);
@@ -240,8 +240,8 @@ final class AppendStages {
         List<PendingBatch> batches = stored.stream()
                 .filter(batch -> batch.partition().equals(partition))
                 .toList();
-        for (int from = 0; from < batches.size(); from += GroupAppend.MAX_GROUP) {
-            int to = Math.min(from + GroupAppend.MAX_GROUP, batches.size());
+        for (int from = 0; from < batches.size(); from += BatchGroupAppender.MAX_GROUP) {
+            int to = Math.min(from + BatchGroupAppender.MAX_GROUP, batches.size());
             groups.tryOnce(batches.subList(from, to)).forEach(this::handleWithoutRetry);
         }
     }
@@ -257,7 +257,7 @@ final class AppendStages {
         } catch (Error e) {
             LOG.error("append failed, partition={}", batch.name(), e);
             if (batch.answer().isEmpty()) {
-                batch.answer(ResultOrError.failure(Produced.OUTCOME_UNKNOWN));
+                batch.answer(ResultOrError.failure(BatchAppendResult.OUTCOME_UNKNOWN));
             }
         }
     }
@@ -311,7 +311,7 @@ final class AppendStages {
         } else if (outcome == Outcome.NotConfirmed.GAVE_UP) {
             batch.fail(GAVE_UP);
         } else if (batch.content().producer().isEmpty() || batch.lead().isPresent()) {
-            batch.answer(ResultOrError.failure(Produced.OUTCOME_UNKNOWN));
+            batch.answer(ResultOrError.failure(BatchAppendResult.OUTCOME_UNKNOWN));
         } else {
             // Try again. The producer's state in the current head then shows whether the batch was appended.
             batch.setOutcomeUnknown();

@@ -14,7 +14,7 @@ import java.util.Map;
 /** The records of one request that go to the same partition, with their indexes in the request. Used by one thread. */
 final class PartitionRecords {
     private final int partition;
-    private final Map<Integer, ResultOrError<ProducedRecord>> rejected = new HashMap<>();
+    private final Map<Integer, ResultOrError<RecordAppendResult>> rejected = new HashMap<>();
     private List<Placed> placed = new ArrayList<>();
 
     private record Placed(int place, NewRecord newRecord) {}
@@ -65,23 +65,24 @@ final class PartitionRecords {
      *
      * @param storedTimestamps timestamps by offset, for records that an earlier request has appended
      */
-    Map<Integer, ResultOrError<ProducedRecord>> answers(
-            ResultOrError<Produced> produced, ResultOrError<Map<Long, Long>> storedTimestamps) {
-        Map<Integer, ResultOrError<ProducedRecord>> answers = new HashMap<>(rejected);
-        Map<Integer, RecordError> errors =
-                produced instanceof ResultOrError.Failure<Produced> refused ? errors(refused.details()) : Map.of();
+    Map<Integer, ResultOrError<RecordAppendResult>> answers(
+            ResultOrError<BatchAppendResult> produced, ResultOrError<Map<Long, Long>> storedTimestamps) {
+        Map<Integer, ResultOrError<RecordAppendResult>> answers = new HashMap<>(rejected);
+        Map<Integer, RecordError> errors = produced instanceof ResultOrError.Failure<BatchAppendResult> refused
+                ? errors(refused.details())
+                : Map.of();
         for (int i = 0; i < placed.size(); i++) {
             answers.put(placed.get(i).place(), answer(produced, errors, i, storedTimestamps));
         }
         return answers;
     }
 
-    private ResultOrError<ProducedRecord> answer(
-            ResultOrError<Produced> produced,
+    private ResultOrError<RecordAppendResult> answer(
+            ResultOrError<BatchAppendResult> produced,
             Map<Integer, RecordError> errors,
             int index,
             ResultOrError<Map<Long, Long>> storedTimestamps) {
-        if (produced instanceof ResultOrError.Failure<Produced> refused) {
+        if (produced instanceof ResultOrError.Failure<BatchAppendResult> refused) {
             RecordError error = errors.get(index);
             return error == null
                     ? ResultOrError.failure(
@@ -92,7 +93,7 @@ final class PartitionRecords {
             long offset = batch.baseOffset() + index;
             long sentMs =
                     batch.logAppendTimeMs().orElse(placed.get(index).newRecord().timestampMs());
-            return new ProducedRecord(partition, offset, stored.getOrDefault(offset, sentMs));
+            return new RecordAppendResult(partition, offset, stored.getOrDefault(offset, sentMs));
         }));
     }
 

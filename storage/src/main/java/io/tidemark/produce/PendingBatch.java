@@ -8,7 +8,7 @@ import io.tidemark.partition.PartitionFinder.Found;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.producer.ProducerState;
 import io.tidemark.producer.ProducerTransaction;
-import io.tidemark.producer.TransactionRules;
+import io.tidemark.producer.TransactionalBatchRules;
 import io.tidemark.record.CommitDeadline;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ResultOrError;
@@ -29,7 +29,7 @@ final class PendingBatch {
     private final Client client;
 
     private long staleUntil;
-    private Optional<ArrivalOrder.Place> place = Optional.empty();
+    private Optional<ProducerBatchOrder.Place> place = Optional.empty();
     private Optional<BatchReference.InObject> reference = Optional.empty();
     private ParkedState parked = new ParkedState(0, Optional.empty());
     private Optional<ConfirmedTransaction> confirmed = Optional.empty();
@@ -37,7 +37,7 @@ final class PendingBatch {
     private boolean isSentAgain;
     private boolean outcomeUnknown;
     private boolean isDuplicate;
-    private Optional<ResultOrError<Produced>> answer = Optional.empty();
+    private Optional<ResultOrError<BatchAppendResult>> answer = Optional.empty();
 
     /** @param name the partition as the client has named it */
     PendingBatch(TopicPartition name, Found found, ValidatedBatch content, Client client) {
@@ -91,7 +91,8 @@ final class PendingBatch {
      */
     record BegunTransaction(PendingBatch batch, PartitionHead head) {
         ProducerEpoch producer() {
-            return TransactionRules.producerEpoch(batch.content().producer().orElseThrow());
+            return TransactionalBatchRules.producerEpoch(
+                    batch.content().producer().orElseThrow());
         }
 
         /** Returns a value that is equal for all batches that can share one call of the coordinator. */
@@ -144,12 +145,12 @@ final class PendingBatch {
         return staleUntil;
     }
 
-    void arrived(long moment, Optional<ArrivalOrder.Place> newPlace) {
+    void arrived(long moment, Optional<ProducerBatchOrder.Place> newPlace) {
         staleUntil = moment;
         place = newPlace;
     }
 
-    Optional<ArrivalOrder.Place> place() {
+    Optional<ProducerBatchOrder.Place> place() {
         return place;
     }
 
@@ -241,14 +242,14 @@ final class PendingBatch {
         isDuplicate = true;
     }
 
-    Optional<ResultOrError<Produced>> answer() {
+    Optional<ResultOrError<BatchAppendResult>> answer() {
         return answer;
     }
 
     /** Sets the answer for the client. From now on, the next batch of the same producer may be appended. */
-    void answer(ResultOrError<Produced> newAnswer) {
+    void answer(ResultOrError<BatchAppendResult> newAnswer) {
         answer = Optional.of(newAnswer);
-        Optional<KafkaErrorDetails> refusal = newAnswer instanceof ResultOrError.Failure<Produced> refused
+        Optional<KafkaErrorDetails> refusal = newAnswer instanceof ResultOrError.Failure<BatchAppendResult> refused
                 ? Optional.of(refused.details())
                 : Optional.empty();
         place.ifPresent(taken -> taken.leave(refusal));
@@ -256,7 +257,7 @@ final class PendingBatch {
 
     /** Answers with this error. But if the batch may already be in the log, the answer says that instead. */
     void fail(KafkaErrorDetails error) {
-        answer(ResultOrError.failure(outcomeUnknown ? Produced.OUTCOME_UNKNOWN : error));
+        answer(ResultOrError.failure(outcomeUnknown ? BatchAppendResult.OUTCOME_UNKNOWN : error));
     }
 
     /** Runs an action for this batch. If it throws an exception, the batch gets the error as its answer. */
@@ -274,12 +275,12 @@ final class PendingBatch {
     /** Returns whether the batch has a producer id, and no earlier batch of this producer is pending. */
     boolean isFirstOfProducer() {
         return content.producer().isPresent()
-                && place.filter(ArrivalOrder.Place::isFirst).isPresent();
+                && place.filter(ProducerBatchOrder.Place::isFirst).isPresent();
     }
 
     /** Answers with the offsets of the batch in the log. */
     void appendedAt(long baseOffset, PartitionHead head) {
-        answer(ResultOrError.of(new Produced(
+        answer(ResultOrError.of(new BatchAppendResult(
                 baseOffset,
                 baseOffset + content.recordCount() - 1,
                 content.logAppendTimeMs(),

@@ -6,7 +6,7 @@ import io.tidemark.layout.MaintenanceQueueEntry;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.TransactionItem;
 import io.tidemark.layout.UnreadableItemException;
-import io.tidemark.partition.ProducerParking;
+import io.tidemark.partition.ParkedProducerStore;
 import io.tidemark.producer.TransactionalId;
 import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemQueryResult;
@@ -113,7 +113,7 @@ final class MaintenanceQueueRepair {
                 || Math.max(offsets.low(), offsets.merged()) < offsets.sealed()
                 || (config.isCompacted() && offsets.cleaned() < offsets.merged())
                 || (hasRetention && offsets.low() < offsets.high())
-                || ProducerParking.mayBecomeIdle(head)
+                || ParkedProducerStore.mayBecomeIdle(head)
                 || head.guards().parked() > 0;
     }
 

@@ -3,7 +3,7 @@ package io.tidemark.delivery;
 import static io.tidemark.simulation.TestEnvironment.value;
 
 import io.tidemark.Tidemark;
-import io.tidemark.delivery.DeliveryTarget.Answer;
+import io.tidemark.delivery.SubscriberInvoker.Answer;
 import io.tidemark.layout.Subscription.Settings;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.record.BatchWriter;
@@ -18,7 +18,7 @@ import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.embedded.EmbeddedStore;
-import io.tidemark.subscription.SubscribedHeadItemStore;
+import io.tidemark.subscription.ChangeNotifyingItemStore;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.SubscribedPartition;
 import io.tidemark.topic.TopicName;
@@ -61,7 +61,7 @@ final class DeliveryEnvironment {
 
     DeliveryEnvironment(ItemStore items, EmbeddedStore store, int partitions) {
         this.log = new TopicEnvironment(
-                new SubscribedHeadItemStore(items, changed::add),
+                new ChangeNotifyingItemStore(items, changed::add),
                 store.objects(),
                 partitions,
                 new Random(11),

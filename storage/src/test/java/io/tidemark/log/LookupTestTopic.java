@@ -3,10 +3,10 @@ package io.tidemark.log;
 import io.tidemark.Tidemark;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.layout.TimeIndexEntry;
-import io.tidemark.partition.CombinedObjectStore;
+import io.tidemark.partition.SizeRoutingObjectStore;
+import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
-import io.tidemark.produce.Produced;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.CompressionCodec;
@@ -69,7 +69,8 @@ final class LookupTestTopic {
     /** Appends a batch to the partition, and returns the base offset of the batch. */
     long append(int partition, Bytes batch) {
         PartitionBatch sent = new PartitionBatch(new TopicPartition(NAME, partition), batch);
-        List<ResultOrError<Produced>> answers = tidemark.produce(new ProduceRequest(Optional.empty(), List.of(sent)));
+        List<ResultOrError<BatchAppendResult>> answers =
+                tidemark.produce(new ProduceRequest(Optional.empty(), List.of(sent)));
         return given(answers.get(0)).baseOffset();
     }
 
@@ -139,7 +140,7 @@ final class LookupTestTopic {
 
     /** Damages a stored batch by changing the bytes of its object. The object must contain no other batch. */
     void damage(Bytes batch, UnaryOperator<byte[]> damage) {
-        ObjectStore objects = CombinedObjectStore.of(store.objects(), store.items(), Runnable::run);
+        ObjectStore objects = SizeRoutingObjectStore.of(store.objects(), store.items(), Runnable::run);
         List<String> keys = new ArrayList<>();
         for (StoredObject object : objects.list("data/", "", 1_000)) {
             Bytes content = objects.get(object.key(), 0, Integer.MAX_VALUE).orElseThrow();

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class ReadCommittedDuringMaintenanceTest {
     @ParameterizedTest
     @EnumSource
-    void fetchDuringDeletionNeverReturnsAbortedRecords(BatchLogPart location) {
+    void fetchDuringDeletionNeverReturnsAbortedRecords(TailPageOrSegment location) {
         int calls = callsOfOneFetch(location);
         assertThat(calls).isGreaterThan(3);
         for (int at = 1; at <= calls; at++) {
@@ -65,7 +65,7 @@ final class ReadCommittedDuringMaintenanceTest {
      */
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "TAIL")
-    void fetchDuringInterruptedDeletionNeverReturnsAbortedRecords(BatchLogPart location) {
+    void fetchDuringInterruptedDeletionNeverReturnsAbortedRecords(TailPageOrSegment location) {
         int calls = callsOfOneFetch(location);
         for (int at = 1; at <= calls; at++) {
             long aborted = 2;
@@ -141,7 +141,7 @@ final class ReadCommittedDuringMaintenanceTest {
                         Duration.ofMinutes(10), Set.of(MaintenanceStepName.REMOVE), Set.of(TopicEnvironment.TOPIC)));
     }
 
-    private static int callsOfOneFetch(BatchLogPart location) {
+    private static int callsOfOneFetch(TailPageOrSegment location) {
         TopicEnvironment env = createLog(location);
         AtomicInteger count = new AtomicInteger();
         FaultInjector faults = new FaultInjector().beforeFirst(call -> count.incrementAndGet() == 0, () -> {});
@@ -156,7 +156,7 @@ final class ReadCommittedDuringMaintenanceTest {
      * Creates a partition with six offsets: 0 and 3 are aborted records, 2 is a committed record, and 1, 4 and 5 are
      * markers. The parameter says whether they are in the tail, a page or a segment.
      */
-    private static TopicEnvironment createLog(BatchLogPart location) {
+    private static TopicEnvironment createLog(TailPageOrSegment location) {
         TopicEnvironment env = TopicEnvironment.inMemory(1);
         TransactionWritingProcess process = new TransactionWritingProcess(env);
         value(process.write(0, transaction(1, 0), 0));
@@ -165,16 +165,16 @@ final class ReadCommittedDuringMaintenanceTest {
         value(process.write(0, transaction(2, 0), 0));
         process.commit(0, transaction(3, 0));
         process.abort(0, transaction(2, 0));
-        if (location != BatchLogPart.TAIL) {
+        if (location != TailPageOrSegment.TAIL) {
             maintain(env, Duration.ofMinutes(20));
         }
-        if (location == BatchLogPart.SEGMENT) {
+        if (location == TailPageOrSegment.SEGMENT) {
             maintain(env, Duration.ofHours(25));
         }
         PartitionHead.Offsets offsets = env.head(0).offsets();
         assertThat(offsets.low()).isZero();
-        assertThat(offsets.sealed()).isEqualTo(location == BatchLogPart.TAIL ? 0 : 6);
-        assertThat(offsets.merged()).isEqualTo(location == BatchLogPart.SEGMENT ? 6 : 0);
+        assertThat(offsets.sealed()).isEqualTo(location == TailPageOrSegment.TAIL ? 0 : 6);
+        assertThat(offsets.merged()).isEqualTo(location == TailPageOrSegment.SEGMENT ? 6 : 0);
         return env;
     }
 

@@ -41,7 +41,7 @@ class TimestampLookupTest {
      * Appends five batches of ten records each, and moves them to {@code location} (tail, page or segment). The
      * timestamps are 1000 to 1009, 1005 to 1014, 900 to 909, 1020 down to 1011, and ten times 1015.
      */
-    private void appendFiveBatches(BatchLogPart location) {
+    private void appendFiveBatches(TailPageOrSegment location) {
         log.append(times(1000, 1));
         log.append(times(1005, 1));
         log.append(times(900, 1));
@@ -52,7 +52,7 @@ class TimestampLookupTest {
 
     @ParameterizedTest
     @EnumSource(names = {"TAIL", "PAGE"})
-    void lookupReturnsMatchWithLowestOffsetIfTimestampsAreUnordered(BatchLogPart location) {
+    void lookupReturnsMatchWithLowestOffsetIfTimestampsAreUnordered(TailPageOrSegment location) {
         appendFiveBatches(location);
         assertThat(log.at(1)).contains(new OffsetAndTimestamp(0, 1000));
         assertThat(log.at(905)).contains(new OffsetAndTimestamp(0, 1000));
@@ -68,7 +68,7 @@ class TimestampLookupTest {
 
     @ParameterizedTest
     @EnumSource(names = {"TAIL", "PAGE"})
-    void lookupAfterDeleteRecordsIgnoresDeletedRecords(BatchLogPart location) {
+    void lookupAfterDeleteRecordsIgnoresDeletedRecords(TailPageOrSegment location) {
         appendFiveBatches(location);
         log.deleteUpTo(12);
         assertThat(log.at(1)).contains(new OffsetAndTimestamp(12, 1007));
@@ -88,7 +88,7 @@ class TimestampLookupTest {
 
     @ParameterizedTest
     @EnumSource(names = {"TAIL", "PAGE"})
-    void lookupReturnsFirstOfTwoBatchesWithSameLargestTimestamp(BatchLogPart location) {
+    void lookupReturnsFirstOfTwoBatchesWithSameLargestTimestamp(TailPageOrSegment location) {
         log.append(100, 300);
         log.append(300, 200);
         moveTo(location);
@@ -101,7 +101,7 @@ class TimestampLookupTest {
 
     @ParameterizedTest
     @EnumSource(names = {"TAIL", "PAGE"})
-    void lookupFindsRecordInTheMiddleOfABatch(BatchLogPart location) {
+    void lookupFindsRecordInTheMiddleOfABatch(TailPageOrSegment location) {
         log.append(50);
         log.append(100, 199, 200, 150);
         log.append(250);
@@ -113,7 +113,7 @@ class TimestampLookupTest {
 
     @ParameterizedTest
     @EnumSource(names = {"TAIL", "PAGE"})
-    void lookupReturnsFirstBatchAtOrAfterTimestamp(BatchLogPart location) {
+    void lookupReturnsFirstBatchAtOrAfterTimestamp(TailPageOrSegment location) {
         log.append(100, 0);
         log.append(150, 0, 0);
         log.append(200);
@@ -179,7 +179,7 @@ class TimestampLookupTest {
 
     @ParameterizedTest
     @EnumSource(names = {"TAIL", "PAGE"})
-    void lookupIgnoresRecordsBelowLogStartInTheSameBatch(BatchLogPart location) {
+    void lookupIgnoresRecordsBelowLogStartInTheSameBatch(TailPageOrSegment location) {
         log.append(500, 400, 300, 200);
         log.append(450);
         moveTo(location);
@@ -194,7 +194,7 @@ class TimestampLookupTest {
 
     @ParameterizedTest
     @EnumSource(names = {"TAIL", "PAGE"})
-    void lookupFindsOnlyNewRecordsAfterAllRecordsWereDeleted(BatchLogPart location) {
+    void lookupFindsOnlyNewRecordsAfterAllRecordsWereDeleted(TailPageOrSegment location) {
         log.append(1000, 2000);
         moveTo(location);
         long end = log.append(0, batch(CompressionCodec.UNCOMPRESSED, 3000)) + 1;
@@ -214,7 +214,7 @@ class TimestampLookupTest {
 
     @ParameterizedTest
     @EnumSource(names = {"TAIL", "PAGE"})
-    void tooLargeMaximumTimestampInBatchHeaderDoesNotHideLaterBatches(BatchLogPart location) {
+    void tooLargeMaximumTimestampInBatchHeaderDoesNotHideLaterBatches(TailPageOrSegment location) {
         log.append(0, withMaximum(batch(CompressionCodec.UNCOMPRESSED, 100, 200), 999));
         log.append(300);
         moveTo(location);
@@ -225,7 +225,7 @@ class TimestampLookupTest {
 
     @ParameterizedTest
     @EnumSource(names = {"TAIL", "PAGE"})
-    void tooSmallMaximumTimestampInBatchHeaderDoesNotHideRecords(BatchLogPart location) {
+    void tooSmallMaximumTimestampInBatchHeaderDoesNotHideRecords(TailPageOrSegment location) {
         log.append(0, withMaximum(batch(CompressionCodec.GZIP, 500, 600), 1));
         moveTo(location);
         assertThat(log.at(550)).contains(new OffsetAndTimestamp(1, 600));
@@ -286,8 +286,8 @@ class TimestampLookupTest {
         }
     }
 
-    private void moveTo(BatchLogPart location) {
-        if (location == BatchLogPart.PAGE) {
+    private void moveTo(TailPageOrSegment location) {
+        if (location == TailPageOrSegment.PAGE) {
             log.sealAll();
         }
     }

@@ -12,9 +12,9 @@ import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.TailWriter;
 import io.tidemark.partition.TopicCache;
 import io.tidemark.produce.Append;
+import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
-import io.tidemark.produce.Produced;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
@@ -107,7 +107,7 @@ final class CompactedTopicEnvironment extends SweepEnvironment {
         produced(batch, expectedOffset, process().produce(request(Optional.empty(), batch)));
     }
 
-    private void produced(Bytes batch, long expectedOffset, List<ResultOrError<Produced>> answers) {
+    private void produced(Bytes batch, long expectedOffset, List<ResultOrError<BatchAppendResult>> answers) {
         long base = value(answers.get(0)).baseOffset();
         assertThat(base).isEqualTo(expectedOffset);
         if (base == nextOffset) {

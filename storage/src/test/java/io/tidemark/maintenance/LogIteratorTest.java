@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.layout.BatchReferencePage;
-import io.tidemark.layout.LogPart;
+import io.tidemark.layout.SegmentOrPage;
 import io.tidemark.partition.DataMovedException;
 import io.tidemark.partition.LogIterator;
 import io.tidemark.simulation.StoreInterceptor;
@@ -130,7 +130,7 @@ final class LogIteratorTest {
         }
     }
 
-    private static LogIterator<LogPart> parts(LogWithStoreCallCounter log, long from) {
+    private static LogIterator<SegmentOrPage> parts(LogWithStoreCallCounter log, long from) {
         return LogIterator.of(log.items(), log.env.partition, log.head(), from);
     }
 }

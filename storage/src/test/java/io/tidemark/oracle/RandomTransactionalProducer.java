@@ -25,8 +25,8 @@ final class RandomTransactionalProducer {
     private final KafkaAndTidemarkLog both;
     private final String topic;
     private final RandomGenerator random;
-    private final ProducerOfOneLog broker;
-    private final ProducerOfOneLog tidemark;
+    private final KafkaOrTidemarkProducer broker;
+    private final KafkaOrTidemarkProducer tidemark;
     private final List<Sent> sent = new ArrayList<>();
     private int epoch;
     private int nextSequence;
@@ -48,9 +48,9 @@ final class RandomTransactionalProducer {
         this.both = both;
         this.topic = topic;
         this.random = random;
-        this.broker = new ProducerOfOneLog(
+        this.broker = new KafkaOrTidemarkProducer(
                 new KafkaProducerCalls(KafkaBroker.running().connect()));
-        this.tidemark = new ProducerOfOneLog(tidemarkCalls(both, random.nextLong()));
+        this.tidemark = new KafkaOrTidemarkProducer(tidemarkCalls(both, random.nextLong()));
     }
 
     private static ComparedProducer tidemarkCalls(KafkaAndTidemarkLog both, long seed) {
@@ -104,7 +104,7 @@ final class RandomTransactionalProducer {
      * to the broker. 2. If the broker writes a marker, sets Tidemark's clock to the time of the marker. 3. Sends the
      * request to Tidemark.
      */
-    private RequestWithAnswers ended(String request, Function<ProducerOfOneLog, Given> call) {
+    private RequestWithAnswers ended(String request, Function<KafkaOrTidemarkProducer, Given> call) {
         long high = both.broker().listOffset(topic, LATEST).offset();
         Given given = asked(call, broker);
         boolean moved =
@@ -122,7 +122,7 @@ final class RandomTransactionalProducer {
         return new RequestWithAnswers(request, broker.describe(given), tidemark.describe(asked(call, tidemark)));
     }
 
-    private static Given asked(Function<ProducerOfOneLog, Given> call, ProducerOfOneLog side) {
+    private static Given asked(Function<KafkaOrTidemarkProducer, Given> call, KafkaOrTidemarkProducer side) {
         return ConditionWaiter.until(() -> call.apply(side), given -> given.error() != Errors.CONCURRENT_TRANSACTIONS);
     }
 
@@ -178,7 +178,7 @@ final class RandomTransactionalProducer {
         return told;
     }
 
-    private String send(ProducerOfOneLog side, Sent batch) {
+    private String send(KafkaOrTidemarkProducer side, Sent batch) {
         RawBatch raw = batch.records().by(side.producerId(), batch.epoch(), batch.sequence());
         Bytes bytes = batch.transactional() ? KafkaAndTidemarkProducer.transactional(raw) : raw.bytes();
         Optional<String> id = batch.transactional() ? Optional.of(transactionalId) : Optional.empty();

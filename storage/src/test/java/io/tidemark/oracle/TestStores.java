@@ -1,7 +1,7 @@
 package io.tidemark.oracle;
 
 import io.tidemark.Tidemark;
-import io.tidemark.partition.CombinedObjectStore;
+import io.tidemark.partition.SizeRoutingObjectStore;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.InterceptedItemStore;
@@ -36,7 +36,7 @@ record TestStores(ObjectStore objects, ItemStore items, Function<Tidemark, Compa
     private static final AtomicReference<Optional<AwsStores>> OPEN = new AtomicReference<>(Optional.empty());
 
     TestStores {
-        objects = CombinedObjectStore.of(objects, items, CALLER);
+        objects = SizeRoutingObjectStore.of(objects, items, CALLER);
     }
 
     private TestStores(ObjectStore objects, ItemStore items) {
@@ -103,6 +103,6 @@ record TestStores(ObjectStore objects, ItemStore items, Function<Tidemark, Compa
     ComparedLog twoTidemarks(Clock clock, long seed) {
         List<TidemarkLog> processes =
                 List.of(new TidemarkLog(tidemark(clock, seed)), new TidemarkLog(tidemark(clock, -seed)));
-        return new RandomInstanceLog(processes, new Random(seed));
+        return new MultiInstanceLog(processes, new Random(seed));
     }
 }

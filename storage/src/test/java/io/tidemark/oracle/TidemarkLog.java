@@ -9,9 +9,9 @@ import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.FoundOffset;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.log.ListOffsetsRequest;
+import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
-import io.tidemark.produce.Produced;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.RecordError;
@@ -52,7 +52,7 @@ final class TidemarkLog implements ComparedLog {
     public SortedMap<Integer, Appended> produce(String topic, SortedMap<Integer, Bytes> batches) {
         List<PartitionBatch> sent = new ArrayList<>();
         batches.forEach((partition, batch) -> sent.add(new PartitionBatch(partition(topic, partition), batch)));
-        List<ResultOrError<Produced>> answers = tidemark.produce(new ProduceRequest(Optional.empty(), sent));
+        List<ResultOrError<BatchAppendResult>> answers = tidemark.produce(new ProduceRequest(Optional.empty(), sent));
         SortedMap<Integer, Appended> appended = new TreeMap<>();
         for (int i = 0; i < sent.size(); i++) {
             appended.put(
@@ -130,11 +130,11 @@ final class TidemarkLog implements ComparedLog {
         return new TopicPartition(new TopicName(topic), partition);
     }
 
-    static Appended answered(ResultOrError<Produced> answer) {
+    static Appended answered(ResultOrError<BatchAppendResult> answer) {
         return answered(answer, TidemarkLog::appended, TidemarkLog::refused);
     }
 
-    private static Appended appended(Produced produced) {
+    private static Appended appended(BatchAppendResult produced) {
         return new Appended(
                 Errors.NONE,
                 produced.baseOffset(),

@@ -30,10 +30,10 @@ class TransactionalProducerMatchesKafkaIT {
     private final KafkaAndTidemarkLog both = new KafkaAndTidemarkLog(stores());
     private final String topic = both.topic();
     private final String id = "case-" + IDS.incrementAndGet();
-    private final ProducerOfOneLog broker =
-            new ProducerOfOneLog(new KafkaProducerCalls(KafkaBroker.running().connect()));
-    private final ProducerOfOneLog tidemark =
-            new ProducerOfOneLog(calls(both.stores().tidemark(ManualClock.atSystemTime(), 2)));
+    private final KafkaOrTidemarkProducer broker = new KafkaOrTidemarkProducer(
+            new KafkaProducerCalls(KafkaBroker.running().connect()));
+    private final KafkaOrTidemarkProducer tidemark =
+            new KafkaOrTidemarkProducer(calls(both.stores().tidemark(ManualClock.atSystemTime(), 2)));
 
     /**
      * Returns new stores in memory, in which Tidemark keeps its data. {@link KafkaComparisonsOnAwsIT} overrides this
@@ -241,7 +241,7 @@ class TransactionalProducerMatchesKafkaIT {
         answers(expected, side -> side.describe(end(side, epoch, committed)));
     }
 
-    private Given end(ProducerOfOneLog side, int epoch, boolean committed) {
+    private Given end(KafkaOrTidemarkProducer side, int epoch, boolean committed) {
         return asked(() -> side.calls().end(id, side.producerId(), epoch, committed));
     }
 
@@ -249,17 +249,17 @@ class TransactionalProducerMatchesKafkaIT {
         answers(expected.name(), side -> send(side, epoch, sequence).name());
     }
 
-    private Errors send(ProducerOfOneLog side, int epoch, int sequence) {
+    private Errors send(KafkaOrTidemarkProducer side, int epoch, int sequence) {
         return ConditionWaiter.until(
                 () -> side.calls().produce(topic, Optional.of(id), batch(side.producerId(), epoch, sequence, true)),
                 error -> error != Errors.CONCURRENT_TRANSACTIONS);
     }
 
-    private void answers(String expected, Function<ProducerOfOneLog, String> call) {
+    private void answers(String expected, Function<KafkaOrTidemarkProducer, String> call) {
         differ(expected, expected, call);
     }
 
-    private void differ(String ofBroker, String ofTidemark, Function<ProducerOfOneLog, String> call) {
+    private void differ(String ofBroker, String ofTidemark, Function<KafkaOrTidemarkProducer, String> call) {
         List<String> told = Stream.of(broker, tidemark).map(call).toList();
         assertThat(told).as("broker, Tidemark").containsExactly(ofBroker, ofTidemark);
     }
@@ -269,7 +269,7 @@ class TransactionalProducerMatchesKafkaIT {
     }
 
     private static Given init(
-            ProducerOfOneLog side, Optional<String> transactionalId, int timeoutMs, long producerId, int epoch) {
+            KafkaOrTidemarkProducer side, Optional<String> transactionalId, int timeoutMs, long producerId, int epoch) {
         return side.calls().init(transactionalId, timeoutMs, producerId, epoch);
     }
 

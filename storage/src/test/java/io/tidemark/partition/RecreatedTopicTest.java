@@ -13,8 +13,8 @@ import io.tidemark.layout.PartitionHead;
 import io.tidemark.log.DeleteRecordsRequest;
 import io.tidemark.log.FetchResult;
 import io.tidemark.log.FetchedBatches;
-import io.tidemark.produce.ProducedRecord;
-import io.tidemark.produce.RecordsRequest;
+import io.tidemark.produce.ProduceRecordsRequest;
+import io.tidemark.produce.RecordAppendResult;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.NewRecord;
@@ -105,11 +105,11 @@ final class RecreatedTopicTest {
         env.create(TopicEnvironment.TOPIC, partitions);
     }
 
-    private static ResultOrError<ProducedRecord> records(Tidemark process, int partition) {
+    private static ResultOrError<RecordAppendResult> records(Tidemark process, int partition) {
         NewRecord line = new NewRecord(1, Optional.empty(), Optional.of(Bytes.utf8("v")), List.of());
-        return process.produceRecords(new RecordsRequest(
+        return process.produceRecords(new ProduceRecordsRequest(
                         TopicEnvironment.TOPIC,
-                        List.of(new RecordsRequest.Entry(Optional.of(partition), line)),
+                        List.of(new ProduceRecordsRequest.Entry(Optional.of(partition), line)),
                         Optional.empty(),
                         Optional.empty()))
                 .get(0);

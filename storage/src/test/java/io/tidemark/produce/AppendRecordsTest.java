@@ -36,15 +36,15 @@ final class AppendRecordsTest {
 
     @Test
     void recordsOfOnePartitionBecomeOneBatchInRequestOrder() {
-        List<ResultOrError<ProducedRecord>> answers =
+        List<ResultOrError<RecordAppendResult>> answers =
                 produce(to(3, "a", 10), to(1, "b", 20), to(3, "c", 5), to(3, "d", 30));
 
         assertThat(answers)
                 .containsExactly(
-                        ResultOrError.of(new ProducedRecord(3, 0, 10)),
-                        ResultOrError.of(new ProducedRecord(1, 0, 20)),
-                        ResultOrError.of(new ProducedRecord(3, 1, 5)),
-                        ResultOrError.of(new ProducedRecord(3, 2, 30)));
+                        ResultOrError.of(new RecordAppendResult(3, 0, 10)),
+                        ResultOrError.of(new RecordAppendResult(1, 0, 20)),
+                        ResultOrError.of(new RecordAppendResult(3, 1, 5)),
+                        ResultOrError.of(new RecordAppendResult(3, 2, 30)));
         assertThat(env.head(3).tail()).hasSize(1);
         assertThat(values(3)).containsExactly("a", "c", "d");
         assertThat(gate.count(Kind.PUT_OBJECT)).isEqualTo(1);
@@ -52,12 +52,12 @@ final class AppendRecordsTest {
 
     @Test
     void recordWithKeyGoesToThePartitionThatKafkasClientWouldChoose() {
-        List<RecordsRequest.Entry> entries = new ArrayList<>();
+        List<ProduceRecordsRequest.Entry> entries = new ArrayList<>();
         for (int i = 0; i < 50; i++) {
             entries.add(keyed("key-" + i));
         }
 
-        List<ResultOrError<ProducedRecord>> answers = produce(entries.toArray(RecordsRequest.Entry[]::new));
+        List<ResultOrError<RecordAppendResult>> answers = produce(entries.toArray(ProduceRecordsRequest.Entry[]::new));
 
         for (int i = 0; i < 50; i++) {
             assertThat(value(answers.get(i)).partition())
@@ -69,7 +69,7 @@ final class AppendRecordsTest {
     void recordsWithoutKeyOfOneRequestGoToOnePartition() {
         List<Integer> partitions = new ArrayList<>();
         for (int i = 0; i < 40; i++) {
-            List<ResultOrError<ProducedRecord>> answers = produce(anywhere("a"), anywhere("b"));
+            List<ResultOrError<RecordAppendResult>> answers = produce(anywhere("a"), anywhere("b"));
             assertThat(value(answers.get(0)).partition())
                     .isEqualTo(value(answers.get(1)).partition());
             partitions.add(value(answers.get(0)).partition());
@@ -81,7 +81,7 @@ final class AppendRecordsTest {
     @Test
     void invalidRecordIsRejectedAndTheOthersAreAppended() {
         compacted();
-        List<ResultOrError<ProducedRecord>> answers = process.produceRecords(new RecordsRequest(
+        List<ResultOrError<RecordAppendResult>> answers = process.produceRecords(new ProduceRecordsRequest(
                 new TopicName("compacted"),
                 List.of(keyed("x"), anywhere("keyless"), keyed("y")),
                 Optional.empty(),
@@ -99,11 +99,11 @@ final class AppendRecordsTest {
     @Test
     void validRecordsAreAppendedEvenIfManyOthersAreInvalid() {
         compacted();
-        List<RecordsRequest.Entry> entries = new ArrayList<>(Collections.nCopies(10_001, anywhere("keyless")));
+        List<ProduceRecordsRequest.Entry> entries = new ArrayList<>(Collections.nCopies(10_001, anywhere("keyless")));
         entries.add(keyed("x"));
 
-        List<ResultOrError<ProducedRecord>> answers = process.produceRecords(
-                new RecordsRequest(new TopicName("compacted"), entries, Optional.empty(), Optional.empty()));
+        List<ResultOrError<RecordAppendResult>> answers = process.produceRecords(
+                new ProduceRecordsRequest(new TopicName("compacted"), entries, Optional.empty(), Optional.empty()));
 
         assertThat(value(answers.get(10_001)).offset()).isZero();
         answers.subList(0, 10_001).forEach(answer -> assertRefused(answer, KafkaError.INVALID_RECORD));
@@ -112,13 +112,13 @@ final class AppendRecordsTest {
     @Test
     void eachInvalidRecordGetsItsOwnError() {
         compacted();
-        RecordsRequest.Entry late = new RecordsRequest.Entry(
+        ProduceRecordsRequest.Entry late = new ProduceRecordsRequest.Entry(
                 Optional.of(0),
                 new NewRecord(Long.MAX_VALUE, Optional.of(Bytes.utf8("k")), Optional.empty(), List.of()));
 
         for (Optional<ProducerIdAndSequence> producer :
                 List.of(Optional.<ProducerIdAndSequence>empty(), Optional.of(stamp(7, 0, 0)))) {
-            List<ResultOrError<ProducedRecord>> answers = process.produceRecords(new RecordsRequest(
+            List<ResultOrError<RecordAppendResult>> answers = process.produceRecords(new ProduceRecordsRequest(
                     new TopicName("compacted"), List.of(to(0, "keyless", START_MS), late), producer, Optional.empty()));
 
             assertRefused(answers.get(0), KafkaError.INVALID_RECORD);
@@ -130,7 +130,7 @@ final class AppendRecordsTest {
     void eachRecordGetsAnErrorIfTheTopicCannotBeRead() {
         Tidemark cut = env.process(new FaultInjector().fail(call -> call.kind() == Kind.GET));
 
-        List<ResultOrError<ProducedRecord>> answers = cut.produceRecords(new RecordsRequest(
+        List<ResultOrError<RecordAppendResult>> answers = cut.produceRecords(new ProduceRecordsRequest(
                 TopicEnvironment.TOPIC, List.of(to(0, "a", 1), keyed("b")), Optional.empty(), Optional.empty()));
 
         assertThat(answers).hasSize(2);
@@ -140,7 +140,7 @@ final class AppendRecordsTest {
     @Test
     void requestWithOnlyInvalidRecordsIsRejected() {
         compacted();
-        List<ResultOrError<ProducedRecord>> answers = process.produceRecords(new RecordsRequest(
+        List<ResultOrError<RecordAppendResult>> answers = process.produceRecords(new ProduceRecordsRequest(
                 new TopicName("compacted"), List.of(anywhere("a"), anywhere("b")), Optional.empty(), Optional.empty()));
 
         answers.forEach(answer -> assertRefused(answer, KafkaError.INVALID_RECORD));
@@ -150,7 +150,7 @@ final class AppendRecordsTest {
     @Test
     void idempotentRequestWithOneInvalidRecordIsRejectedAsAWhole() {
         compacted();
-        RecordsRequest request = new RecordsRequest(
+        ProduceRecordsRequest request = new ProduceRecordsRequest(
                 new TopicName("compacted"),
                 List.of(keyed("x"), anywhere("keyless"), keyed("y")),
                 Optional.of(stamp(7, 0, 0)),
@@ -163,19 +163,20 @@ final class AppendRecordsTest {
     @Test
     void repeatedIdempotentRequestReturnsTheOriginalOffsets() {
         produce(to(2, "before", 1));
-        RecordsRequest request = idempotent(stamp(7, 0, 0), to(2, "a", 10), to(2, "b", 20));
-        List<ResultOrError<ProducedRecord>> first = process.produceRecords(request);
+        ProduceRecordsRequest request = idempotent(stamp(7, 0, 0), to(2, "a", 10), to(2, "b", 20));
+        List<ResultOrError<RecordAppendResult>> first = process.produceRecords(request);
 
         assertThat(first)
                 .containsExactly(
-                        ResultOrError.of(new ProducedRecord(2, 1, 10)), ResultOrError.of(new ProducedRecord(2, 2, 20)));
+                        ResultOrError.of(new RecordAppendResult(2, 1, 10)),
+                        ResultOrError.of(new RecordAppendResult(2, 2, 20)));
         assertThat(env.process().produceRecords(request)).isEqualTo(first);
         assertThat(values(2)).containsExactly("before", "a", "b");
     }
 
     @Test
     void idempotentRequestForTwoPartitionsIsRejected() {
-        List<ResultOrError<ProducedRecord>> answers =
+        List<ResultOrError<RecordAppendResult>> answers =
                 process.produceRecords(idempotent(stamp(7, 0, 0), to(2, "a", 10), to(1, "b", 20)));
 
         assertThat(answers).hasSize(2);
@@ -185,16 +186,16 @@ final class AppendRecordsTest {
 
     @Test
     void onlyRecordsForAnUnknownPartitionAreRejected() {
-        List<ResultOrError<ProducedRecord>> answers = produce(to(5, "a", 10), to(4, "b", 20), to(-1, "c", 30));
+        List<ResultOrError<RecordAppendResult>> answers = produce(to(5, "a", 10), to(4, "b", 20), to(-1, "c", 30));
 
         assertRefused(answers.get(0), KafkaError.UNKNOWN_TOPIC_OR_PARTITION);
-        assertThat(answers.get(1)).isEqualTo(ResultOrError.of(new ProducedRecord(4, 0, 20)));
+        assertThat(answers.get(1)).isEqualTo(ResultOrError.of(new RecordAppendResult(4, 0, 20)));
         assertRefused(answers.get(2), KafkaError.UNKNOWN_TOPIC_OR_PARTITION);
     }
 
     @Test
     void eachRecordForAnUnknownTopicIsRejected() {
-        List<ResultOrError<ProducedRecord>> answers = process.produceRecords(new RecordsRequest(
+        List<ResultOrError<RecordAppendResult>> answers = process.produceRecords(new ProduceRecordsRequest(
                 new TopicName("unknown"),
                 List.of(anywhere("a"), anywhere("b"), anywhere("c")),
                 Optional.empty(),
@@ -209,10 +210,10 @@ final class AppendRecordsTest {
         value(process.topics()
                 .create(new NewTopic("stamped", Optional.of(1), Map.of("message.timestamp.type", "LogAppendTime"))));
 
-        List<ResultOrError<ProducedRecord>> answers = process.produceRecords(new RecordsRequest(
+        List<ResultOrError<RecordAppendResult>> answers = process.produceRecords(new ProduceRecordsRequest(
                 new TopicName("stamped"), List.of(to(0, "a", 10)), Optional.empty(), Optional.empty()));
 
-        assertThat(answers).containsExactly(ResultOrError.of(new ProducedRecord(0, 0, START_MS)));
+        assertThat(answers).containsExactly(ResultOrError.of(new RecordAppendResult(0, 0, START_MS)));
     }
 
     @Test
@@ -220,7 +221,7 @@ final class AppendRecordsTest {
         assertThatIllegalArgumentException().isThrownBy(() -> to(0, "before the epoch", -2));
         assertThat(to(0, "no time", -1).record().timestampMs()).isEqualTo(-1);
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> new RecordsRequest(
+                .isThrownBy(() -> new ProduceRecordsRequest(
                         TopicEnvironment.TOPIC, List.of(to(0, "a", 1)), Optional.empty(), Optional.of("transaction")));
     }
 
@@ -235,16 +236,16 @@ final class AppendRecordsTest {
     void recordThatIsTooLargeForAFetchAnswerIsRejected() {
         value(process.topics().create(new NewTopic("large", Optional.of(1), Map.of("max.message.bytes", "50000000"))));
         RecordHeader header = new RecordHeader("ab", Optional.of(Bytes.utf8("c")));
-        List<RecordsRequest.Entry> entries = new ArrayList<>();
+        List<ProduceRecordsRequest.Entry> entries = new ArrayList<>();
         for (int above : List.of(-1, 1, 0)) {
             Bytes rest = Bytes.wrap(new byte[ProduceLimits.MAX_RECORD_BYTES + above - 4]);
-            entries.add(new RecordsRequest.Entry(
+            entries.add(new ProduceRecordsRequest.Entry(
                     Optional.of(0),
                     new NewRecord(START_MS, Optional.of(Bytes.utf8("k")), Optional.of(rest), List.of(header))));
         }
 
-        List<ResultOrError<ProducedRecord>> answers = process.produceRecords(
-                new RecordsRequest(new TopicName("large"), entries, Optional.empty(), Optional.empty()));
+        List<ResultOrError<RecordAppendResult>> answers = process.produceRecords(
+                new ProduceRecordsRequest(new TopicName("large"), entries, Optional.empty(), Optional.empty()));
 
         assertThat(value(answers.get(0)).offset()).isZero();
         assertRefused(answers.get(1), KafkaError.MESSAGE_TOO_LARGE);
@@ -255,29 +256,31 @@ final class AppendRecordsTest {
         value(process.topics().create(new NewTopic("compacted", Optional.of(1), Map.of("cleanup.policy", "compact"))));
     }
 
-    private List<ResultOrError<ProducedRecord>> produce(RecordsRequest.Entry... entries) {
-        return process.produceRecords(
-                new RecordsRequest(TopicEnvironment.TOPIC, List.of(entries), Optional.empty(), Optional.empty()));
+    private List<ResultOrError<RecordAppendResult>> produce(ProduceRecordsRequest.Entry... entries) {
+        return process.produceRecords(new ProduceRecordsRequest(
+                TopicEnvironment.TOPIC, List.of(entries), Optional.empty(), Optional.empty()));
     }
 
-    private static RecordsRequest idempotent(ProducerIdAndSequence stamp, RecordsRequest.Entry... entries) {
-        return new RecordsRequest(TopicEnvironment.TOPIC, List.of(entries), Optional.of(stamp), Optional.empty());
+    private static ProduceRecordsRequest idempotent(
+            ProducerIdAndSequence stamp, ProduceRecordsRequest.Entry... entries) {
+        return new ProduceRecordsRequest(
+                TopicEnvironment.TOPIC, List.of(entries), Optional.of(stamp), Optional.empty());
     }
 
-    private static RecordsRequest.Entry to(int partition, String value, long timestampMs) {
-        return new RecordsRequest.Entry(
+    private static ProduceRecordsRequest.Entry to(int partition, String value, long timestampMs) {
+        return new ProduceRecordsRequest.Entry(
                 Optional.of(partition),
                 new NewRecord(timestampMs, Optional.empty(), Optional.of(Bytes.utf8(value)), List.of()));
     }
 
-    private static RecordsRequest.Entry keyed(String key) {
-        return new RecordsRequest.Entry(
+    private static ProduceRecordsRequest.Entry keyed(String key) {
+        return new ProduceRecordsRequest.Entry(
                 Optional.empty(),
                 new NewRecord(START_MS, Optional.of(Bytes.utf8(key)), Optional.of(Bytes.utf8("v")), List.of()));
     }
 
-    private static RecordsRequest.Entry anywhere(String value) {
-        return new RecordsRequest.Entry(
+    private static ProduceRecordsRequest.Entry anywhere(String value) {
+        return new ProduceRecordsRequest.Entry(
                 Optional.empty(), new NewRecord(START_MS, Optional.empty(), Optional.of(Bytes.utf8(value)), List.of()));
     }
 
@@ -288,7 +291,7 @@ final class AppendRecordsTest {
                 .toList();
     }
 
-    private static void assertRefused(ResultOrError<ProducedRecord> answer, KafkaError error) {
+    private static void assertRefused(ResultOrError<RecordAppendResult> answer, KafkaError error) {
         assertThat(answer)
                 .isInstanceOfSatisfying(
                         ResultOrError.Failure.class,

@@ -41,14 +41,14 @@ final class AppendTest {
         FaultInjector gate = new FaultInjector();
         Tidemark process = env.process(gate);
 
-        List<ResultOrError<Produced>> answers = process.produce(
+        List<ResultOrError<BatchAppendResult>> answers = process.produce(
                 request(batch(2, plain("c", 30, 31, 32)), batch(0, plain("a", 10)), batch(1, plain("b", 20, 21))));
 
         assertThat(answers)
                 .containsExactly(
-                        ResultOrError.of(new Produced(0, 2, Optional.empty(), 0)),
-                        ResultOrError.of(new Produced(0, 0, Optional.empty(), 0)),
-                        ResultOrError.of(new Produced(0, 1, Optional.empty(), 0)));
+                        ResultOrError.of(new BatchAppendResult(0, 2, Optional.empty(), 0)),
+                        ResultOrError.of(new BatchAppendResult(0, 0, Optional.empty(), 0)),
+                        ResultOrError.of(new BatchAppendResult(0, 1, Optional.empty(), 0)));
         assertThat(gate.count(Kind.PUT_OBJECT)).isEqualTo(1);
         assertThat(gate.count(Kind.UPDATE)).isEqualTo(3);
         assertThat(values(0)).containsExactly("a.0");
@@ -61,7 +61,7 @@ final class AppendTest {
         Bytes damaged = plain("x", 1).slice(0, 40);
         TopicPartition unknownTopic = new TopicPartition(new TopicName("unknown"), 0);
 
-        List<ResultOrError<Produced>> answers = env.process()
+        List<ResultOrError<BatchAppendResult>> answers = env.process()
                 .produce(request(
                         batch(0, damaged),
                         batch(1, plain("b", 20)),
@@ -71,7 +71,7 @@ final class AppendTest {
                         batch(1, plain("twice", 2))));
 
         assertRefused(answers.get(0), KafkaError.INVALID_RECORD);
-        assertThat(answers.get(1)).isEqualTo(ResultOrError.of(new Produced(0, 0, Optional.empty(), 0)));
+        assertThat(answers.get(1)).isEqualTo(ResultOrError.of(new BatchAppendResult(0, 0, Optional.empty(), 0)));
         assertRefused(answers.get(2), KafkaError.UNKNOWN_TOPIC_OR_PARTITION);
         assertRefused(answers.get(3), KafkaError.UNKNOWN_TOPIC_OR_PARTITION);
         assertRefused(answers.get(4), KafkaError.UNKNOWN_TOPIC_OR_PARTITION);
@@ -96,7 +96,7 @@ final class AppendTest {
         Tidemark process = env.process(new FaultInjector()
                 .fail(call -> call.isHeadUpdate() && call.key().startsWith(key)));
 
-        List<ResultOrError<Produced>> answers =
+        List<ResultOrError<BatchAppendResult>> answers =
                 process.produce(request(batch(0, plain("a", 10)), batch(1, plain("b", 20)), batch(2, plain("c", 30))));
 
         assertThat(answers.get(0)).isInstanceOf(ResultOrError.Success.class);
@@ -213,7 +213,7 @@ final class AppendTest {
         TopicName own = new TopicName("__consumer_offsets");
         env.create(own, 1);
 
-        List<ResultOrError<Produced>> answers =
+        List<ResultOrError<BatchAppendResult>> answers =
                 env.process().produce(request(new PartitionBatch(new TopicPartition(own, 0), plain("a", 1))));
 
         assertRefused(answers.get(0), KafkaError.INVALID_TOPIC_EXCEPTION);
@@ -269,7 +269,7 @@ final class AppendTest {
                 .topics()
                 .create(new NewTopic("compacted", Optional.of(1), Map.of("cleanup.policy", "compact"))));
 
-        ResultOrError<Produced> answer = env.process()
+        ResultOrError<BatchAppendResult> answer = env.process()
                 .produce(request(new PartitionBatch(
                         new TopicPartition(compacted, 0),
                         plain("keyless", TopicEnvironment.START_MS, TopicEnvironment.START_MS))))
@@ -312,7 +312,7 @@ final class AppendTest {
         return new ProduceRequest(Optional.empty(), List.of(batches));
     }
 
-    private static void assertRefused(ResultOrError<Produced> answer, KafkaError error) {
+    private static void assertRefused(ResultOrError<BatchAppendResult> answer, KafkaError error) {
         assertThat(answer)
                 .isInstanceOfSatisfying(
                         ResultOrError.Failure.class,

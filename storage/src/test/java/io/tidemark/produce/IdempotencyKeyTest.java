@@ -29,14 +29,14 @@ final class IdempotencyKeyTest {
 
     @Test
     void repeatedRequestWithIdempotencyKeyReturnsTheOriginalOffsets() {
-        List<RecordsRequest.Entry> entries = new ArrayList<>();
+        List<ProduceRecordsRequest.Entry> entries = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
             entries.add(entry(ANY_PARTITION, Optional.of("k" + i)));
         }
         entries.add(entry(ANY_PARTITION, NO_KEY));
-        RecordsRequest request = request(TopicEnvironment.TOPIC, entries);
+        ProduceRecordsRequest request = request(TopicEnvironment.TOPIC, entries);
 
-        List<ResultOrError<ProducedRecord>> first = env.process().produceRecords(request);
+        List<ResultOrError<RecordAppendResult>> first = env.process().produceRecords(request);
 
         assertThat(env.process().produceRecords(request)).isEqualTo(first);
         assertThat(recordCount()).isEqualTo(21);
@@ -48,7 +48,7 @@ final class IdempotencyKeyTest {
 
     @Test
     void repeatedRequestWithIdempotencyKeyAppendsOnlyMissingRecords() {
-        RecordsRequest request =
+        ProduceRecordsRequest request =
                 request(TopicEnvironment.TOPIC, List.of(entry(Optional.of(0), NO_KEY), entry(Optional.of(1), NO_KEY)));
         String second = PartitionHead.key(env.topic().partition(1)).partitionKey();
         FaultInjector outage = new FaultInjector()
@@ -67,7 +67,7 @@ final class IdempotencyKeyTest {
         TopicEnvironment.value(env.process()
                 .topics()
                 .create(new NewTopic("compacted", Optional.of(1), Map.of("cleanup.policy", "compact"))));
-        RecordsRequest.Entry valid = entry(ANY_PARTITION, Optional.of("x"));
+        ProduceRecordsRequest.Entry valid = entry(ANY_PARTITION, Optional.of("x"));
         FaultInjector gate = new FaultInjector();
 
         assertThat(env.process(gate).produceRecords(request(compacted, List.of(valid, entry(ANY_PARTITION, NO_KEY)))))
@@ -84,7 +84,7 @@ final class IdempotencyKeyTest {
     @Test
     void producerIdThatIsReservedForIdempotencyKeysIsRejected() {
         ProducerIdAndSequence reserved = IdempotencyKey.stamp(env.topic().id(), "order 9");
-        RecordsRequest request = new RecordsRequest(
+        ProduceRecordsRequest request = new ProduceRecordsRequest(
                 TopicEnvironment.TOPIC,
                 List.of(entry(Optional.of(0), NO_KEY)),
                 Optional.of(reserved),
@@ -99,13 +99,13 @@ final class IdempotencyKeyTest {
                 .sum();
     }
 
-    private static RecordsRequest request(TopicName topic, List<RecordsRequest.Entry> entries) {
-        return new RecordsRequest(topic, entries, Optional.empty(), Optional.empty())
+    private static ProduceRecordsRequest request(TopicName topic, List<ProduceRecordsRequest.Entry> entries) {
+        return new ProduceRecordsRequest(topic, entries, Optional.empty(), Optional.empty())
                 .withIdempotencyKey(Optional.of("order 9"));
     }
 
-    private static RecordsRequest.Entry entry(Optional<Integer> partition, Optional<String> key) {
-        return new RecordsRequest.Entry(
+    private static ProduceRecordsRequest.Entry entry(Optional<Integer> partition, Optional<String> key) {
+        return new ProduceRecordsRequest.Entry(
                 partition, new NewRecord(START_MS, key.map(Bytes::utf8), Optional.of(Bytes.utf8("v")), List.of()));
     }
 }

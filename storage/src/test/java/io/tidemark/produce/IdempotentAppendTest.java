@@ -52,8 +52,8 @@ final class IdempotentAppendTest {
         FaultInjector gate = new FaultInjector();
 
         Tidemark restarted = env.process(gate);
-        assertThat(value(produce(restarted, 0, first))).isEqualTo(new Produced(2, 4, Optional.empty(), 0));
-        assertThat(value(produce(restarted, 0, second))).isEqualTo(new Produced(5, 5, Optional.empty(), 0));
+        assertThat(value(produce(restarted, 0, first))).isEqualTo(new BatchAppendResult(2, 4, Optional.empty(), 0));
+        assertThat(value(produce(restarted, 0, second))).isEqualTo(new BatchAppendResult(5, 5, Optional.empty(), 0));
 
         assertThat(gate.count(Kind.PUT_OBJECT)).isZero();
         assertThat(gate.count(Kind.UPDATE)).isZero();
@@ -120,7 +120,7 @@ final class IdempotentAppendTest {
             });
             Tidemark cold = env.process(waiting, environment);
 
-            List<ResultOrError<Produced>> answers = cold.produce(new ProduceRequest(
+            List<ResultOrError<BatchAppendResult>> answers = cold.produce(new ProduceRequest(
                     Optional.empty(),
                     List.of(
                             new PartitionBatch(TopicEnvironment.partition(0), idempotent(stamp(7, 0, 0), "a", 10)),
@@ -141,7 +141,7 @@ final class IdempotentAppendTest {
                 new FaultInjector().fail(call -> call.isHeadUpdate() && updates.incrementAndGet() > 1);
         Tidemark process = env.process(outage.before(lost));
 
-        ResultOrError<Produced> answer = produce(process, 0, idempotent(stamp(7, 0, 1), "next", 2));
+        ResultOrError<BatchAppendResult> answer = produce(process, 0, idempotent(stamp(7, 0, 1), "next", 2));
 
         assertThat(answer)
                 .isInstanceOfSatisfying(
@@ -222,7 +222,7 @@ final class IdempotentAppendTest {
                 .toList();
     }
 
-    private static void assertRefused(ResultOrError<Produced> answer, KafkaError error) {
+    private static void assertRefused(ResultOrError<BatchAppendResult> answer, KafkaError error) {
         assertThat(answer)
                 .isInstanceOfSatisfying(
                         ResultOrError.Failure.class,

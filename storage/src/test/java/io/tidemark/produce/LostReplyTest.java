@@ -93,13 +93,13 @@ final class LostReplyTest {
      * Makes the head update of the append fail. Also makes the later updates fail that should find out whether the
      * append took effect.
      */
-    private static ResultOrError<Produced> appendWithUnclearOutcome(Bytes batch, Loss loss) {
+    private static ResultOrError<BatchAppendResult> appendWithUnclearOutcome(Bytes batch, Loss loss) {
         Trial trial = new Trial(3, true);
         FaultInjector gate = new FaultInjector().lose(StoreCall::isHeadUpdate, 1, loss);
-        for (int i = 0; i < LostAppendSearch.MAX_TRIES; i++) {
+        for (int i = 0; i < AppendOutcomeFinder.MAX_TRIES; i++) {
             gate.lose(StoreCall::isHeadUpdate, 1, Loss.NO_EFFECT);
         }
-        ResultOrError<Produced> answer = trial.append(batch, gate);
+        ResultOrError<BatchAppendResult> answer = trial.append(batch, gate);
         trial.assertSound(answer, "unclear after " + loss);
         return answer;
     }
@@ -108,7 +108,7 @@ final class LostReplyTest {
         for (int call = 1; call <= MAX_CALLS; call++) {
             Trial trial = new Trial(before, warm);
             FaultInjector gate = new FaultInjector().lose(call, loss);
-            ResultOrError<Produced> answer = trial.append(batch, gate);
+            ResultOrError<BatchAppendResult> answer = trial.append(batch, gate);
             gate.applyLateCalls();
             if (!gate.triggered()) {
                 assertThat(answer).isInstanceOf(ResultOrError.Success.class);
@@ -132,7 +132,7 @@ final class LostReplyTest {
                 Trial trial = new Trial(15, true);
                 FaultInjector outer = new FaultInjector().lose(one, first);
                 FaultInjector inner = new FaultInjector().lose(one + behind - 1, second);
-                ResultOrError<Produced> answer = trial.append(batch, outer.before(inner));
+                ResultOrError<BatchAppendResult> answer = trial.append(batch, outer.before(inner));
                 outer.applyLateCalls();
                 inner.applyLateCalls();
                 bothLost |= outer.triggered() && inner.triggered();
@@ -148,7 +148,7 @@ final class LostReplyTest {
     private static long updates(Bytes batch, Loss loss) {
         Trial trial = new Trial(3, true);
         FaultInjector gate = new FaultInjector().lose(StoreCall::isHeadUpdate, 1, loss);
-        ResultOrError<Produced> answer = trial.append(batch, gate);
+        ResultOrError<BatchAppendResult> answer = trial.append(batch, gate);
         gate.applyLateCalls();
         trial.assertSound(answer, loss.toString());
         assertThat(answer).isInstanceOf(ResultOrError.Success.class);
@@ -178,14 +178,14 @@ final class LostReplyTest {
             }
         }
 
-        ResultOrError<Produced> append(Bytes batch, StoreInterceptor through) {
+        ResultOrError<BatchAppendResult> append(Bytes batch, StoreInterceptor through) {
             gate.current = through;
-            ResultOrError<Produced> answer = produce(process, 0, batch);
+            ResultOrError<BatchAppendResult> answer = produce(process, 0, batch);
             gate.current = StoreInterceptor.NONE;
             return answer;
         }
 
-        void assertSound(ResultOrError<Produced> answer, String what) {
+        void assertSound(ResultOrError<BatchAppendResult> answer, String what) {
             for (int i = 0; i < 20; i++) {
                 value(produce(process, 0, plain("after" + i, 800 + i)));
             }
@@ -197,7 +197,7 @@ final class LostReplyTest {
                     .filter(found -> found.value().orElseThrow().utf8().startsWith("own"))
                     .map(StoredRecord::offset)
                     .toList();
-            if (answer instanceof ResultOrError.Success<Produced> success) {
+            if (answer instanceof ResultOrError.Success<BatchAppendResult> success) {
                 assertThat(own).as(what).containsExactly(success.value().baseOffset());
             } else {
                 assertThat(own).as(what).hasSizeLessThanOrEqualTo(1);

@@ -56,7 +56,7 @@ final class PipelinedProducerTest {
     @Test
     void batchesOfAnIdempotentProducerKeepTheirOrder() {
         Tidemark process = process(new ReorderedPuts());
-        List<CompletableFuture<List<ResultOrError<Produced>>>> answers = new ArrayList<>();
+        List<CompletableFuture<List<ResultOrError<BatchAppendResult>>>> answers = new ArrayList<>();
         for (int i = 0; i < BATCHES; i++) {
             answers.add(produce(process, request(idempotent(stamp(7, 0, i), "b" + i, i)), "any"));
         }
@@ -69,7 +69,7 @@ final class PipelinedProducerTest {
     @Test
     void batchesOfOneConnectionKeepTheirOrderWithoutProducerId() {
         Tidemark process = process(new ReorderedPuts());
-        List<CompletableFuture<List<ResultOrError<Produced>>>> answers = new ArrayList<>();
+        List<CompletableFuture<List<ResultOrError<BatchAppendResult>>>> answers = new ArrayList<>();
         for (int i = 0; i < BATCHES; i++) {
             answers.add(produce(process, request(plain("b" + i, i)), "connection 1"));
         }
@@ -154,13 +154,13 @@ final class PipelinedProducerTest {
                 .toList();
     }
 
-    private static KafkaError error(CompletableFuture<List<ResultOrError<Produced>>> answer) {
-        return ((ResultOrError.Failure<Produced>) answer.join().get(0))
+    private static KafkaError error(CompletableFuture<List<ResultOrError<BatchAppendResult>>> answer) {
+        return ((ResultOrError.Failure<BatchAppendResult>) answer.join().get(0))
                 .details()
                 .error();
     }
 
-    private CompletableFuture<List<ResultOrError<Produced>>> produce(
+    private CompletableFuture<List<ResultOrError<BatchAppendResult>>> produce(
             Tidemark process, ProduceRequest request, Object source) {
         return CompletableFuture.supplyAsync(process.beginProduce(List.of(request), source), pool)
                 .thenApply(answers -> answers.get(0));

@@ -133,17 +133,17 @@ final class ProduceDeadlineTest {
         return new FaultInjector().beforeFirst(meant, () -> env.clock().advance(TIME.plusMillis(1)));
     }
 
-    private ResultOrError<Produced> produceWithin(Tidemark process, Bytes batch) {
+    private ResultOrError<BatchAppendResult> produceWithin(Tidemark process, Bytes batch) {
         return process.produce(new ProduceRequest(
                         Optional.empty(), List.of(new PartitionBatch(TopicEnvironment.partition(0), batch)), deadline))
                 .get(0);
     }
 
-    private static RecordsRequest records() {
+    private static ProduceRecordsRequest records() {
         NewRecord line = new NewRecord(1, Optional.empty(), Optional.of(Bytes.utf8("line")), List.of());
-        return new RecordsRequest(
+        return new ProduceRecordsRequest(
                 TopicEnvironment.TOPIC,
-                List.of(new RecordsRequest.Entry(Optional.of(0), line)),
+                List.of(new ProduceRecordsRequest.Entry(Optional.of(0), line)),
                 Optional.empty(),
                 Optional.empty());
     }

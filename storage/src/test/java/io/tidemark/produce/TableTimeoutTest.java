@@ -65,8 +65,8 @@ final class TableTimeoutTest {
     private void append(int producer) {
         while (!stopped) {
             long timestamp = nextTimestamp++;
-            ResultOrError<Produced> answer = TopicEnvironment.produce(process, 0, plain("v", timestamp));
-            if (answer instanceof ResultOrError.Failure<Produced> refused) {
+            ResultOrError<BatchAppendResult> answer = TopicEnvironment.produce(process, 0, plain("v", timestamp));
+            if (answer instanceof ResultOrError.Failure<BatchAppendResult> refused) {
                 errors.add(refused.details().error());
                 continue;
             }

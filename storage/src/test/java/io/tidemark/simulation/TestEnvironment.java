@@ -20,10 +20,10 @@ import io.tidemark.log.ListOffsetsRequest;
 import io.tidemark.maintenance.Maintenance;
 import io.tidemark.maintenance.MaintenanceReport;
 import io.tidemark.maintenance.MaintenanceRequest;
-import io.tidemark.partition.CombinedObjectStore;
+import io.tidemark.partition.SizeRoutingObjectStore;
+import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
-import io.tidemark.produce.Produced;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.store.ForwardingItemStore;
@@ -101,12 +101,12 @@ public class TestEnvironment {
     }
 
     public final ObjectStore objects() {
-        return CombinedObjectStore.of(objects, items, environment.executor());
+        return SizeRoutingObjectStore.of(objects, items, environment.executor());
     }
 
     /** Returns the object store of this environment. Its calls go through the interceptor, which can make them fail. */
     public final ObjectStore objects(StoreInterceptor interceptor) {
-        return CombinedObjectStore.of(
+        return SizeRoutingObjectStore.of(
                 new InterceptedObjectStore(objects, interceptor), items(interceptor), environment.executor());
     }
 
@@ -161,7 +161,7 @@ public class TestEnvironment {
         return page.entries();
     }
 
-    public static ResultOrError<Produced> produce(Tidemark process, TopicPartition partition, Bytes batch) {
+    public static ResultOrError<BatchAppendResult> produce(Tidemark process, TopicPartition partition, Bytes batch) {
         return process.produce(new ProduceRequest(Optional.empty(), List.of(new PartitionBatch(partition, batch))))
                 .get(0);
     }

@@ -6,7 +6,7 @@ import io.tidemark.log.FetchResult;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.FoundOffset;
 import io.tidemark.log.IsolationLevel;
-import io.tidemark.produce.Produced;
+import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.record.StoredRecord;
@@ -69,7 +69,7 @@ public final class TopicEnvironment extends TestEnvironment {
         return new TopicPartition(TOPIC, partition);
     }
 
-    public static ResultOrError<Produced> produce(Tidemark process, int partition, Bytes batch) {
+    public static ResultOrError<BatchAppendResult> produce(Tidemark process, int partition, Bytes batch) {
         return produce(process, partition(partition), batch);
     }
 

@@ -12,9 +12,9 @@ import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.TailWriter;
 import io.tidemark.partition.TopicCache;
 import io.tidemark.produce.Append;
+import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
-import io.tidemark.produce.Produced;
 import io.tidemark.produce.TransactionPartitionAdder;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.producer.ProducerTransaction;
@@ -71,7 +71,7 @@ public final class TransactionWritingProcess {
     }
 
     /** Appends one record as part of a transaction. The number {@code sequence} is also the timestamp of the record. */
-    public ResultOrError<Produced> write(int partition, ProducerEpoch transaction, int sequence) {
+    public ResultOrError<BatchAppendResult> write(int partition, ProducerEpoch transaction, int sequence) {
         return produce(
                 partition,
                 RawBatchBuilder.transactional(
@@ -80,7 +80,7 @@ public final class TransactionWritingProcess {
                         sequence));
     }
 
-    public ResultOrError<Produced> produce(int partition, Bytes batch) {
+    public ResultOrError<BatchAppendResult> produce(int partition, Bytes batch) {
         return append.produce(new ProduceRequest(
                         Optional.of("t"), List.of(new PartitionBatch(TopicEnvironment.partition(partition), batch))))
                 .get(0);

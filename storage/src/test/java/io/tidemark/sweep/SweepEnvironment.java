@@ -11,7 +11,7 @@ import io.tidemark.layout.PartitionHead;
 import io.tidemark.maintenance.MaintenanceReport;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.maintenance.MaintenanceStepName;
-import io.tidemark.produce.Produced;
+import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.CompressionCodec;
@@ -62,7 +62,8 @@ public class SweepEnvironment extends TestEnvironment {
         return value(produce(process(), topic, partition, timestampsMs)).baseOffset();
     }
 
-    public static ResultOrError<Produced> produce(Tidemark process, Topic topic, int partition, long... timestampsMs) {
+    public static ResultOrError<BatchAppendResult> produce(
+            Tidemark process, Topic topic, int partition, long... timestampsMs) {
         return produce(process, new TopicPartition(topic.name(), partition), batch(timestampsMs));
     }
 

@@ -6,9 +6,9 @@ import io.tidemark.Tidemark;
 import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.IsolationLevel;
+import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
-import io.tidemark.produce.Produced;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.record.CommitDeadline;
 import io.tidemark.record.ResultOrError;
@@ -86,18 +86,18 @@ final class OlderTransactionalProducer {
     }
 
     /** Sends one record. */
-    ResultOrError<Produced> send(int partition, String text) {
+    ResultOrError<BatchAppendResult> send(int partition, String text) {
         return send(partition, text, 5);
     }
 
     /** Sends a batch with one record for each timestamp. */
-    ResultOrError<Produced> send(int partition, String text, long... timestamps) {
+    ResultOrError<BatchAppendResult> send(int partition, String text, long... timestamps) {
         int sequence = sequences.getOrDefault(partition, firstSequence);
         PartitionBatch batch = new PartitionBatch(
                 TopicEnvironment.partition(partition),
                 RawBatchBuilder.transactional(
                         RawBatchBuilder.stamp(producer.producerId(), producer.epoch(), sequence), text, timestamps));
-        ResultOrError<Produced> answer = process.produce(
+        ResultOrError<BatchAppendResult> answer = process.produce(
                         new ProduceRequest(Optional.of(ID), List.of(batch), false, CommitDeadline.NONE))
                 .get(0);
         if (answer instanceof ResultOrError.Success) {

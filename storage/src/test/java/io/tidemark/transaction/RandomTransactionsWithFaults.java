@@ -11,7 +11,7 @@ import io.tidemark.log.FetchedBatches;
 import io.tidemark.maintenance.Maintenance;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.maintenance.MaintenanceStepName;
-import io.tidemark.produce.Produced;
+import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.TransactionPartitionAdder;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.record.KafkaError;
@@ -118,7 +118,7 @@ final class RandomTransactionsWithFaults {
 
     private void appendPlain() {
         String name = "plain" + high;
-        Produced produced = TopicEnvironment.value(reliable.produce(0, RawBatchBuilder.plain(name, time())));
+        BatchAppendResult produced = TopicEnvironment.value(reliable.produce(0, RawBatchBuilder.plain(name, time())));
         assertThat(produced.baseOffset()).isEqualTo(high);
         committed.put(high, name + ".0");
         high++;
@@ -129,7 +129,7 @@ final class RandomTransactionsWithFaults {
         String name = transaction + "/" + sequences[producer];
         long[] times =
                 random.longs(1 + random.nextInt(3), 0, 9).map(any -> time()).toArray();
-        ResultOrError<Produced> answer = sent(transaction, sequences[producer], name, times);
+        ResultOrError<BatchAppendResult> answer = sent(transaction, sequences[producer], name, times);
         assertThat(TopicEnvironment.value(answer).baseOffset()).as(name).isEqualTo(high);
         if (random.nextInt(4) == 0) {
             assertThat(TopicEnvironment.value(sent(transaction, sequences[producer], name, times))
@@ -147,9 +147,11 @@ final class RandomTransactionsWithFaults {
     private void zombie(int producer) {
         if (epochs[producer] > 0) {
             ProducerEpoch old = new ProducerEpoch(producer, (short) (epochs[producer] - 1));
-            ResultOrError<Produced> answer = sent(old, random.nextInt(2), "zombie", time());
+            ResultOrError<BatchAppendResult> answer = sent(old, random.nextInt(2), "zombie", time());
             assertThat(answer).isInstanceOf(ResultOrError.Failure.class);
-            assertThat(((ResultOrError.Failure<Produced>) answer).details().error())
+            assertThat(((ResultOrError.Failure<BatchAppendResult>) answer)
+                            .details()
+                            .error())
                     .isIn(KafkaError.INVALID_PRODUCER_EPOCH, KafkaError.OUT_OF_ORDER_SEQUENCE_NUMBER);
         }
     }
@@ -158,16 +160,16 @@ final class RandomTransactionsWithFaults {
      * Sends a batch to a process whose store calls sometimes fail. Retries until the batch is accepted, or rejected
      * with an error that a retry cannot fix.
      */
-    private ResultOrError<Produced> sent(ProducerEpoch transaction, int sequence, String name, long... times) {
+    private ResultOrError<BatchAppendResult> sent(ProducerEpoch transaction, int sequence, String name, long... times) {
         for (int tries = 0; ; tries++) {
-            ResultOrError<Produced> answer = anyUnreliable()
+            ResultOrError<BatchAppendResult> answer = anyUnreliable()
                     .produce(
                             0,
                             RawBatchBuilder.transactional(
                                     RawBatchBuilder.stamp(transaction.producerId(), transaction.epoch(), sequence),
                                     name,
                                     times));
-            if (!(answer instanceof ResultOrError.Failure<Produced> refused)
+            if (!(answer instanceof ResultOrError.Failure<BatchAppendResult> refused)
                     || !refused.details().error().retriable()) {
                 return answer;
             }

@@ -4,9 +4,9 @@ import io.tidemark.Tidemark;
 import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.IsolationLevel;
+import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
-import io.tidemark.produce.Produced;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
@@ -74,12 +74,12 @@ final class TestTransactionalProducer {
     }
 
     /** Sends one record. If Tidemark rejects it, the next call uses the same sequence number again, like a retry. */
-    ResultOrError<Produced> send(int partition, String value) {
+    ResultOrError<BatchAppendResult> send(int partition, String value) {
         return sendAll(Map.of(partition, value)).get(0);
     }
 
     /** Sends one record to each of these partitions, all in one request. Returns the answers ordered by partition. */
-    List<ResultOrError<Produced>> sendAll(Map<Integer, String> values) {
+    List<ResultOrError<BatchAppendResult>> sendAll(Map<Integer, String> values) {
         List<Integer> partitions = values.keySet().stream().sorted().toList();
         List<PartitionBatch> batches = new ArrayList<>();
         for (int partition : partitions) {
@@ -91,7 +91,7 @@ final class TestTransactionalProducer {
                             Optional.ofNullable(values.get(partition)).orElseThrow(),
                             5)));
         }
-        List<ResultOrError<Produced>> answers = process.produce(new ProduceRequest(Optional.of(ID), batches));
+        List<ResultOrError<BatchAppendResult>> answers = process.produce(new ProduceRequest(Optional.of(ID), batches));
         for (int i = 0; i < answers.size(); i++) {
             if (answers.get(i) instanceof ResultOrError.Success) {
                 sequences.merge(partitions.get(i), 1, Integer::sum);

@@ -2,8 +2,8 @@ package io.tidemark.functions.background;
 
 import com.amazonaws.services.lambda.runtime.Context;
 import com.amazonaws.services.lambda.runtime.RequestHandler;
-import io.tidemark.delivery.DeliveryTarget;
-import io.tidemark.delivery.DeliveryTarget.Answer;
+import io.tidemark.delivery.SubscriberInvoker;
+import io.tidemark.delivery.SubscriberInvoker.Answer;
 import io.tidemark.functions.HandlerDependencies;
 import io.tidemark.functions.delivery.DeliveryEvent;
 import io.tidemark.functions.invocation.FunctionInvocation;
@@ -42,7 +42,7 @@ public final class DeliverHandler implements RequestHandler<Map<String, Object>,
                 return Map.of();
             }
             Instant end = service.clock().instant().plusMillis(context.getRemainingTimeInMillis());
-            Instant lastCall = end.minus(DeliveryTarget.CALL_TIMEOUT).minus(MARGIN);
+            Instant lastCall = end.minus(SubscriberInvoker.CALL_TIMEOUT).minus(MARGIN);
             service.tidemark()
                     .subscriptions()
                     .deliver(partition.get(), counted(invocation), new CommitDeadline(lastCall));
@@ -51,7 +51,7 @@ public final class DeliverHandler implements RequestHandler<Map<String, Object>,
     }
 
     /** Returns a target that calls the subscription's function, and counts the sent records and the failed calls. */
-    private DeliveryTarget counted(FunctionInvocation invocation) {
+    private SubscriberInvoker counted(FunctionInvocation invocation) {
         return (function, records) -> {
             invocation.add(InvocationMetric.RECORDS, records.size());
             Answer answer = service.delivery().target().call(function, records);

@@ -1,7 +1,7 @@
 package io.tidemark.functions.delivery;
 
-import io.tidemark.delivery.DeliveryTarget;
-import io.tidemark.delivery.DeliveryTarget.Answer;
+import io.tidemark.delivery.SubscriberInvoker;
+import io.tidemark.delivery.SubscriberInvoker.Answer;
 import io.tidemark.topic.SubscribedPartition;
 import java.net.URI;
 import java.util.List;
@@ -19,7 +19,7 @@ import java.util.function.Function;
 public record DeliveryAccess(
         Function<String, Optional<String>> refusal,
         int maxPartitions,
-        DeliveryTarget target,
+        SubscriberInvoker target,
         Consumer<SubscribedPartition> start) {
     /** Access for a process that manages subscriptions, but never calls their functions. */
     public static final DeliveryAccess NONE = new DeliveryAccess(

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tidemark.delivery.DeliveredRecord;
-import io.tidemark.delivery.DeliveryTarget.Answer;
+import io.tidemark.delivery.SubscriberInvoker.Answer;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.RecordHeader;
 import io.tidemark.record.StoredRecord;

@@ -1,7 +1,7 @@
 package io.tidemark.functions.delivery;
 
+import io.tidemark.delivery.SubscriptionService;
 import io.tidemark.delivery.SubscriptionStatus;
-import io.tidemark.delivery.Subscriptions;
 import io.tidemark.functions.http.ApiReply;
 import io.tidemark.functions.http.ApiRequest;
 import io.tidemark.functions.http.HttpErrorException;
@@ -17,11 +17,11 @@ public final class SubscriptionRoutes {
     private static final String NAME = "subscription_name";
     private static final int CREATED = 201;
 
-    private final Subscriptions subscriptions;
+    private final SubscriptionService subscriptions;
     private final DeliveryAccess access;
     private final SubscriptionJson json;
 
-    public SubscriptionRoutes(Subscriptions subscriptions, DeliveryAccess access, String clusterId) {
+    public SubscriptionRoutes(SubscriptionService subscriptions, DeliveryAccess access, String clusterId) {
         this.subscriptions = subscriptions;
         this.access = access;
         this.json = new SubscriptionJson(clusterId);

@@ -36,7 +36,7 @@ public record ApiRequest(
         String id = variable("partition_id");
         int number = NumberParser.parse(id, Integer.MIN_VALUE, Integer.MAX_VALUE)
                 .orElseThrow(() -> HttpErrorException.badRequest(
-                        "The partition id \"" + ShortenedInput.text(id) + "\" is not a 32-bit whole number."))
+                        "The partition id \"" + ErrorTextShortener.text(id) + "\" is not a 32-bit whole number."))
                 .intValue();
         return new TopicPartition(topic(), number);
     }
@@ -59,7 +59,7 @@ public record ApiRequest(
         return header(name)
                 .map(value -> NumberParser.parse(value, min, max)
                         .orElseThrow(() -> HttpErrorException.badRequest(
-                                "The header " + name + " is \"" + ShortenedInput.text(value)
+                                "The header " + name + " is \"" + ErrorTextShortener.text(value)
                                         + "\": give a whole number from " + min + " to " + max + ".")));
     }
 

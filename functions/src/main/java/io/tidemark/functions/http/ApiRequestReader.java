@@ -83,7 +83,7 @@ final class ApiRequestReader {
     }
 
     private static Optional<String> shortened(Map<String, String> path, String variable) {
-        return Optional.ofNullable(path.get(variable)).map(ShortenedInput::text);
+        return Optional.ofNullable(path.get(variable)).map(ErrorTextShortener::text);
     }
 
     private static String method(APIGatewayV2HTTPEvent event) {
@@ -99,7 +99,8 @@ final class ApiRequestReader {
         String allowed = atPath.stream().map(Route::method).sorted().collect(Collectors.joining(", "));
         return new HttpError(
                 40500,
-                "This path does not allow the method " + ShortenedInput.text(method) + ". Allowed: " + allowed + ".",
+                "This path does not allow the method " + ErrorTextShortener.text(method) + ". Allowed: " + allowed
+                        + ".",
                 Optional.empty(),
                 Map.of("allow", allowed));
     }
@@ -130,8 +131,8 @@ final class ApiRequestReader {
         if (route.consumes().stream().noneMatch(consumed -> consumed.value().equals(essence))) {
             throw new HttpErrorException(new HttpError(
                     41500,
-                    "The content type is \"" + ShortenedInput.text(type) + "\": send " + names(route.consumes(), " or ")
-                            + "."));
+                    "The content type is \"" + ErrorTextShortener.text(type) + "\": send "
+                            + names(route.consumes(), " or ") + "."));
         }
         String encoding =
                 headers.getOrDefault("content-encoding", "identity").strip().toLowerCase(Locale.ROOT);
@@ -146,7 +147,7 @@ final class ApiRequestReader {
             default ->
                 throw new HttpErrorException(new HttpError(
                         41500,
-                        "The content encoding is \"" + ShortenedInput.text(encoding)
+                        "The content encoding is \"" + ErrorTextShortener.text(encoding)
                                 + "\": send gzip, or no encoding."));
         };
     }

@@ -119,7 +119,7 @@ public final class HttpEventDispatcher {
         String cluster = routed.request().path().getOrDefault("cluster_id", clusterId);
         if (!cluster.equals(clusterId)) {
             throw new HttpErrorException(new HttpError(
-                    40401, "There is no cluster \"" + ShortenedInput.text(cluster) + "\": use " + clusterId + "."));
+                    40401, "There is no cluster \"" + ErrorTextShortener.text(cluster) + "\": use " + clusterId + "."));
         }
         if (invocation.isLate()) {
             throw new HttpErrorException(KafkaToHttpError.problem(new KafkaErrorDetails(

@@ -1,6 +1,6 @@
 package io.tidemark.functions.http;
 
-import io.tidemark.produce.Produced;
+import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ResultOrError;
@@ -49,7 +49,7 @@ public final class KafkaToHttpError {
                     INVALID_INPUT, refused.details().message(), Optional.of(refused.details()), Map.of()));
         }
         if (answer instanceof ResultOrError.Failure<T> refused
-                && refused.details().equals(Produced.OUTCOME_UNKNOWN)) {
+                && refused.details().equals(BatchAppendResult.OUTCOME_UNKNOWN)) {
             throw new HttpErrorException(new HttpError(
                     OUTCOME_UNKNOWN, refused.details().message(), Optional.of(refused.details()), Map.of()));
         }

@@ -32,7 +32,7 @@ public final class QueryParameters {
             String name = decode(equals < 0 ? pair : pair.substring(0, equals));
             String value = decode(equals < 0 ? "" : pair.substring(equals + 1));
             if (!known.contains(name)) {
-                throw HttpErrorException.badRequest("The query parameter \"" + ShortenedInput.text(name)
+                throw HttpErrorException.badRequest("The query parameter \"" + ErrorTextShortener.text(name)
                         + "\" is unknown here: "
                         + (known.isEmpty() ? "none are allowed." : "allowed are " + String.join(", ", known) + "."));
             }
@@ -61,7 +61,7 @@ public final class QueryParameters {
         return text(name)
                 .map(value -> NumberParser.parse(value, min, max)
                         .orElseThrow(() -> HttpErrorException.badRequest(
-                                "The query parameter " + name + " is \"" + ShortenedInput.text(value)
+                                "The query parameter " + name + " is \"" + ErrorTextShortener.text(value)
                                         + "\": give a whole number from " + min + " to " + max + ".")));
     }
 
@@ -75,7 +75,7 @@ public final class QueryParameters {
         return text(name)
                 .map(value -> Optional.ofNullable(choices.get(value))
                         .orElseThrow(() -> HttpErrorException.badRequest("The query parameter " + name + " is \""
-                                + ShortenedInput.text(value) + "\": " + giveOneOf(choices))));
+                                + ErrorTextShortener.text(value) + "\": " + giveOneOf(choices))));
     }
 
     /**

@@ -2,8 +2,8 @@ package io.tidemark.functions.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.functions.http.ErrorTextShortener;
 import io.tidemark.functions.http.HttpErrorException;
-import io.tidemark.functions.http.ShortenedInput;
 import io.tidemark.functions.route.Utf8;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +40,7 @@ public final class JsonFieldReader {
         unknown.removeAll(known);
         if (!unknown.isEmpty()) {
             throw HttpErrorException.badRequest(where + " has the unknown field \""
-                    + ShortenedInput.text(unknown.get(0)) + "\": allowed are " + String.join(", ", known) + ".");
+                    + ErrorTextShortener.text(unknown.get(0)) + "\": allowed are " + String.join(", ", known) + ".");
         }
         return new JsonFieldReader(where, object);
     }
@@ -84,7 +84,7 @@ public final class JsonFieldReader {
                 .map(value -> Optional.ofNullable(choices.get(value))
                         .orElseThrow(() -> invalid(
                                 name,
-                                "is \"" + ShortenedInput.text(value) + "\": give one of "
+                                "is \"" + ErrorTextShortener.text(value) + "\": give one of "
                                         + String.join(", ", new TreeMap<>(choices).keySet()))));
     }
 

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.functions.http.Json;
 import io.tidemark.functions.http.KafkaToHttpError;
-import io.tidemark.produce.ProducedRecord;
+import io.tidemark.produce.RecordAppendResult;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.TopicName;
@@ -25,11 +25,11 @@ public final class ProduceReplyJson {
      * Returns the answer to a request with a stream of records. Each line is a JSON object with the result of one
      * record.
      */
-    public Bytes stream(List<NewRecordJson> records, List<ResultOrError<ProducedRecord>> answers) {
+    public Bytes stream(List<NewRecordJson> records, List<ResultOrError<RecordAppendResult>> answers) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         for (int i = 0; i < records.size(); i++) {
             ObjectNode report = Json.object();
-            if (answers.get(i) instanceof ResultOrError.Success<ProducedRecord> success) {
+            if (answers.get(i) instanceof ResultOrError.Success<RecordAppendResult> success) {
                 report.put("error_code", 200);
                 put(report, records.get(i), success.value());
             } else {
@@ -45,13 +45,13 @@ public final class ProduceReplyJson {
      * Returns the answer to a request with a list of records. It has two lists: the stored records and the failed
      * records.
      */
-    public ObjectNode batch(ProduceRequestJson body, List<ResultOrError<ProducedRecord>> answers) {
+    public ObjectNode batch(ProduceRequestJson body, List<ResultOrError<RecordAppendResult>> answers) {
         ObjectNode reports = Json.object();
         ArrayNode successes = reports.putArray("successes");
         ArrayNode failures = reports.putArray("failures");
         for (int i = 0; i < answers.size(); i++) {
             String id = body.ids().get(i);
-            if (answers.get(i) instanceof ResultOrError.Success<ProducedRecord> success) {
+            if (answers.get(i) instanceof ResultOrError.Success<RecordAppendResult> success) {
                 put(successes.addObject().put("id", id), body.records().get(i), success.value());
             } else {
                 putProblem(failures.addObject().put("id", id), answers.get(i));
@@ -60,7 +60,7 @@ public final class ProduceReplyJson {
         return reports;
     }
 
-    private void put(ObjectNode report, NewRecordJson record, ProducedRecord produced) {
+    private void put(ObjectNode report, NewRecordJson record, RecordAppendResult produced) {
         report.put("cluster_id", clusterId)
                 .put("topic_name", topic.value())
                 .put("partition_id", produced.partition())
@@ -70,8 +70,8 @@ public final class ProduceReplyJson {
         record.value().ifPresent(value -> value.putInto(report.putObject("value")));
     }
 
-    private static void putProblem(ObjectNode report, ResultOrError<ProducedRecord> answer) {
-        ResultOrError.Failure<ProducedRecord> refused = (ResultOrError.Failure<ProducedRecord>) answer;
+    private static void putProblem(ObjectNode report, ResultOrError<RecordAppendResult> answer) {
+        ResultOrError.Failure<RecordAppendResult> refused = (ResultOrError.Failure<RecordAppendResult>) answer;
         report.setAll(KafkaToHttpError.problem(refused.details()).toJson());
     }
 }

@@ -5,7 +5,7 @@ import io.tidemark.functions.http.ApiRequest;
 import io.tidemark.functions.http.HttpErrorException;
 import io.tidemark.functions.http.HttpLimits;
 import io.tidemark.functions.http.Json;
-import io.tidemark.produce.RecordsRequest;
+import io.tidemark.produce.ProduceRecordsRequest;
 import io.tidemark.topic.TopicName;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -78,8 +78,8 @@ public record ProduceRequestJson(List<NewRecordJson> records, List<String> ids, 
         return new ProduceRequestJson(records, ids, ProducerRequestFields.read(request, body));
     }
 
-    public RecordsRequest toRequest(TopicName topic) {
-        return new RecordsRequest(
+    public ProduceRecordsRequest toRequest(TopicName topic) {
+        return new ProduceRecordsRequest(
                         topic,
                         records.stream().map(NewRecordJson::entry).toList(),
                         producer.producer(),

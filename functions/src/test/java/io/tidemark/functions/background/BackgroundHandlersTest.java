@@ -7,14 +7,14 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tidemark.Tidemark;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.delivery.DeliveredRecord;
-import io.tidemark.delivery.DeliveryTarget.Answer;
+import io.tidemark.delivery.SubscriberInvoker.Answer;
 import io.tidemark.delivery.SubscriptionRequest;
 import io.tidemark.functions.FixedLambdaContext;
 import io.tidemark.functions.HandlerDependencies;
 import io.tidemark.functions.delivery.DeliveryAccess;
 import io.tidemark.functions.http.KafkaToHttpError;
 import io.tidemark.layout.Subscription.Settings;
-import io.tidemark.produce.RecordsRequest;
+import io.tidemark.produce.ProduceRecordsRequest;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
 import io.tidemark.simulation.ManualClock;
@@ -85,8 +85,11 @@ class BackgroundHandlersTest {
                                 Optional.empty()),
                         10));
         NewRecord tea = new NewRecord(clock.millis(), Optional.empty(), Optional.of(Bytes.utf8("tea")), List.of());
-        tidemark.produceRecords(new RecordsRequest(
-                ORDERS, List.of(new RecordsRequest.Entry(Optional.empty(), tea)), Optional.empty(), Optional.empty()));
+        tidemark.produceRecords(new ProduceRecordsRequest(
+                ORDERS,
+                List.of(new ProduceRecordsRequest.Entry(Optional.empty(), tea)),
+                Optional.empty(),
+                Optional.empty()));
         return created;
     }
 

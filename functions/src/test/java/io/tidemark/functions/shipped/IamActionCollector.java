@@ -9,7 +9,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.Tidemark;
 import io.tidemark.delivery.DeliveredRecord;
-import io.tidemark.delivery.DeliveryTarget;
+import io.tidemark.delivery.SubscriberInvoker;
 import io.tidemark.functions.AdminHandler;
 import io.tidemark.functions.FetchHandler;
 import io.tidemark.functions.FixedLambdaContext;
@@ -248,13 +248,13 @@ final class IamActionCollector {
     }
 
     /** Takes the place of the subscription's function. It fails for large records only. */
-    private static DeliveryTarget.Answer answer(String function, List<DeliveredRecord> records) {
+    private static SubscriberInvoker.Answer answer(String function, List<DeliveredRecord> records) {
         for (int i = 0; i < records.size(); i++) {
             if (records.get(i).record().value().orElseThrow().size() >= LARGE_VALUE.length()) {
-                return new DeliveryTarget.Answer.Failed(Optional.of(i), "too large");
+                return new SubscriberInvoker.Answer.Failed(Optional.of(i), "too large");
             }
         }
-        return new DeliveryTarget.Answer.Handled();
+        return new SubscriberInvoker.Answer.Handled();
     }
 
     private void maintain() {

@@ -13,7 +13,7 @@ import io.tidemark.functions.http.Json;
 import io.tidemark.functions.http.KafkaToHttpError;
 import io.tidemark.functions.shipped.LambdaRuntimeApi.Answer;
 import io.tidemark.layout.Subscription.Settings;
-import io.tidemark.produce.RecordsRequest;
+import io.tidemark.produce.ProduceRecordsRequest;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
 import io.tidemark.store.aws.AwsSettings;
@@ -128,9 +128,9 @@ class PackagedDeliveryIT {
                                     Optional.empty()),
                             10));
             NewRecord tea = new NewRecord(-1, Optional.empty(), Optional.of(Bytes.utf8("tea")), List.of());
-            log.produceRecords(new RecordsRequest(
+            log.produceRecords(new ProduceRecordsRequest(
                     ORDERS,
-                    List.of(new RecordsRequest.Entry(Optional.empty(), tea)),
+                    List.of(new ProduceRecordsRequest.Entry(Optional.empty(), tea)),
                     Optional.empty(),
                     Optional.empty()));
             return topic;

@@ -21,7 +21,7 @@ public final class GroupEndpoints implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
     private final Admin admin;
-    private final ConsumerGroupApi api;
+    private final ConsumerGroupHttpApi api;
     private final ScheduledExecutorService timer;
 
     /**
@@ -40,7 +40,7 @@ public final class GroupEndpoints implements AutoCloseable {
                 (int) TIMEOUT.toMillis(),
                 "default.api.timeout.ms",
                 (int) TIMEOUT.toMillis()));
-        this.api = new ConsumerGroupApi(clusterId, admin);
+        this.api = new ConsumerGroupHttpApi(clusterId, admin);
         LagMonitor lags = new LagMonitor(admin, clock, metrics);
         this.timer = Executors.newSingleThreadScheduledExecutor(task -> {
             Thread thread = new Thread(task, "group-lag");

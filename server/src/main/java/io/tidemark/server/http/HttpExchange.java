@@ -36,7 +36,7 @@ final class HttpExchange {
     private final HttpServerRequest request;
     private final RequestProcessor requests;
     private final LargeBodyLimiter largeBodies;
-    private final HttpAccess access;
+    private final HttpAccessSettings access;
     private final long startNanos = System.nanoTime();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final Buffer body = Buffer.buffer();
@@ -48,7 +48,7 @@ final class HttpExchange {
             HttpServerRequest request,
             RequestProcessor requests,
             LargeBodyLimiter largeBodies,
-            HttpAccess access) {
+            HttpAccessSettings access) {
         this.context = context;
         this.request = request;
         this.requests = requests;

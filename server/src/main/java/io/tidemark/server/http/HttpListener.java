@@ -46,12 +46,12 @@ public final class HttpListener {
     private final Vertx vertx;
     private final HttpServer server;
     private final RequestProcessor requests;
-    private final HttpAccess access;
+    private final HttpAccessSettings access;
     private final LargeBodyLimiter largeBodies = new LargeBodyLimiter(MAX_LARGE_BODIES);
     private final Phaser open = new Phaser(1);
     private volatile boolean isStopping;
 
-    private HttpListener(int port, HttpAccess access, RequestProcessor requests) {
+    private HttpListener(int port, HttpAccessSettings access, RequestProcessor requests) {
         this.access = access;
         this.requests = requests;
         this.vertx = Vertx.vertx(new VertxOptions()
@@ -76,7 +76,7 @@ public final class HttpListener {
      * @param port 0 for any free port
      * @throws IOException if the port cannot be used
      */
-    public static HttpListener open(int port, HttpAccess access, RequestProcessor requests) throws IOException {
+    public static HttpListener open(int port, HttpAccessSettings access, RequestProcessor requests) throws IOException {
         HttpListener listener = new HttpListener(port, access, requests);
         try {
             listener.server.listen().toCompletionStage().toCompletableFuture().join();
@@ -104,7 +104,7 @@ public final class HttpListener {
     }
 
     public URI url() {
-        String host = WILDCARDS.contains(access.host()) ? HttpAccess.LOCAL.host() : access.host();
+        String host = WILDCARDS.contains(access.host()) ? HttpAccessSettings.LOCAL.host() : access.host();
         String inUrl = host.contains(":") ? "[" + host + "]" : host;
         return URI.create("http://" + inUrl + ":" + server.actualPort());
     }

@@ -29,7 +29,7 @@ final class RequestHeadValidator {
     private RequestHeadValidator() {}
 
     /** Returns the error for a request that must be rejected; empty if the request is allowed. */
-    static Optional<HttpReply> rejection(HttpServerRequest request, HttpAccess access) {
+    static Optional<HttpReply> rejection(HttpServerRequest request, HttpAccessSettings access) {
         if (request.version() == HttpVersion.HTTP_2) {
             return rejection(400, "The request line does not end with HTTP/1.1 or HTTP/1.0");
         }
@@ -65,7 +65,7 @@ final class RequestHeadValidator {
      * Returns whether a web page of another site tries to change data. Browsers do not prevent this: they send some of
      * these requests, and only hide the answer from the page.
      */
-    private static boolean isChangeByOtherSite(HttpServerRequest request, HttpAccess access) {
+    private static boolean isChangeByOtherSite(HttpServerRequest request, HttpAccessSettings access) {
         boolean isRead = READS.contains(request.method().name());
         Optional<String> origin = Optional.ofNullable(request.getHeader(HttpHeaders.ORIGIN));
         String host = request.getHeader(HttpHeaders.HOST);

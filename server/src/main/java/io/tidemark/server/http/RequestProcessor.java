@@ -93,7 +93,7 @@ public final class RequestProcessor implements AutoCloseable {
             exchange.send(page.get());
             return;
         }
-        if (EventStream.isAskedFor(request)) {
+        if (ServerSentEventStream.isAskedFor(request)) {
             stream(request, exchange);
             return;
         }
@@ -124,8 +124,9 @@ public final class RequestProcessor implements AutoCloseable {
             exchange.send(busy());
             return;
         }
-        EventStream.Server server = new EventStream.Server(this::answerForStream, large, () -> isStopping);
-        large.execute(new EventStream(request, exchange, server)::run);
+        ServerSentEventStream.Server server =
+                new ServerSentEventStream.Server(this::answerForStream, large, () -> isStopping);
+        large.execute(new ServerSentEventStream(request, exchange, server)::run);
     }
 
     private HttpReply answerForStream(HttpRequest request) {

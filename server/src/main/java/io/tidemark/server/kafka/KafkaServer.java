@@ -4,10 +4,10 @@ import io.tidemark.Tidemark;
 import io.tidemark.server.kafka.admin.Broker;
 import io.tidemark.server.kafka.admin.BrokerSettings;
 import io.tidemark.server.kafka.admin.LiveServers;
-import io.tidemark.server.kafka.group.ConsumerGroups;
+import io.tidemark.server.kafka.group.EmbeddedGroupCoordinator;
 import io.tidemark.server.kafka.network.NetworkLimits;
 import io.tidemark.server.kafka.network.NetworkThread;
-import io.tidemark.server.kafka.network.RequestRegistry;
+import io.tidemark.server.kafka.network.RequestHandlerRegistry;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -62,7 +62,7 @@ public final class KafkaServer implements AutoCloseable {
     private final ThreadPoolExecutor workers;
     private final ThreadPoolExecutor appenders;
     private final ScheduledExecutorService timer;
-    private final ConsumerGroups groups;
+    private final EmbeddedGroupCoordinator groups;
     private final List<Thread> threads;
 
     private KafkaServer(
@@ -76,8 +76,8 @@ public final class KafkaServer implements AutoCloseable {
         this.workers = new WorkerPool(MAX_WORKERS, task -> daemon(task, "kafka-worker"));
         this.appenders = new WorkerPool(MAX_APPENDS, task -> daemon(task, "kafka-append"));
         this.timer = Executors.newSingleThreadScheduledExecutor(task -> daemon(task, "kafka-timer"));
-        this.groups = new ConsumerGroups(tidemark, servers, settings, workers, timer);
-        RequestRegistry served = new RequestRegistryFactory(tidemark, servers, settings, groups, workers)
+        this.groups = new EmbeddedGroupCoordinator(tidemark, servers, settings, workers, timer);
+        RequestHandlerRegistry served = new RequestHandlerRegistryFactory(tidemark, servers, settings, groups, workers)
                 .served(timer, appenders, Clock.systemUTC());
         this.connections = new NetworkThread(served, limits, LISTENER, plaintext());
         this.threads = List.of(daemon(connections, "kafka-network"), daemon(this::accept, "kafka-accept"));
@@ -128,7 +128,7 @@ public final class KafkaServer implements AutoCloseable {
         if (settings.isAlone()) {
             return LiveServers.alone(self, start);
         }
-        return LiveServers.join(tidemark.servers(), self, start, () -> PortCheck.answers(local));
+        return LiveServers.join(tidemark.servers(), self, start, () -> KafkaPortHealthCheck.answers(local));
     }
 
     private static Thread daemon(Runnable task, String name) {

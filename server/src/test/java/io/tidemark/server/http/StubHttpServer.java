@@ -28,7 +28,7 @@ final class StubHttpServer implements AutoCloseable {
         LambdaInvokeApi invoke = new LambdaInvokeApi(List.of(function), clock, random);
         this.listener = HttpListener.open(
                 0,
-                HttpAccess.LOCAL,
+                HttpAccessSettings.LOCAL,
                 new RequestProcessor(largeCalls, invoke, new LocalApiGateway(router, clock, random)));
     }
 

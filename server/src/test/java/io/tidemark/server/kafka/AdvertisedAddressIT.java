@@ -2,7 +2,7 @@ package io.tidemark.server.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.cluster.ServerDirectory;
+import io.tidemark.cluster.ServerRegistry;
 import io.tidemark.layout.ServerItem;
 import io.tidemark.server.kafka.admin.BrokerSettings;
 import io.tidemark.simulation.StoreInterceptor;
@@ -22,7 +22,7 @@ final class AdvertisedAddressIT {
         Optional<InetSocketAddress> address = Optional.of(InetSocketAddress.createUnresolved("log.example.com", 0));
         BrokerSettings settings = new BrokerSettings(true, Duration.ofMinutes(15), Map.of(), true, address);
         try (TestServer store = new TestServer()) {
-            ServerDirectory directory = store.process().servers();
+            ServerRegistry directory = store.process().servers();
             ServerItem crashed = directory.join("old.example.com", 9092, "crashed");
 
             try (KafkaServer server = store.another(settings, StoreInterceptor.NONE);

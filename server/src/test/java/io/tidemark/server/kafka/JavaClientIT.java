@@ -3,7 +3,7 @@ package io.tidemark.server.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.produce.RecordsRequest;
+import io.tidemark.produce.ProduceRecordsRequest;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.ResultOrError;
@@ -113,9 +113,9 @@ final class JavaClientIT {
 
     private static void appendByAnotherProcess(String topic, String value) {
         NewRecord record = new NewRecord(1_000, Optional.empty(), Optional.of(Bytes.utf8(value)), List.of());
-        RecordsRequest request = new RecordsRequest(
+        ProduceRecordsRequest request = new ProduceRecordsRequest(
                 new TopicName(topic),
-                List.of(new RecordsRequest.Entry(Optional.empty(), record)),
+                List.of(new ProduceRecordsRequest.Entry(Optional.empty(), record)),
                 Optional.empty(),
                 Optional.empty());
         assertThat(server.process().produceRecords(request))

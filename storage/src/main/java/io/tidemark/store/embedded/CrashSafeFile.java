@@ -125,7 +125,7 @@ final class CrashSafeFile extends FileBaseDefault {
     }
 
     /**
-     * Returns a lock that does nothing. MVStore wants to lock its file, but {@link DataDirectory} has already locked
+     * Returns a lock that does nothing. MVStore wants to lock its file, but {@link DataDirectoryLock} has already locked
      * the whole directory.
      */
     @Override

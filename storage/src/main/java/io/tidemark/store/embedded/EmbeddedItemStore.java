@@ -134,7 +134,7 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
 
     @Override
     public ItemQueryResult query(ItemRangeQuery range) {
-        return read(stored -> ItemPageReader.read(stored, range));
+        return read(stored -> ItemRangeQueryRunner.read(stored, range));
     }
 
     @Override

@@ -40,7 +40,7 @@ public final class EmbeddedStore implements AutoCloseable {
      * @throws DataDirectoryException if another process uses the directory, if it is not writable, or if it is damaged
      */
     public static EmbeddedStore open(Path path) {
-        DataDirectory directory = DataDirectory.lock(path);
+        DataDirectoryLock directory = DataDirectoryLock.lock(path);
         try {
             LocalObjectStore objects = LocalObjectStore.open(directory.path());
             EmbeddedItemStore items = openItems(directory.path(), objects);

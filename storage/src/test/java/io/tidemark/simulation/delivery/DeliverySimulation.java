@@ -18,7 +18,7 @@ import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.simulation.run.ActorScheduler;
 import io.tidemark.simulation.run.SimulatedProcess;
 import io.tidemark.store.embedded.EmbeddedStore;
-import io.tidemark.subscription.SubscribedHeadItemStore;
+import io.tidemark.subscription.ChangeNotifyingItemStore;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.SubscribedPartition;
 import io.tidemark.topic.TopicName;
@@ -57,7 +57,7 @@ final class DeliverySimulation {
     DeliverySimulation(long seed) {
         this.random = new Random(seed);
         this.env = new TopicEnvironment(
-                new SubscribedHeadItemStore(store.items(), stream::add),
+                new ChangeNotifyingItemStore(store.items(), stream::add),
                 store.objects(),
                 2,
                 new Random(seed),
@@ -90,7 +90,7 @@ final class DeliverySimulation {
             actors.add(new DeliveryActor(process(), function, starts, random()));
         }
         actors.add(new DeliveryActor(process(), function, starts, random()));
-        actors.add(new WakeActor(process(), env.clock(), stream, starts, random()));
+        actors.add(new DeliveryStarterActor(process(), env.clock(), stream, starts, random()));
         actors.add(new SubscriptionUser(process(), function, env, random()));
         scheduler.run(actors);
         function.setBroken(false);

@@ -3,7 +3,7 @@ package io.tidemark.simulation.delivery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.delivery.DeliveredRecord;
-import io.tidemark.delivery.DeliveryTarget;
+import io.tidemark.delivery.SubscriberInvoker;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.run.SimulatedProcess;
 import io.tidemark.store.StoreUnavailableException;
@@ -60,17 +60,17 @@ final class SimulatedFunction {
      * Returns a target that calls this function from the given process. The process can crash during the call, or lose
      * the answer.
      */
-    DeliveryTarget calledBy(SimulatedProcess process) {
+    SubscriberInvoker calledBy(SimulatedProcess process) {
         return (function, records) -> {
             try {
                 return process.callOutside(new StoreCall(StoreCall.Kind.PUT_OBJECT, "function"), () -> handle(records));
             } catch (StoreUnavailableException e) {
-                return new DeliveryTarget.Answer.Unavailable("lost", e.effect() == Effect.UNKNOWN);
+                return new SubscriberInvoker.Answer.Unavailable("lost", e.effect() == Effect.UNKNOWN);
             }
         };
     }
 
-    DeliveryTarget.Answer handle(List<DeliveredRecord> records) {
+    SubscriberInvoker.Answer handle(List<DeliveredRecord> records) {
         int partition = records.get(0).source().partition();
         List<Long> offsets = records.stream().map(DeliveredRecord::sourceOffset).toList();
         assertThat(offsets).isSorted().doesNotHaveDuplicates();
@@ -80,10 +80,10 @@ final class SimulatedFunction {
         }
         history.add(new Event.Called(partition, offsets.get(0), Set.copyOf(offsets.subList(0, bad))));
         if (bad == records.size()) {
-            return new DeliveryTarget.Answer.Handled();
+            return new SubscriberInvoker.Answer.Handled();
         }
         boolean saysWhich = random.nextBoolean();
-        return new DeliveryTarget.Answer.Failed(saysWhich ? Optional.of(bad) : Optional.empty(), "bad record");
+        return new SubscriberInvoker.Answer.Failed(saysWhich ? Optional.of(bad) : Optional.empty(), "bad record");
     }
 
     private static boolean isPoison(DeliveredRecord delivered) {

@@ -2,9 +2,9 @@ package io.tidemark.simulation.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
-import io.tidemark.produce.Produced;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
@@ -89,10 +89,10 @@ final class IdempotentProducer implements Runnable {
     private void send(Queue<NewBatch> batches) {
         SimulatedProcess process = anyProcess();
         List<ProduceRequest> requests = batches.stream().map(NewBatch::request).toList();
-        List<List<ResultOrError<Produced>>> answers =
+        List<List<ResultOrError<BatchAppendResult>>> answers =
                 process.ask(log -> log.beginProduce(requests, this).get()).orElse(List.of());
-        for (List<ResultOrError<Produced>> answer : answers) {
-            if (answer.get(0) instanceof ResultOrError.Failure<Produced> failure) {
+        for (List<ResultOrError<BatchAppendResult>> answer : answers) {
+            if (answer.get(0) instanceof ResultOrError.Failure<BatchAppendResult> failure) {
                 assertThat(process.wasFaulty()).as("%s", failure).isTrue();
                 assertThat(failure.details().error())
                         .isIn(KafkaError.KAFKA_STORAGE_ERROR, KafkaError.REQUEST_TIMED_OUT);
@@ -116,7 +116,8 @@ final class IdempotentProducer implements Runnable {
         }
         Sent old = acknowledged.get(acknowledged.size() - back);
         SimulatedProcess process = anyProcess();
-        Optional<ResultOrError<Produced>> answer = process.ask(log -> TopicEnvironment.produce(log, 0, old.batch()));
+        Optional<ResultOrError<BatchAppendResult>> answer =
+                process.ask(log -> TopicEnvironment.produce(log, 0, old.batch()));
         if (process.wasFaulty()) {
             return;
         }
@@ -124,7 +125,7 @@ final class IdempotentProducer implements Runnable {
             assertThat(TopicEnvironment.value(answer.orElseThrow()).baseOffset())
                     .isEqualTo(old.offset());
         } else {
-            assertThat(((ResultOrError.Failure<Produced>) answer.orElseThrow())
+            assertThat(((ResultOrError.Failure<BatchAppendResult>) answer.orElseThrow())
                             .details()
                             .error())
                     .isEqualTo(KafkaError.OUT_OF_ORDER_SEQUENCE_NUMBER);

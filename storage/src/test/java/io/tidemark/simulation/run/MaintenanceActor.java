@@ -8,8 +8,8 @@ import io.tidemark.log.DeleteRecordsRequest;
 import io.tidemark.maintenance.MaintenanceReport;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.maintenance.MaintenanceStepName;
+import io.tidemark.partition.ParkedProducerStore;
 import io.tidemark.partition.PartitionHeadStore;
-import io.tidemark.partition.ProducerParking;
 import io.tidemark.partition.TailSealer;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.ManualClock;
@@ -82,7 +82,7 @@ record MaintenanceActor(
         try {
             PartitionHeadStore heads = new PartitionHeadStore(items);
             PartitionHead head = heads.read(partition).orElseThrow();
-            new ProducerParking(heads, process.executor(), 0).parkAll(partition, head, process.now());
+            new ParkedProducerStore(heads, process.executor(), 0).parkAll(partition, head, process.now());
             return true;
         } catch (StoreUnavailableException e) {
             return false;

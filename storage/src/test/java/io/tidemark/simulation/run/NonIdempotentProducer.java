@@ -2,7 +2,7 @@ package io.tidemark.simulation.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.produce.Produced;
+import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.RawBatchBuilder;
 import io.tidemark.simulation.TopicEnvironment;
@@ -26,9 +26,9 @@ record NonIdempotentProducer(
     }
 
     private void append(String batch, long... timestampsMs) {
-        Optional<ResultOrError<Produced>> answer =
+        Optional<ResultOrError<BatchAppendResult>> answer =
                 process.ask(log -> TopicEnvironment.produce(log, 0, RawBatchBuilder.plain(batch, timestampsMs)));
-        if (answer.isPresent() && answer.get() instanceof ResultOrError.Success<Produced> success) {
+        if (answer.isPresent() && answer.get() instanceof ResultOrError.Success<BatchAppendResult> success) {
             acknowledged(model, batch, success.value().baseOffset(), timestampsMs);
             return;
         }

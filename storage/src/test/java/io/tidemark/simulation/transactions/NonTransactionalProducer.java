@@ -2,7 +2,7 @@ package io.tidemark.simulation.transactions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.produce.Produced;
+import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.TopicEnvironment;
@@ -67,9 +67,9 @@ final class NonTransactionalProducer implements Runnable {
 
     private void appendOnce(int partition) {
         SimulatedBatchBuilder.Sent sent = batches.plain();
-        Optional<ResultOrError<Produced>> answer =
+        Optional<ResultOrError<BatchAppendResult>> answer =
                 process.ask(log -> TopicEnvironment.produce(log, partition, sent.batch()));
-        if (answer.isPresent() && answer.get() instanceof ResultOrError.Success<Produced> success) {
+        if (answer.isPresent() && answer.get() instanceof ResultOrError.Success<BatchAppendResult> success) {
             sent.acknowledged(model.partition(partition), success.value().baseOffset(), Optional.empty());
         }
     }
@@ -79,9 +79,9 @@ final class NonTransactionalProducer implements Runnable {
         SimulatedBatchBuilder.Sent sent = batches.idempotent(producer, sequence);
         nextSequence.put(partition, sequence + sent.values().size());
         for (int sends = 0; sends < MAX_SENDS; sends++) {
-            Optional<ResultOrError<Produced>> answer =
+            Optional<ResultOrError<BatchAppendResult>> answer =
                     process.ask(log -> TopicEnvironment.produce(log, partition, sent.batch()));
-            if (answer.isPresent() && answer.get() instanceof ResultOrError.Success<Produced> success) {
+            if (answer.isPresent() && answer.get() instanceof ResultOrError.Success<BatchAppendResult> success) {
                 sent.acknowledged(model.partition(partition), success.value().baseOffset(), Optional.empty());
                 if (batches.random().nextInt(4) > 0) {
                     return;

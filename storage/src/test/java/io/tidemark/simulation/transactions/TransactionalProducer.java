@@ -2,9 +2,9 @@ package io.tidemark.simulation.transactions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
-import io.tidemark.produce.Produced;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.record.CommitDeadline;
 import io.tidemark.record.KafkaError;
@@ -199,11 +199,11 @@ final class TransactionalProducer implements Runnable {
     }
 
     private boolean send(ProducerEpoch transaction, SortedMap<Integer, SimulatedBatchBuilder.Sent> unacknowledged) {
-        Map<Integer, ResultOrError<Produced>> answers = Map.of();
+        Map<Integer, ResultOrError<BatchAppendResult>> answers = Map.of();
         for (int sends = 0; sends < MAX_SENDS; sends++) {
             answers = produce(unacknowledged);
-            for (Map.Entry<Integer, ResultOrError<Produced>> answer : answers.entrySet()) {
-                if (answer.getValue() instanceof ResultOrError.Success<Produced> success) {
+            for (Map.Entry<Integer, ResultOrError<BatchAppendResult>> answer : answers.entrySet()) {
+                if (answer.getValue() instanceof ResultOrError.Success<BatchAppendResult> success) {
                     SimulatedBatchBuilder.Sent sent = unacknowledged.remove(answer.getKey());
                     sent.acknowledged(
                             model.partition(answer.getKey()),
@@ -211,7 +211,7 @@ final class TransactionalProducer implements Runnable {
                             model.coordinator().newest(transaction));
                 }
             }
-            for (ResultOrError<Produced> answer : answers.values()) {
+            for (ResultOrError<BatchAppendResult> answer : answers.values()) {
                 if (fatal(answer).isPresent()) {
                     assertFenced(transaction, answer);
                     return false;
@@ -228,14 +228,15 @@ final class TransactionalProducer implements Runnable {
      * Sends one produce request, and returns the answer for each partition. Returns an empty map if the process
      * crashed.
      */
-    private Map<Integer, ResultOrError<Produced>> produce(SortedMap<Integer, SimulatedBatchBuilder.Sent> sent) {
+    private Map<Integer, ResultOrError<BatchAppendResult>> produce(
+            SortedMap<Integer, SimulatedBatchBuilder.Sent> sent) {
         List<PartitionBatch> request = new ArrayList<>();
         sent.forEach((partition, batch) ->
                 request.add(new PartitionBatch(TopicEnvironment.partition(partition), batch.batch())));
-        Optional<List<ResultOrError<Produced>>> answers = process()
+        Optional<List<ResultOrError<BatchAppendResult>>> answers = process()
                 .ask(log -> log.produce(
                         new ProduceRequest(Optional.of(transactionalId), request, !isOlder, CommitDeadline.NONE)));
-        Map<Integer, ResultOrError<Produced>> byPartition = new TreeMap<>();
+        Map<Integer, ResultOrError<BatchAppendResult>> byPartition = new TreeMap<>();
         answers.ifPresent(success -> {
             for (int i = 0; i < success.size(); i++) {
                 byPartition.put(request.get(i).partition().partition(), success.get(i));

@@ -10,9 +10,9 @@ import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.FoundOffset;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.log.ListOffsetsRequest;
+import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
-import io.tidemark.produce.Produced;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.CompressionCodec;
@@ -55,7 +55,7 @@ final class LogWithLostRequests {
     record Entry(long offset, long timestampMs, String value) {}
 
     /** Appends one record over the unreliable connection. If {@code stamp} is present, the producer is idempotent. */
-    ResultOrError<Produced> produce(String value, long timestampMs, Optional<ProducerIdAndSequence> stamp) {
+    ResultOrError<BatchAppendResult> produce(String value, long timestampMs, Optional<ProducerIdAndSequence> stamp) {
         NewRecord record = new NewRecord(timestampMs, Optional.empty(), Optional.of(Bytes.utf8(value)), List.of());
         Bytes batch = BatchWriter.write(List.of(record), CompressionCodec.UNCOMPRESSED, stamp, false);
         return lossy.produce(new ProduceRequest(Optional.empty(), List.of(new PartitionBatch(partition, batch))))

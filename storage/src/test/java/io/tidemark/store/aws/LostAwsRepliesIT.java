@@ -2,7 +2,7 @@ package io.tidemark.store.aws;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.produce.Produced;
+import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ProducerIdAndSequence;
@@ -130,8 +130,8 @@ class LostAwsRepliesIT {
             PROXY.inject(operation -> random.nextInt(4) == 0
                     ? QUICK_FAULTS.get(random.nextInt(QUICK_FAULTS.size()))
                     : AwsConnectionFault.NONE);
-            ResultOrError<Produced> answer = produce(log, value, timestampMs, stamp);
-            if (answer instanceof ResultOrError.Success<Produced> success) {
+            ResultOrError<BatchAppendResult> answer = produce(log, value, timestampMs, stamp);
+            if (answer instanceof ResultOrError.Success<BatchAppendResult> success) {
                 acknowledged.put(value, success.value().baseOffset());
                 sequence += idempotent ? 1 : 0;
             } else if (error(answer) == KafkaError.REQUEST_TIMED_OUT) {
@@ -152,11 +152,11 @@ class LostAwsRepliesIT {
      * because Tidemark detects duplicates. Without a stamp it is sent only once, because a retry could store the record
      * twice.
      */
-    private static ResultOrError<Produced> produce(
+    private static ResultOrError<BatchAppendResult> produce(
             LogWithLostRequests log, String value, long timestampMs, Optional<ProducerIdAndSequence> stamp) {
-        ResultOrError<Produced> answer = log.produce(value, timestampMs, stamp);
+        ResultOrError<BatchAppendResult> answer = log.produce(value, timestampMs, stamp);
         for (int sends = 1;
-                stamp.isPresent() && answer instanceof ResultOrError.Failure<Produced> && sends < MAX_SENDS;
+                stamp.isPresent() && answer instanceof ResultOrError.Failure<BatchAppendResult> && sends < MAX_SENDS;
                 sends++) {
             answer = log.produce(value, timestampMs, stamp);
         }
@@ -216,9 +216,9 @@ class LostAwsRepliesIT {
         }
     }
 
-    private static long baseOffset(ResultOrError<Produced> answer) {
+    private static long baseOffset(ResultOrError<BatchAppendResult> answer) {
         assertThat(answer).isInstanceOf(ResultOrError.Success.class);
-        return ((ResultOrError.Success<Produced>) answer).value().baseOffset();
+        return ((ResultOrError.Success<BatchAppendResult>) answer).value().baseOffset();
     }
 
     private static KafkaError error(ResultOrError<?> answer) {

@@ -1,7 +1,7 @@
 package io.tidemark.server.kafka.admin;
 
 import io.tidemark.server.kafka.network.KafkaReply;
-import io.tidemark.server.kafka.network.RequestRegistry;
+import io.tidemark.server.kafka.network.RequestHandlerRegistry;
 import io.tidemark.server.kafka.network.RequestSource;
 import java.util.HashMap;
 import java.util.Map;
@@ -29,9 +29,9 @@ public final class ApiVersionsApi {
      */
     private static final int FIRST_VERSION_WITH_LEVEL_0 = 4;
 
-    private final RequestRegistry served;
+    private final RequestHandlerRegistry served;
 
-    public ApiVersionsApi(RequestRegistry served) {
+    public ApiVersionsApi(RequestHandlerRegistry served) {
         this.served = served;
     }
 

@@ -1,6 +1,6 @@
 package io.tidemark.server.kafka.admin;
 
-import io.tidemark.cluster.ServerDirectory;
+import io.tidemark.cluster.ServerRegistry;
 import io.tidemark.layout.ServerItem;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.topic.TopicId;
@@ -50,7 +50,7 @@ public final class LiveServers implements AutoCloseable {
 
     /** @param answers returns whether this server answers requests at its port */
     private record Membership(
-            ServerDirectory directory, ServerItem entry, BooleanSupplier answers, ScheduledExecutorService timer) {}
+            ServerRegistry directory, ServerItem entry, BooleanSupplier answers, ScheduledExecutorService timer) {}
 
     /** The last known heartbeat of a server, and the time when this process first saw this heartbeat. */
     private record Seen(long beats, long sinceNanos) {}
@@ -72,7 +72,7 @@ public final class LiveServers implements AutoCloseable {
     }
 
     /** Adds this server to the list in the table. A server that restarts with the same address keeps its node id. */
-    public static LiveServers join(ServerDirectory directory, Broker address, String start, BooleanSupplier answers) {
+    public static LiveServers join(ServerRegistry directory, Broker address, String start, BooleanSupplier answers) {
         ServerItem entry = directory.join(address.host(), address.port(), start);
         Broker self = new Broker(address.clusterId(), entry.nodeId(), address.host(), address.port());
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {

@@ -18,10 +18,10 @@ final class CoordinatorLogLoader implements CoordinatorLoader<CoordinatorRecord>
     private static final Logger LOG = LoggerFactory.getLogger(CoordinatorLogLoader.class);
 
     private final CoordinatorLogReader log;
-    private final Elections elections;
+    private final CoordinatorLeaderElection elections;
     private final Executor workers;
 
-    CoordinatorLogLoader(CoordinatorLogReader log, Elections elections, Executor workers) {
+    CoordinatorLogLoader(CoordinatorLogReader log, CoordinatorLeaderElection elections, Executor workers) {
         this.log = log;
         this.elections = elections;
         this.workers = workers;
@@ -54,7 +54,7 @@ final class CoordinatorLogLoader implements CoordinatorLoader<CoordinatorRecord>
         try {
             partition.checkCurrent(number);
             partition.led(number, elections.lead(partition.name()));
-            CoordinatorLoad load = new CoordinatorLoad(partition, coordinator);
+            CoordinatorLogReplay load = new CoordinatorLogReplay(partition, coordinator);
             long end = log.read(partition.name(), 0, batches -> {
                 partition.checkCurrent(number);
                 load.replay(batches);

@@ -1,9 +1,9 @@
 package io.tidemark.server.kafka.group;
 
 import io.tidemark.Tidemark;
+import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
-import io.tidemark.produce.Produced;
 import io.tidemark.producer.ProducerTransaction;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.KafkaError;
@@ -29,7 +29,7 @@ final class CoordinatorLogWriter implements PartitionWriter {
     private static final LogConfig CONFIG = new LogConfig(Map.of());
 
     private final Tidemark tidemark;
-    private final Elections elections;
+    private final CoordinatorLeaderElection elections;
 
     /** The transaction of the offset commit that the current thread passes to the coordinator. */
     private static final ThreadLocal<Transaction> CURRENT = new ThreadLocal<>();
@@ -40,7 +40,7 @@ final class CoordinatorLogWriter implements PartitionWriter {
     /** @param adds whether the server must add the partition to the transaction; older clients do it themselves */
     record Transaction(String transactionalId, boolean adds, ProducerTransaction transaction) {}
 
-    CoordinatorLogWriter(Tidemark tidemark, Elections elections) {
+    CoordinatorLogWriter(Tidemark tidemark, CoordinatorLeaderElection elections) {
         this.tidemark = tidemark;
         this.elections = elections;
     }
@@ -74,7 +74,7 @@ final class CoordinatorLogWriter implements PartitionWriter {
         CoordinatorPartition partition = elections.partition(tp.partition());
         MutableRecordBatch batch = records.batchIterator().next();
         if (batch.isControlBatch()) {
-            // The transaction marker is already in the log, so it is not appended again. See MarkerHandover.
+            // The transaction marker is already in the log, so it is not appended again. See TransactionEndNotifier.
             partition.openTransactions().remove(batch.producerId());
             return partition.written(1);
         }
@@ -83,8 +83,8 @@ final class CoordinatorLogWriter implements PartitionWriter {
                 batch.isTransactional() ? Optional.ofNullable(transactions.get(guard)) : Optional.empty();
         boolean isFirst = partition.openTransactions().isEmpty();
         boolean isNew = transaction.isPresent() && partition.openTransactions().add(batch.producerId());
-        ResultOrError<Produced> appended = append(partition, Bytes.copyOf(records.buffer()), transaction);
-        if (appended instanceof ResultOrError.Failure<Produced> refused) {
+        ResultOrError<BatchAppendResult> appended = append(partition, Bytes.copyOf(records.buffer()), transaction);
+        if (appended instanceof ResultOrError.Failure<BatchAppendResult> refused) {
             if (isNew) {
                 partition.openTransactions().remove(batch.producerId());
             }
@@ -92,13 +92,14 @@ final class CoordinatorLogWriter implements PartitionWriter {
         }
         if (isFirst) {
             // There were no open transactions before this batch. So the coordinator does not need older markers.
-            partition.markersReadTo(
-                    ((ResultOrError.Success<Produced>) appended).value().baseOffset());
+            partition.markersReadTo(((ResultOrError.Success<BatchAppendResult>) appended)
+                    .value()
+                    .baseOffset());
         }
         return partition.written(count);
     }
 
-    private ResultOrError<Produced> append(
+    private ResultOrError<BatchAppendResult> append(
             CoordinatorPartition partition, Bytes batch, Optional<Transaction> transaction) {
         return tidemark.leaderLog()
                 .append(

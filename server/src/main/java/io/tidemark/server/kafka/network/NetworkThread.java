@@ -45,7 +45,7 @@ public final class NetworkThread implements Runnable, AutoCloseable {
      */
     private static final int MAX_BYTES_WITHOUT_RECORDS = 2 << 20;
 
-    private final RequestRegistry served;
+    private final RequestHandlerRegistry served;
     private final NetworkLimits limits;
     private final Time time = Time.SYSTEM;
     private final Metrics metrics = new Metrics();
@@ -60,7 +60,7 @@ public final class NetworkThread implements Runnable, AutoCloseable {
     private long lastCheckMs;
 
     public NetworkThread(
-            RequestRegistry served, NetworkLimits limits, ListenerName listener, ChannelBuilder channelBuilder) {
+            RequestHandlerRegistry served, NetworkLimits limits, ListenerName listener, ChannelBuilder channelBuilder) {
         this.served = served;
         this.limits = limits;
         this.listener = listener;

@@ -42,7 +42,7 @@ final class PendingRequest {
      *
      * @param whenDone called on any thread when the answer is ready or has failed
      */
-    void start(RequestRegistry served, Runnable whenDone) {
+    void start(RequestHandlerRegistry served, Runnable whenDone) {
         CompletableFuture<WrittenAnswer> unused = handle(served)
                 .exceptionally(this::error)
                 .thenApply(this::write)
@@ -61,7 +61,7 @@ final class PendingRequest {
         return answer.handle((written, failure) -> null);
     }
 
-    private CompletableFuture<KafkaReply> handle(RequestRegistry served) {
+    private CompletableFuture<KafkaReply> handle(RequestHandlerRegistry served) {
         try {
             return served.handle(request, context, () -> !isReleased);
         } catch (RuntimeException | Error e) {

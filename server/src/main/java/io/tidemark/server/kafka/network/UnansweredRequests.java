@@ -24,7 +24,7 @@ final class UnansweredRequests {
      */
     static final int MAX_UNANSWERED = 32;
 
-    private final RequestRegistry served;
+    private final RequestHandlerRegistry served;
     private final Runnable whenDone;
     private final Deque<PendingRequest> started = new ArrayDeque<>();
     private final Deque<PendingRequest> waiting = new ArrayDeque<>();
@@ -33,7 +33,7 @@ final class UnansweredRequests {
     private long bytesMoved;
 
     /** @param whenDone called on any thread when the answer to a request is ready */
-    UnansweredRequests(RequestRegistry served, Runnable whenDone, long nowMs) {
+    UnansweredRequests(RequestHandlerRegistry served, Runnable whenDone, long nowMs) {
         this.served = served;
         this.whenDone = whenDone;
         this.progressMs = nowMs;

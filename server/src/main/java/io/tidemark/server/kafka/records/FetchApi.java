@@ -35,16 +35,16 @@ public final class FetchApi {
     private final Executor workers;
     private final TopicResolver topics;
     private final FetchMemoryLimiter memory = new FetchMemoryLimiter(MAX_UNSENT_BYTES);
-    private final PartitionWatch watch;
+    private final NewRecordsWatcher watch;
 
     /** @param timer runs a regular check for records that other processes have appended */
     public FetchApi(Tidemark tidemark, Executor workers, ScheduledExecutorService timer, Clock clock) {
         this.tidemark = tidemark;
         this.workers = workers;
         this.topics = new TopicResolver(tidemark.topics());
-        this.watch = new PartitionWatch(tidemark::status, clock);
+        this.watch = new NewRecordsWatcher(tidemark::status, clock);
         tidemark.onAppend(watch::changed);
-        long intervalMs = PartitionWatch.CHECK_INTERVAL.toMillis();
+        long intervalMs = NewRecordsWatcher.CHECK_INTERVAL.toMillis();
         ScheduledFuture<?> unused = timer.scheduleWithFixedDelay(
                 () -> guarded(watch::checkDuePartitions), intervalMs, intervalMs, TimeUnit.MILLISECONDS);
     }

@@ -34,7 +34,7 @@ final class PendingFetch {
     private static final Duration MEMORY_PAUSE = Duration.ofMillis(20);
 
     private final Tidemark tidemark;
-    private final PartitionWatch watch;
+    private final NewRecordsWatcher watch;
     private final FetchMemoryLimiter memory;
     private final Executor workers;
     private final FetchRequestConverter topics;
@@ -44,7 +44,7 @@ final class PendingFetch {
 
     PendingFetch(
             Tidemark tidemark,
-            PartitionWatch watch,
+            NewRecordsWatcher watch,
             FetchMemoryLimiter memory,
             Executor workers,
             FetchRequestConverter topics) {

@@ -1,8 +1,8 @@
 package io.tidemark.server.kafka.records;
 
 import io.tidemark.Tidemark;
+import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.PartitionBatch;
-import io.tidemark.produce.Produced;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.CommitDeadline;
 import io.tidemark.record.KafkaError;
@@ -116,14 +116,14 @@ public final class ProduceApi {
     private static KafkaReply reply(
             ProduceRequest request,
             Iterator<ResultOrError<PartitionBatch>> batches,
-            Iterator<ResultOrError<Produced>> produced) {
+            Iterator<ResultOrError<BatchAppendResult>> produced) {
         ProduceResponseData response = new ProduceResponseData();
         boolean hasErrors = false;
         for (TopicProduceData topic : request.data().topicData()) {
             TopicProduceResponse appended =
                     new TopicProduceResponse().setName(topic.name()).setTopicId(topic.topicId());
             for (PartitionProduceData data : topic.partitionData()) {
-                ResultOrError<Produced> answer = batches.next().then(batch -> produced.next());
+                ResultOrError<BatchAppendResult> answer = batches.next().then(batch -> produced.next());
                 hasErrors |= answer instanceof ResultOrError.Failure;
                 appended.partitionResponses().add(partition(request.version(), data.index(), answer));
             }
@@ -138,14 +138,15 @@ public final class ProduceApi {
         return KafkaReply.none();
     }
 
-    private static PartitionProduceResponse partition(short version, int partition, ResultOrError<Produced> answer) {
+    private static PartitionProduceResponse partition(
+            short version, int partition, ResultOrError<BatchAppendResult> answer) {
         PartitionProduceResponse response = new PartitionProduceResponse().setIndex(partition);
-        if (answer instanceof ResultOrError.Success<Produced> success) {
+        if (answer instanceof ResultOrError.Success<BatchAppendResult> success) {
             return response.setBaseOffset(success.value().baseOffset())
                     .setLogAppendTimeMs(success.value().logAppendTimeMs().orElse(-1L))
                     .setLogStartOffset(success.value().logStartOffset());
         }
-        KafkaErrorDetails refusal = ((ResultOrError.Failure<Produced>) answer).details();
+        KafkaErrorDetails refusal = ((ResultOrError.Failure<BatchAppendResult>) answer).details();
         return response.setErrorCode(errorCode(version, refusal.error()))
                 .setErrorMessage(refusal.message())
                 .setBaseOffset(-1)

@@ -2,8 +2,8 @@ package io.tidemark.server.kafka.records;
 
 import io.tidemark.Tidemark;
 import io.tidemark.concurrent.LruCache;
+import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.ProduceRequest;
-import io.tidemark.produce.Produced;
 import io.tidemark.record.ResultOrError;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,7 +54,7 @@ final class ProduceQueue {
      *
      * @param request returns the request; called on a worker thread, so it may read from the stores
      */
-    synchronized CompletableFuture<List<ResultOrError<Produced>>> produce(
+    synchronized CompletableFuture<List<ResultOrError<BatchAppendResult>>> produce(
             String connectionId, int sizeBytes, Supplier<ProduceRequest> request) {
         return busy.computeIfAbsent(connectionId, Connection::new).add(request, sizeBytes);
     }
@@ -69,14 +69,14 @@ final class ProduceQueue {
             this.id = id;
         }
 
-        CompletableFuture<List<ResultOrError<Produced>>> add(Supplier<ProduceRequest> request, int sizeBytes) {
+        CompletableFuture<List<ResultOrError<BatchAppendResult>>> add(Supplier<ProduceRequest> request, int sizeBytes) {
             unanswered++;
             int unansweredBefore = lastUnanswered.put(id, unanswered).orElse(1);
             if (newest.isPresent() && newest.get().isOpen()) {
                 return newest.get().add(request, sizeBytes);
             }
             RequestGroup group = new RequestGroup(Math.max(unanswered, unansweredBefore));
-            CompletableFuture<List<ResultOrError<Produced>>> answer = group.add(request, sizeBytes);
+            CompletableFuture<List<ResultOrError<BatchAppendResult>>> answer = group.add(request, sizeBytes);
             CompletableFuture<Boolean> previous =
                     newest.map(before -> before.queued).orElseGet(() -> CompletableFuture.completedFuture(true));
             newest = Optional.of(group);
@@ -108,7 +108,8 @@ final class ProduceQueue {
         private final int expectedRequests;
         private final List<Supplier<ProduceRequest>> requests = new ArrayList<>();
         private final CountDownLatch closed = new CountDownLatch(1);
-        private final CompletableFuture<List<List<ResultOrError<Produced>>>> answers = new CompletableFuture<>();
+        private final CompletableFuture<List<List<ResultOrError<BatchAppendResult>>>> answers =
+                new CompletableFuture<>();
 
         /** Completes when the batches are in the queues of their partitions. Then the next group may begin. */
         private final CompletableFuture<Boolean> queued = new CompletableFuture<>();
@@ -123,7 +124,8 @@ final class ProduceQueue {
             return closed.getCount() > 0;
         }
 
-        CompletableFuture<List<ResultOrError<Produced>>> add(Supplier<ProduceRequest> request, int requestBytes) {
+        CompletableFuture<List<ResultOrError<BatchAppendResult>>> add(
+                Supplier<ProduceRequest> request, int requestBytes) {
             int index = requests.size();
             requests.add(request);
             sizeBytes += requestBytes;
@@ -134,14 +136,14 @@ final class ProduceQueue {
         }
 
         /** Waits until this request group is full, or the time is up. Then appends its requests. */
-        List<List<ResultOrError<Produced>>> append(String connectionId) {
+        List<List<ResultOrError<BatchAppendResult>>> append(String connectionId) {
             try {
                 boolean unused = closed.await(maxWait.toNanos(), TimeUnit.NANOSECONDS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
             List<ProduceRequest> all = close().stream().map(Supplier::get).toList();
-            Supplier<List<List<ResultOrError<Produced>>>> rest = tidemark.beginProduce(all, connectionId);
+            Supplier<List<List<ResultOrError<BatchAppendResult>>>> rest = tidemark.beginProduce(all, connectionId);
             queued.complete(true);
             return rest.get();
         }

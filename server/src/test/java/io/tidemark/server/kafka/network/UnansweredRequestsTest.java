@@ -40,8 +40,8 @@ final class UnansweredRequestsTest {
     private int releasedRequests;
     private final UnansweredRequests connection = new UnansweredRequests(served(), () -> {}, 0);
 
-    private RequestRegistry served() {
-        RequestRegistry served = new RequestRegistry(Runnable::run, () -> false);
+    private RequestHandlerRegistry served() {
+        RequestHandlerRegistry served = new RequestHandlerRegistry(Runnable::run, () -> false);
         served.add(ApiKeys.PRODUCE, ProduceRequest.class, (request, context) -> start());
         served.add(ApiKeys.METADATA, MetadataRequest.class, (request, context) -> start());
         return served;
@@ -101,7 +101,7 @@ final class UnansweredRequestsTest {
     void transactionalRequestIsIgnoredIfItsClientHasClosedTheConnection() {
         List<Runnable> workers = new ArrayList<>();
         List<MetadataRequest> handled = new ArrayList<>();
-        RequestRegistry transactional = new RequestRegistry(workers::add, () -> false);
+        RequestHandlerRegistry transactional = new RequestHandlerRegistry(workers::add, () -> false);
         transactional.addTransactional(ApiKeys.METADATA, MetadataRequest.class, request -> {
             handled.add(request);
             return new MetadataResponse(new MetadataResponseData(), VERSION);

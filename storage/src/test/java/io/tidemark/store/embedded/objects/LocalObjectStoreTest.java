@@ -11,7 +11,7 @@ import io.tidemark.store.ObjectWriter;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoreUnavailableException.Kind;
 import io.tidemark.store.StoredObject;
-import io.tidemark.store.embedded.objects.RecordedFiles.Event;
+import io.tidemark.store.embedded.objects.ChangeRecordingFileOpener.Event;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,7 +26,7 @@ class LocalObjectStoreTest extends ObjectStoreContract {
     @TempDir
     Path directory;
 
-    private final RecordedFiles diskFiles = new RecordedFiles();
+    private final ChangeRecordingFileOpener diskFiles = new ChangeRecordingFileOpener();
     private LocalObjectStore store;
 
     @BeforeEach

@@ -6,9 +6,9 @@ import io.tidemark.record.Bytes;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoredObject;
 import io.tidemark.store.embedded.files.UninterruptibleFile;
-import io.tidemark.store.embedded.objects.RecordedFiles.Change;
-import io.tidemark.store.embedded.objects.RecordedFiles.Contents;
-import io.tidemark.store.embedded.objects.RecordedFiles.Event;
+import io.tidemark.store.embedded.objects.ChangeRecordingFileOpener.Change;
+import io.tidemark.store.embedded.objects.ChangeRecordingFileOpener.Contents;
+import io.tidemark.store.embedded.objects.ChangeRecordingFileOpener.Event;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -81,7 +81,7 @@ class PackedObjectsCrashTest {
             }
             Contents left = synced.copy();
             unsynced.stream()
-                    .flatMap(change -> RecordedFiles.sectors(change).stream())
+                    .flatMap(change -> ChangeRecordingFileOpener.sectors(change).stream())
                     .filter(sector -> random.nextBoolean())
                     .forEach(left::apply);
             assertContains(left, acknowledged);
@@ -89,7 +89,7 @@ class PackedObjectsCrashTest {
     }
 
     private List<Event> record() throws IOException {
-        RecordedFiles files = new RecordedFiles();
+        ChangeRecordingFileOpener files = new ChangeRecordingFileOpener();
         try (PackedObjects store = PackedObjects.open(directory.resolve("recorded"), files, SMALL_FILES)) {
             for (int call = 0; call < CALLS; call++) {
                 Map<String, Bytes> state = new HashMap<>(states.get(call));
@@ -116,7 +116,7 @@ class PackedObjectsCrashTest {
     }
 
     /** Stores an object. One call in four fails, because one of its changes or its sync fails. */
-    private boolean put(PackedObjects store, String key, Bytes content, RecordedFiles files) {
+    private boolean put(PackedObjects store, String key, Bytes content, ChangeRecordingFileOpener files) {
         int failing = random.nextInt(12);
         AtomicInteger count = new AtomicInteger();
         files.fault = event -> count.getAndIncrement() == failing;

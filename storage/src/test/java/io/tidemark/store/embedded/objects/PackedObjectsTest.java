@@ -7,8 +7,8 @@ import io.tidemark.record.Bytes;
 import io.tidemark.store.ConcurrentRunner;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoreUnavailableException.Kind;
-import io.tidemark.store.embedded.objects.RecordedFiles.Change;
-import io.tidemark.store.embedded.objects.RecordedFiles.Event;
+import io.tidemark.store.embedded.objects.ChangeRecordingFileOpener.Change;
+import io.tidemark.store.embedded.objects.ChangeRecordingFileOpener.Event;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -33,7 +33,7 @@ class PackedObjectsTest {
     @TempDir
     Path directory;
 
-    private final RecordedFiles files = new RecordedFiles();
+    private final ChangeRecordingFileOpener files = new ChangeRecordingFileOpener();
     private PackedObjects store;
 
     @BeforeEach

@@ -1,0 +1,114 @@
+package io.tidemark.functions.delivery;
+
+import io.tidemark.delivery.DeliveredRecord;
+import io.tidemark.delivery.SubscriberInvoker;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpConnectTimeoutException;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Calls functions that answer at a URL, as Lambda's runtime interface emulator does. The body of the request is the event,
+ * and the body of the answer is the result of the function. Thread-safe.
+ */
+public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoCloseable {
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+    private static final int OK = 200;
+    private static final int UNAVAILABLE = 503;
+
+    private final HttpClient http = HttpClient.newBuilder()
+            .version(HttpClient.Version.HTTP_1_1)
+            .connectTimeout(CONNECT_TIMEOUT)
+            .build();
+    private final String clusterId;
+    private final Duration timeout;
+    /** Actions that cancel the running calls, one for each call. */
+    private final Set<Runnable> cancellations = ConcurrentHashMap.newKeySet();
+
+    private volatile boolean closed;
+
+    /** @param timeout how long to wait for an answer */
+    public HttpSubscriberInvoker(String clusterId, Duration timeout) {
+        this.clusterId = clusterId;
+        this.timeout = timeout;
+    }
+
+    @Override
+    public Answer call(String function, List<DeliveredRecord> records) {
+        byte[] event = KafkaTriggerJson.event(clusterId, records).toByteArray();
+        HttpRequest request = HttpRequest.newBuilder(URI.create(function))
+                .timeout(timeout)
+                .header("Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofByteArray(event))
+                .build();
+        CompletableFuture<HttpResponse<byte[]>> call = http.sendAsync(request, HttpResponse.BodyHandlers.ofByteArray());
+        Runnable cancellation = () -> call.cancel(true);
+        cancellations.add(cancellation);
+        try {
+            if (closed) {
+                cancellation.run();
+            }
+            // The timeout of the HttpRequest ends when the headers of the answer arrive. The timeout here also includes
+            // the body of the answer.
+            return answer(call.get(timeout.toMillis(), TimeUnit.MILLISECONDS), records);
+        } catch (TimeoutException e) {
+            call.cancel(true);
+            return failed(function, new HttpTimeoutException("the answer is incomplete"));
+        } catch (InterruptedException e) {
+            call.cancel(true);
+            Thread.currentThread().interrupt();
+            return new Answer.Unavailable("the server stops", false);
+        } catch (CancellationException e) {
+            return new Answer.Unavailable("the server stops", false);
+        } catch (ExecutionException e) {
+            return failed(function, e.getCause());
+        } finally {
+            cancellations.remove(cancellation);
+        }
+    }
+
+    private Answer failed(String function, @Nullable Throwable cause) {
+        if (cause instanceof ConnectException || cause instanceof HttpConnectTimeoutException) {
+            return new Answer.Unavailable("nothing answers at " + function, false);
+        }
+        String reason = cause instanceof HttpTimeoutException
+                ? "no answer within " + timeout.toSeconds() + " seconds"
+                : "the connection ended without an answer";
+        return new Answer.Failed(Optional.empty(), reason);
+    }
+
+    /** Cancels all running calls, and rejects new ones. */
+    @Override
+    public void close() {
+        closed = true;
+        cancellations.forEach(Runnable::run);
+    }
+
+    private static Answer answer(HttpResponse<byte[]> response, List<DeliveredRecord> records) {
+        int status = response.statusCode();
+        if (status == UNAVAILABLE || status / 100 == 4) {
+            return new Answer.Unavailable("the function was not called: HTTP status " + status, false);
+        }
+        // The runtime interface emulator answers with status 200 even if the function has failed, and does not send
+        // Lambda's error header. So only the body shows the failure.
+        Optional<String> error = KafkaTriggerJson.error(response.body());
+        if (status != OK || error.isPresent()) {
+            return new Answer.Failed(Optional.empty(), error.orElse("HTTP status " + status));
+        }
+        return KafkaTriggerJson.answer(response.body(), records);
+    }
+}

@@ -1,0 +1,123 @@
+package io.tidemark.functions.delivery;
+
+import io.tidemark.delivery.DeliveredRecord;
+import io.tidemark.delivery.SubscriberInvoker;
+import io.tidemark.functions.http.Json;
+import io.tidemark.topic.SubscribedPartition;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
+import software.amazon.awssdk.core.SdkBytes;
+import software.amazon.awssdk.core.exception.SdkClientException;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.services.lambda.LambdaClient;
+import software.amazon.awssdk.services.lambda.model.InvocationType;
+import software.amazon.awssdk.services.lambda.model.InvokeRequest;
+import software.amazon.awssdk.services.lambda.model.InvokeResponse;
+import software.amazon.awssdk.services.lambda.model.LambdaException;
+
+/** Calls functions on AWS Lambda. Never repeats a call, because a slow function would then run twice. Thread-safe. */
+public final class LambdaSubscriberInvoker implements SubscriberInvoker, AutoCloseable {
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+
+    private static final Logger LOG = LoggerFactory.getLogger(LambdaSubscriberInvoker.class);
+
+    private final LambdaClient lambda;
+    private final String clusterId;
+
+    LambdaSubscriberInvoker(String clusterId) {
+        this.lambda = LambdaClient.builder()
+                .httpClientBuilder(UrlConnectionHttpClient.builder()
+                        .connectionTimeout(CONNECT_TIMEOUT)
+                        .socketTimeout(CALL_TIMEOUT))
+                .overrideConfiguration(
+                        override -> override.retryStrategy(AwsRetryStrategy.standardRetryStrategy().toBuilder()
+                                .maxAttempts(1)
+                                .build()))
+                .build();
+        this.clusterId = clusterId;
+    }
+
+    /**
+     * Creates the {@code DeliveryAccess} that Tidemark's handlers use on AWS Lambda.
+     *
+     * @param calls whether this Tidemark function calls other functions, which only {@code wake} and {@code deliver} do
+     */
+    public static DeliveryAccess access(DeliverySettings settings, boolean calls) {
+        Function<String, Optional<String>> refusal = DeliveryAccess.onlyListed(settings.allowed());
+        if (!calls) {
+            return new DeliveryAccess(
+                    refusal, settings.maxPartitions(), DeliveryAccess.NONE.target(), DeliveryAccess.NONE.start());
+        }
+        LambdaSubscriberInvoker lambda = new LambdaSubscriberInvoker(settings.clusterId());
+        return new DeliveryAccess(
+                refusal,
+                settings.maxPartitions(),
+                lambda,
+                partition -> lambda.start(settings.deliverFunction(), partition));
+    }
+
+    @Override
+    public Answer call(String function, List<DeliveredRecord> records) {
+        byte[] event = KafkaTriggerJson.event(clusterId, records).toByteArray();
+        try {
+            InvokeResponse response = lambda.invoke(InvokeRequest.builder()
+                    .functionName(function)
+                    .payload(SdkBytes.fromByteArrayUnsafe(event))
+                    .build());
+            byte[] body = response.payload().asByteArrayUnsafe();
+            if (response.functionError() != null) {
+                return new Answer.Failed(
+                        Optional.empty(), KafkaTriggerJson.error(body).orElseGet(response::functionError));
+            }
+            return KafkaTriggerJson.answer(body, records);
+        } catch (LambdaException e) {
+            // After status 500, it is unknown whether the function has started. After any other error status it has not
+            // started, for example because it is throttled or missing.
+            return new Answer.Unavailable(String.valueOf(e.getMessage()), e.statusCode() == 500);
+        } catch (SdkClientException e) {
+            return isReadTimeout(e)
+                    ? new Answer.Failed(
+                            Optional.empty(),
+                            "no answer within " + CALL_LIMIT.toMinutes() + " minutes, the longest time allowed")
+                    : new Answer.Unavailable("the connection to Lambda failed: " + e.getMessage(), true);
+        }
+    }
+
+    /**
+     * Returns whether a call failed because the function did not answer in time. This happens if the function's timeout
+     * on Lambda is longer than {@link #CALL_LIMIT}.
+     */
+    private static boolean isReadTimeout(Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof SocketTimeoutException && "Read timed out".equals(cause.getMessage())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Starts the function {@code deliver} for a partition, without waiting for its end. Errors are only logged. */
+    void start(String deliverFunction, SubscribedPartition partition) {
+        try {
+            lambda.invoke(InvokeRequest.builder()
+                    .functionName(deliverFunction)
+                    .invocationType(InvocationType.EVENT)
+                    .payload(SdkBytes.fromUtf8String(Json.text(DeliveryEvent.of(partition))))
+                    .build());
+        } catch (SdkException e) {
+            LOG.warn("a delivery could not be started, it begins in up to two minutes reason={}", e.toString());
+        }
+    }
+
+    @Override
+    public void close() {
+        lambda.close();
+    }
+}

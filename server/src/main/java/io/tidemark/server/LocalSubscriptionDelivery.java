@@ -1,0 +1,129 @@
+package io.tidemark.server;
+
+import io.tidemark.delivery.SubscriberInvoker;
+import io.tidemark.delivery.SubscriptionService;
+import io.tidemark.functions.delivery.DeliveryAccess;
+import io.tidemark.functions.delivery.HttpSubscriberInvoker;
+import io.tidemark.record.CommitDeadline;
+import io.tidemark.server.lambda.FunctionSchedule;
+import io.tidemark.server.lambda.LocalLambdaFunction;
+import io.tidemark.store.ItemStore;
+import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.subscription.ChangeNotifyingItemStore;
+import io.tidemark.topic.PartitionId;
+import io.tidemark.topic.SubscribedPartition;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Delivers records to the functions of subscriptions. The local server calls each function at an HTTP URL. When a
+ * partition changes, this class starts its delivery, as DynamoDB Streams does on AWS. Each delivery has its own thread,
+ * so a function that hangs delays no other delivery. Thread-safe.
+ *
+ * <p>If the server uses the data of a deployment on AWS, this class does nothing: the Lambda functions of the
+ * deployment deliver the records.
+ */
+final class LocalSubscriptionDelivery implements AutoCloseable {
+    /** Maximum number of partitions of all subscriptions together. Each partition needs its own thread. */
+    private static final int MAX_PARTITIONS = 1_000;
+
+    private static final Duration SCHEDULE = Duration.ofMinutes(1);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
+
+    private static final Logger LOG = LoggerFactory.getLogger(LocalSubscriptionDelivery.class);
+
+    private final boolean isActive;
+    private final HttpSubscriberInvoker target =
+            new HttpSubscriberInvoker(LocalFunctions.CLUSTER_ID, SubscriberInvoker.CALL_TIMEOUT);
+    private final ExecutorService threads = Executors.newCachedThreadPool(task -> {
+        Thread thread = new Thread(task, "tidemark-delivery");
+        thread.setDaemon(true);
+        return thread;
+    });
+
+    /** Partitions that have changed since a thread last looked for their undelivered records. */
+    private final Set<PartitionId> changed = ConcurrentHashMap.newKeySet();
+
+    private volatile Optional<SubscriptionService> subscriptions = Optional.empty();
+    private volatile Optional<FunctionSchedule> schedule = Optional.empty();
+
+    LocalSubscriptionDelivery(DataLocation location) {
+        this.isActive = location instanceof DataLocation.Directory || location instanceof DataLocation.Memory;
+    }
+
+    /** Wraps an item store, so that this object is informed when a partition changes. */
+    ItemStore watched(ItemStore items) {
+        return isActive ? new ChangeNotifyingItemStore(items, this::changed) : items;
+    }
+
+    DeliveryAccess access() {
+        return isActive
+                ? new DeliveryAccess(DeliveryAccess::refuseUnlessUrl, MAX_PARTITIONS, target, this::deliver)
+                : DeliveryAccess.NONE;
+    }
+
+    /**
+     * Starts to deliver records.
+     *
+     * @param wake is called every minute, to repeat deliveries that have failed
+     */
+    void start(SubscriptionService all, LocalLambdaFunction<?, ?> wake, RuntimeEnvironment environment) {
+        if (isActive) {
+            subscriptions = Optional.of(all);
+            schedule = Optional.of(new FunctionSchedule(wake, environment, Optional.of(SCHEDULE)));
+            run(() -> all.wakeAll(this::deliver));
+        }
+    }
+
+    private void changed(PartitionId partition) {
+        if (subscriptions.isPresent() && changed.add(partition)) {
+            run(() -> {
+                changed.remove(partition);
+                subscriptions.orElseThrow().wake(List.of(partition), this::deliver);
+            });
+        }
+    }
+
+    private void deliver(SubscribedPartition partition) {
+        CommitDeadline deadline = CommitDeadline.whileWanted(() -> !threads.isShutdown());
+        run(() -> subscriptions.orElseThrow().deliver(partition, target, deadline));
+    }
+
+    private void run(Runnable task) {
+        try {
+            threads.execute(() -> {
+                try {
+                    task.run();
+                } catch (RuntimeException e) {
+                    LOG.error("a delivery has failed, it continues in some minutes", e);
+                }
+            });
+        } catch (RejectedExecutionException e) {
+            LOG.debug("the server stops, so a delivery waits for the next start");
+        }
+    }
+
+    /** Cancels the running calls of functions, and waits until the deliveries have ended. */
+    @Override
+    public void close() {
+        schedule.ifPresent(FunctionSchedule::close);
+        threads.shutdown();
+        target.close();
+        try {
+            if (!threads.awaitTermination(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+                LOG.warn("some deliveries did not end in time");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

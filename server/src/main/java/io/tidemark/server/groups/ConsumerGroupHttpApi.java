@@ -1,0 +1,210 @@
+package io.tidemark.server.groups;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.functions.http.HttpError;
+import io.tidemark.functions.http.HttpErrorException;
+import io.tidemark.functions.http.Json;
+import io.tidemark.functions.json.ApiResource;
+import io.tidemark.functions.route.PercentEncoding;
+import io.tidemark.record.Bytes;
+import io.tidemark.server.groups.GroupReader.Lag;
+import io.tidemark.server.lambda.HttpReply;
+import io.tidemark.server.lambda.HttpRequest;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ConsumerGroupDescription;
+import org.apache.kafka.clients.admin.MemberDescription;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.errors.GroupNotEmptyException;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.UnknownMemberIdException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+
+/**
+ * Answers HTTP requests for consumer groups, with the paths and field names of Confluent's REST Proxy v3. Only the
+ * server has this API, not the Lambda functions: consumer groups need a process that runs all the time. Thread-safe.
+ */
+public final class ConsumerGroupHttpApi {
+    private static final String COLLECTION = "consumer-groups";
+
+    private final ApiResource cluster;
+    private final Admin admin;
+    private final GroupReader groups;
+
+    /** @param admin an admin client that is connected to this server */
+    public ConsumerGroupHttpApi(String clusterId, Admin admin) {
+        this.cluster = ApiResource.cluster(clusterId);
+        this.admin = admin;
+        this.groups = new GroupReader(admin);
+    }
+
+    /** Returns the answer; empty if the request does not concern consumer groups. */
+    public Optional<HttpReply> answer(HttpRequest request) {
+        String prefix = cluster.path() + "/" + COLLECTION;
+        String path = request.target().rawPath();
+        if (!path.equals(prefix) && !path.startsWith(prefix + "/")) {
+            return Optional.empty();
+        }
+        List<String> parts = new ArrayList<>();
+        for (String part : path.substring(prefix.length()).split("/", -1)) {
+            PercentEncoding.decode(part).filter(text -> !text.isEmpty()).ifPresent(parts::add);
+        }
+        try {
+            return Optional.of(HttpReply.json(200, Bytes.wrap(Json.bytes(answer(request, parts)))));
+        } catch (HttpErrorException e) {
+            return Optional.of(error(e.problem()));
+        } catch (ExecutionException e) {
+            return Optional.of(error(Optional.ofNullable(e.getCause()).orElse(e)));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return Optional.of(HttpReply.error(503, "The server stops."));
+        }
+    }
+
+    private ObjectNode answer(HttpRequest request, List<String> parts) throws ExecutionException, InterruptedException {
+        String resource = parts.size() < 2 ? "" : parts.get(1);
+        boolean resets = resource.equals("offsets:reset");
+        if (parts.size() > 2
+                || !List.of("", "consumers", "lags", "lag-summary", "offsets:reset")
+                        .contains(resource)) {
+            throw new HttpErrorException(new HttpError(40400, "There is no such resource of a consumer group."));
+        }
+        String method = resets ? "POST" : "GET";
+        if (!request.method().equals(method)) {
+            throw new HttpErrorException(new HttpError(40500, "HTTP 405 Method Not Allowed: use " + method + "."));
+        }
+        if (parts.isEmpty()) {
+            List<ObjectNode> all = new ArrayList<>();
+            List<String> ids = groups.ids();
+            Map<String, ConsumerGroupDescription> described = groups.describe(ids);
+            ids.forEach(id -> Optional.ofNullable(described.get(id)).ifPresent(group -> all.add(describe(group))));
+            return cluster.list(COLLECTION, "KafkaConsumerGroupList", Optional.empty(), all);
+        }
+        String id = parts.get(0);
+        if (resets) {
+            return offsets(id, OffsetReset.read(request.body().utf8()).apply(admin, id));
+        }
+        ConsumerGroupDescription group =
+                Optional.ofNullable(groups.describe(List.of(id)).get(id)).orElseThrow();
+        return switch (resource) {
+            case "consumers" -> consumers(group);
+            case "lags" -> lags(id, groups.lags(group));
+            case "lag-summary" -> summary(id, groups.lags(group));
+            default -> describe(group);
+        };
+    }
+
+    private ApiResource resource(String groupId) {
+        return cluster.child(COLLECTION, "consumer-group", groupId);
+    }
+
+    private ObjectNode describe(ConsumerGroupDescription group) {
+        ApiResource resource = resource(group.groupId());
+        ObjectNode json = resource.describe("KafkaConsumerGroup")
+                .put("consumer_group_id", group.groupId())
+                .put("is_simple", group.isSimpleConsumerGroup())
+                .put("partition_assignor", group.partitionAssignor())
+                .put("state", group.groupState().name())
+                .put("consumer_count", group.members().size());
+        resource.putRelated(json, "consumers");
+        resource.putRelated(json, "lags");
+        return json;
+    }
+
+    private ObjectNode consumers(ConsumerGroupDescription group) {
+        ApiResource resource = resource(group.groupId());
+        List<ObjectNode> members = new ArrayList<>();
+        for (MemberDescription member : group.members()) {
+            ObjectNode json = resource.child("consumers", "consumer", member.consumerId())
+                    .describe("KafkaConsumer")
+                    .put("consumer_group_id", group.groupId());
+            putMember(json, Optional.of(member));
+            json.put("host", member.host());
+            member.assignment().topicPartitions().stream()
+                    .sorted(Comparator.comparing(TopicPartition::toString))
+                    .forEach(partition -> json.withArray("assignments")
+                            .addObject()
+                            .put("topic_name", partition.topic())
+                            .put("partition_id", partition.partition()));
+            members.add(json);
+        }
+        return resource.list("consumers", "KafkaConsumerList", Optional.empty(), members);
+    }
+
+    private static void putMember(ObjectNode json, Optional<MemberDescription> member) {
+        json.put("consumer_id", member.map(MemberDescription::consumerId).orElse(null))
+                .put(
+                        "instance_id",
+                        member.flatMap(MemberDescription::groupInstanceId).orElse(null))
+                .put("client_id", member.map(MemberDescription::clientId).orElse(null));
+    }
+
+    private ObjectNode lags(String groupId, Collection<Lag> lags) {
+        ApiResource resource = resource(groupId);
+        List<ObjectNode> all = new ArrayList<>();
+        for (Lag lag : lags) {
+            String partition = lag.partition().topic() + "/" + lag.partition().partition();
+            ObjectNode json = resource.child("lags", "lag", partition)
+                    .describe("KafkaConsumerLag")
+                    .put("consumer_group_id", groupId)
+                    .put("topic_name", lag.partition().topic())
+                    .put("partition_id", lag.partition().partition())
+                    .put("current_offset", lag.committed())
+                    .put("log_end_offset", lag.end())
+                    .put("lag", lag.records());
+            putMember(json, lag.member());
+            all.add(json);
+        }
+        return resource.list("lags", "KafkaConsumerLagList", Optional.empty(), all);
+    }
+
+    private ObjectNode summary(String groupId, List<Lag> lags) {
+        Optional<Lag> largest = lags.stream().max(Comparator.comparing(Lag::records));
+        return resource(groupId)
+                .describe("KafkaConsumerGroupLagSummary")
+                .put("consumer_group_id", groupId)
+                .put(
+                        "max_lag_topic_name",
+                        largest.map(lag -> lag.partition().topic()).orElse(null))
+                .put(
+                        "max_lag_partition_id",
+                        largest.map(lag -> lag.partition().partition()).orElse(null))
+                .put("max_lag", largest.map(Lag::records).orElse(0L))
+                .put("total_lag", lags.stream().mapToLong(Lag::records).sum());
+    }
+
+    private ObjectNode offsets(String groupId, Map<TopicPartition, Long> offsets) {
+        List<ObjectNode> all = new ArrayList<>();
+        offsets.entrySet().stream()
+                .sorted(Comparator.comparing(entry -> entry.getKey().partition()))
+                .forEach(entry -> all.add(Json.object()
+                        .put("topic_name", entry.getKey().topic())
+                        .put("partition_id", entry.getKey().partition())
+                        .put("offset", entry.getValue())));
+        return resource(groupId).list("offsets", "KafkaConsumerGroupOffsetList", Optional.empty(), all);
+    }
+
+    private static HttpReply error(HttpError error) {
+        return HttpReply.json(error.status(), Bytes.wrap(Json.bytes(error.toJson())));
+    }
+
+    private static HttpReply error(Throwable failure) {
+        String message = String.valueOf(failure.getMessage());
+        if (failure instanceof GroupIdNotFoundException || failure instanceof UnknownTopicOrPartitionException) {
+            return HttpReply.error(404, message);
+        }
+        if (failure instanceof UnknownMemberIdException || failure instanceof GroupNotEmptyException) {
+            return HttpReply.error(409, "The group has members. Stop them first, and then reset the offsets.");
+        }
+        return failure instanceof RetriableException
+                ? HttpReply.error(503, message).with("Retry-After", "1")
+                : HttpReply.error(500, message);
+    }
+}

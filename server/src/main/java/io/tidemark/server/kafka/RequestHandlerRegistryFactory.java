@@ -1,0 +1,154 @@
+package io.tidemark.server.kafka;
+
+import io.tidemark.Tidemark;
+import io.tidemark.admin.TopicAdmin;
+import io.tidemark.server.kafka.admin.AlterConfigsApi;
+import io.tidemark.server.kafka.admin.ApiVersionsApi;
+import io.tidemark.server.kafka.admin.BrokerSettings;
+import io.tidemark.server.kafka.admin.CreatePartitionsApi;
+import io.tidemark.server.kafka.admin.CreateTopicsApi;
+import io.tidemark.server.kafka.admin.DeleteTopicsApi;
+import io.tidemark.server.kafka.admin.DescribeClusterApi;
+import io.tidemark.server.kafka.admin.DescribeConfigsApi;
+import io.tidemark.server.kafka.admin.DescribeLogDirsApi;
+import io.tidemark.server.kafka.admin.DescribeTopicPartitionsApi;
+import io.tidemark.server.kafka.admin.FindCoordinatorApi;
+import io.tidemark.server.kafka.admin.LiveServers;
+import io.tidemark.server.kafka.admin.MetadataApi;
+import io.tidemark.server.kafka.group.EmbeddedGroupCoordinator;
+import io.tidemark.server.kafka.group.GroupRequestForwarder;
+import io.tidemark.server.kafka.network.RequestHandlerRegistry;
+import io.tidemark.server.kafka.records.DeleteRecordsApi;
+import io.tidemark.server.kafka.records.DescribeProducersApi;
+import io.tidemark.server.kafka.records.FetchApi;
+import io.tidemark.server.kafka.records.ListOffsetsApi;
+import io.tidemark.server.kafka.records.OffsetForLeaderEpochApi;
+import io.tidemark.server.kafka.records.ProduceApi;
+import io.tidemark.server.kafka.transaction.AddOffsetsToTxnApi;
+import io.tidemark.server.kafka.transaction.AddPartitionsToTxnApi;
+import io.tidemark.server.kafka.transaction.DescribeTransactionsApi;
+import io.tidemark.server.kafka.transaction.EndTxnApi;
+import io.tidemark.server.kafka.transaction.InitProducerIdApi;
+import io.tidemark.server.kafka.transaction.ListTransactionsApi;
+import java.time.Clock;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import org.apache.kafka.common.errors.SecurityDisabledException;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.requests.AddOffsetsToTxnRequest;
+import org.apache.kafka.common.requests.AddPartitionsToTxnRequest;
+import org.apache.kafka.common.requests.AlterConfigsRequest;
+import org.apache.kafka.common.requests.ApiVersionsRequest;
+import org.apache.kafka.common.requests.CreatePartitionsRequest;
+import org.apache.kafka.common.requests.CreateTopicsRequest;
+import org.apache.kafka.common.requests.DeleteRecordsRequest;
+import org.apache.kafka.common.requests.DeleteTopicsRequest;
+import org.apache.kafka.common.requests.DescribeAclsRequest;
+import org.apache.kafka.common.requests.DescribeClusterRequest;
+import org.apache.kafka.common.requests.DescribeConfigsRequest;
+import org.apache.kafka.common.requests.DescribeLogDirsRequest;
+import org.apache.kafka.common.requests.DescribeProducersRequest;
+import org.apache.kafka.common.requests.DescribeTopicPartitionsRequest;
+import org.apache.kafka.common.requests.DescribeTransactionsRequest;
+import org.apache.kafka.common.requests.EndTxnRequest;
+import org.apache.kafka.common.requests.FetchRequest;
+import org.apache.kafka.common.requests.FindCoordinatorRequest;
+import org.apache.kafka.common.requests.IncrementalAlterConfigsRequest;
+import org.apache.kafka.common.requests.InitProducerIdRequest;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
+import org.apache.kafka.common.requests.ListTransactionsRequest;
+import org.apache.kafka.common.requests.MetadataRequest;
+import org.apache.kafka.common.requests.OffsetsForLeaderEpochRequest;
+import org.apache.kafka.common.requests.ProduceRequest;
+
+/** Connects each kind of request with the class that answers it. */
+record RequestHandlerRegistryFactory(
+        Tidemark tidemark,
+        LiveServers servers,
+        BrokerSettings settings,
+        EmbeddedGroupCoordinator groups,
+        Executor workers) {
+
+    /** @param timer checks regularly for appends of other processes, to wake waiting fetches */
+    RequestHandlerRegistry served(ScheduledExecutorService timer, Executor appenders, Clock clock) {
+        RequestHandlerRegistry served = new RequestHandlerRegistry(workers, servers::isSilent);
+        FetchApi fetch = new FetchApi(tidemark, workers, timer, clock);
+        served.add(ApiKeys.API_VERSIONS, ApiVersionsRequest.class, new ApiVersionsApi(served)::handle);
+        served.add(ApiKeys.PRODUCE, ProduceRequest.class, new ProduceApi(tidemark, appenders)::handle);
+        served.add(ApiKeys.FETCH, FetchRequest.class, fetch::handle);
+        addRecords(served);
+        addTopics(served);
+        addTransactions(served, fetch, clock);
+        new GroupRequestForwarder(groups, served, workers).addAll(tidemark);
+        return served;
+    }
+
+    private void addRecords(RequestHandlerRegistry served) {
+        served.addBlocking(ApiKeys.LIST_OFFSETS, ListOffsetsRequest.class, new ListOffsetsApi(tidemark)::answer);
+        served.addBlocking(
+                ApiKeys.OFFSET_FOR_LEADER_EPOCH,
+                OffsetsForLeaderEpochRequest.class,
+                new OffsetForLeaderEpochApi(tidemark)::answer);
+        served.addBlocking(ApiKeys.DELETE_RECORDS, DeleteRecordsRequest.class, new DeleteRecordsApi(tidemark)::answer);
+        served.addBlocking(
+                ApiKeys.DESCRIBE_PRODUCERS, DescribeProducersRequest.class, new DescribeProducersApi(tidemark)::answer);
+        served.addBlocking(
+                ApiKeys.DESCRIBE_LOG_DIRS, DescribeLogDirsRequest.class, new DescribeLogDirsApi(tidemark)::answer);
+    }
+
+    private void addTopics(RequestHandlerRegistry served) {
+        TopicAdmin topics = tidemark.topics();
+        AlterConfigsApi alterConfigs = new AlterConfigsApi(topics);
+        served.addBlocking(ApiKeys.METADATA, MetadataRequest.class, new MetadataApi(topics, servers, settings)::answer);
+        served.addBlocking(
+                ApiKeys.DESCRIBE_TOPIC_PARTITIONS,
+                DescribeTopicPartitionsRequest.class,
+                new DescribeTopicPartitionsApi(topics, servers)::answer);
+        served.addBlocking(ApiKeys.CREATE_TOPICS, CreateTopicsRequest.class, new CreateTopicsApi(topics)::answer);
+        served.addBlocking(ApiKeys.DELETE_TOPICS, DeleteTopicsRequest.class, new DeleteTopicsApi(topics)::answer);
+        served.addBlocking(
+                ApiKeys.CREATE_PARTITIONS, CreatePartitionsRequest.class, new CreatePartitionsApi(topics)::answer);
+        served.addBlocking(
+                ApiKeys.DESCRIBE_CONFIGS,
+                DescribeConfigsRequest.class,
+                new DescribeConfigsApi(topics, servers.self(), settings)::answer);
+        served.addBlocking(ApiKeys.ALTER_CONFIGS, AlterConfigsRequest.class, alterConfigs::answer);
+        served.addBlocking(
+                ApiKeys.INCREMENTAL_ALTER_CONFIGS, IncrementalAlterConfigsRequest.class, alterConfigs::answer);
+        served.addBlocking(
+                ApiKeys.DESCRIBE_CLUSTER, DescribeClusterRequest.class, new DescribeClusterApi(servers)::answer);
+        served.addBlocking(
+                ApiKeys.FIND_COORDINATOR,
+                FindCoordinatorRequest.class,
+                new FindCoordinatorApi(servers.self(), groups::coordinatorOf)::answer);
+        // MirrorMaker asks for ACLs, and continues without them after this answer
+        served.addBlocking(
+                ApiKeys.DESCRIBE_ACLS,
+                DescribeAclsRequest.class,
+                request -> request.getErrorResponse(new SecurityDisabledException("This server has no ACLs.")));
+    }
+
+    private void addTransactions(RequestHandlerRegistry served, FetchApi fetch, Clock clock) {
+        served.addTransactional(
+                ApiKeys.INIT_PRODUCER_ID, InitProducerIdRequest.class, new InitProducerIdApi(tidemark)::answer);
+        served.addTransactional(
+                ApiKeys.ADD_PARTITIONS_TO_TXN,
+                AddPartitionsToTxnRequest.class,
+                new AddPartitionsToTxnApi(tidemark)::answer);
+        served.limit(ApiKeys.ADD_PARTITIONS_TO_TXN, AddPartitionsToTxnApi.MAX_VERSION);
+        served.addTransactional(
+                ApiKeys.END_TXN, EndTxnRequest.class, new EndTxnApi(tidemark, fetch::transactionEnded)::answer);
+        served.addTransactional(
+                ApiKeys.ADD_OFFSETS_TO_TXN,
+                AddOffsetsToTxnRequest.class,
+                new AddOffsetsToTxnApi(tidemark, groups::partition)::answer);
+        served.addBlocking(
+                ApiKeys.LIST_TRANSACTIONS,
+                ListTransactionsRequest.class,
+                new ListTransactionsApi(tidemark, clock)::answer);
+        served.addBlocking(
+                ApiKeys.DESCRIBE_TRANSACTIONS,
+                DescribeTransactionsRequest.class,
+                new DescribeTransactionsApi(tidemark)::answer);
+    }
+}

@@ -1,0 +1,238 @@
+package io.tidemark.server.kafka.group;
+
+import io.tidemark.admin.TopicAdmin;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.server.kafka.group.EmbeddedGroupCoordinator.RunningCoordinator;
+import io.tidemark.server.kafka.network.RequestSource;
+import io.tidemark.server.kafka.records.TopicResolver;
+import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicName;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
+import org.apache.kafka.common.message.OffsetDeleteRequestData;
+import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestPartition;
+import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestTopic;
+import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestTopicCollection;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartitions;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopics;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.OffsetCommitRequest;
+import org.apache.kafka.common.requests.OffsetCommitResponse;
+import org.apache.kafka.common.requests.OffsetDeleteRequest;
+import org.apache.kafka.common.requests.OffsetDeleteResponse;
+import org.apache.kafka.common.requests.OffsetFetchRequest;
+import org.apache.kafka.common.requests.OffsetFetchResponse;
+import org.apache.kafka.common.utils.BufferSupplier;
+
+/**
+ * Answers requests that read and write the committed offsets of groups. The coordinator does not know which topics
+ * exist, so this class checks them.
+ *
+ * <p>Kafka's own implementation of these requests is in {@code kafka.server.KafkaApis}.
+ */
+final class CommittedOffsetsApi {
+    private static final int FIRST_VERSION_WITH_TOPIC_IDS = 10;
+
+    private final TopicAdmin topics;
+    private final EmbeddedGroupCoordinator groups;
+    private final UnchangedOffsetCommitFilter repeated;
+
+    CommittedOffsetsApi(TopicAdmin topics, EmbeddedGroupCoordinator groups, UnchangedOffsetCommitFilter repeated) {
+        this.topics = topics;
+        this.groups = groups;
+        this.repeated = repeated;
+    }
+
+    CompletableFuture<AbstractResponse> commit(
+            RunningCoordinator coordinator, OffsetCommitRequest request, RequestSource source) {
+        OffsetCommitResponse.Builder response =
+                OffsetCommitResponse.newBuilder(OffsetCommitResponse.useTopicIds(request.version()));
+        List<OffsetCommitRequestTopic> existing = new ArrayList<>();
+        for (OffsetCommitRequestTopic asked : request.data().topics()) {
+            List<Integer> partitions = asked.partitions().stream()
+                    .map(OffsetCommitRequestPartition::partitionIndex)
+                    .toList();
+            Optional<Topic> topic = topic(asked.name(), asked.topicId(), partitions);
+            if (topic.isEmpty()) {
+                Errors error = asked.name().isEmpty() ? Errors.UNKNOWN_TOPIC_ID : Errors.UNKNOWN_TOPIC_OR_PARTITION;
+                response.addPartitions(asked.topicId(), asked.name(), partitions, each -> each, error);
+                continue;
+            }
+            coordinator.topics().add(topic.get());
+            OffsetCommitRequestTopic valid = new OffsetCommitRequestTopic()
+                    .setName(topic.get().name().value())
+                    .setTopicId(TopicResolver.uuid(topic.get().id()));
+            for (OffsetCommitRequestPartition partition : asked.partitions()) {
+                if (topic.get().hasPartition(partition.partitionIndex())) {
+                    valid.partitions().add(partition.duplicate());
+                } else {
+                    response.addPartition(
+                            valid.topicId(),
+                            valid.name(),
+                            partition.partitionIndex(),
+                            Errors.UNKNOWN_TOPIC_OR_PARTITION);
+                }
+            }
+            if (!valid.partitions().isEmpty()) {
+                existing.add(valid);
+            }
+        }
+        if (existing.isEmpty()) {
+            return CompletableFuture.completedFuture(response.build());
+        }
+        OffsetCommitRequestData data = request.data().duplicate().setTopics(existing);
+        return repeated.answer(coordinator.service(), source.context(), data)
+                .thenCompose(answer -> answer.map(CompletableFuture::completedFuture)
+                        .orElseGet(() -> commit(coordinator, data, source)))
+                .thenApply(committed -> response.merge(committed).build());
+    }
+
+    private CompletableFuture<OffsetCommitResponseData> commit(
+            RunningCoordinator coordinator, OffsetCommitRequestData data, RequestSource source) {
+        return coordinator
+                .service()
+                .commitOffsets(source.context(), data, BufferSupplier.NO_CACHING)
+                .thenApply(committed -> {
+                    boolean isStored = committed.topics().stream()
+                            .flatMap(topic -> topic.partitions().stream())
+                            .allMatch(partition -> partition.errorCode() == Errors.NONE.code());
+                    if (isStored) {
+                        repeated.stored(data);
+                    }
+                    return committed;
+                });
+    }
+
+    /** Returns the topic with this id or, if the request contains none, with this name. */
+    private Optional<Topic> topic(String name, Uuid id, List<Integer> partitions) {
+        ResultOrError<Topic> found = id.equals(Uuid.ZERO_UUID)
+                ? TopicName.parse(name).then(valid -> topics.find(valid, partitions))
+                : topics.find(TopicResolver.id(id));
+        return found instanceof ResultOrError.Success<Topic> success ? Optional.of(success.value()) : Optional.empty();
+    }
+
+    CompletableFuture<AbstractResponse> fetch(
+            RunningCoordinator coordinator, OffsetFetchRequest request, RequestSource source) {
+        List<CompletableFuture<OffsetFetchResponseGroup>> answers = new ArrayList<>();
+        for (OffsetFetchRequestGroup group : request.groups()) {
+            answers.add(fetch(coordinator, request, group, source)
+                    .exceptionally(failure ->
+                            OffsetFetchResponse.groupError(group, Errors.forException(failure), request.version())));
+        }
+        return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+                .thenApply(done -> new OffsetFetchResponse.Builder(
+                                answers.stream().map(CompletableFuture::join).toList())
+                        .build(request.version()));
+    }
+
+    private CompletableFuture<OffsetFetchResponseGroup> fetch(
+            RunningCoordinator coordinator,
+            OffsetFetchRequest request,
+            OffsetFetchRequestGroup group,
+            RequestSource source) {
+        boolean hasIds = request.version() >= FIRST_VERSION_WITH_TOPIC_IDS;
+        List<OffsetFetchResponseTopics> unknown = new ArrayList<>();
+        OffsetFetchRequestGroup known = group.duplicate();
+        if (group.topics() != null) {
+            known.setTopics(new ArrayList<>());
+            for (OffsetFetchRequestTopics topic : group.topics()) {
+                Optional<Topic> found = topic(topic.name(), topic.topicId(), topic.partitionIndexes());
+                if (found.isEmpty() && hasIds) {
+                    unknown.add(unknown(topic));
+                    continue;
+                }
+                OffsetFetchRequestTopics named = topic.duplicate();
+                found.ifPresent(existing -> {
+                    coordinator.topics().add(existing);
+                    named.setName(existing.name().value()).setTopicId(TopicResolver.uuid(existing.id()));
+                });
+                known.topics().add(named);
+            }
+        }
+        try {
+            coordinator.markers().run(groups.state(groups.partition(group.groupId())));
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+        return coordinator
+                .service()
+                .fetchOffsets(source.context(), known, request.requireStable())
+                .thenApply(fetched -> {
+                    if (fetched.errorCode() != Errors.NONE.code()) {
+                        return fetched;
+                    }
+                    List<OffsetFetchResponseTopics> all = new ArrayList<>(fetched.topics());
+                    if (hasIds) {
+                        all.removeIf(topic -> !setId(topic));
+                    } else {
+                        all.forEach(topic -> topic.setTopicId(Uuid.ZERO_UUID));
+                    }
+                    all.addAll(unknown);
+                    return fetched.setTopics(all);
+                });
+    }
+
+    private static OffsetFetchResponseTopics unknown(OffsetFetchRequestTopics topic) {
+        return new OffsetFetchResponseTopics()
+                .setTopicId(topic.topicId())
+                .setPartitions(topic.partitionIndexes().stream()
+                        .map(partition -> new OffsetFetchResponsePartitions()
+                                .setPartitionIndex(partition)
+                                .setCommittedOffset(OffsetFetchResponse.INVALID_OFFSET)
+                                .setErrorCode(Errors.UNKNOWN_TOPIC_ID.code()))
+                        .toList());
+    }
+
+    /** Sets the topic id in the answer, if it is missing. Returns false if the topic does not exist. */
+    private boolean setId(OffsetFetchResponseTopics topic) {
+        if (topic.topicId().equals(Uuid.ZERO_UUID)) {
+            topic(topic.name(), Uuid.ZERO_UUID, List.of())
+                    .ifPresent(found -> topic.setTopicId(TopicResolver.uuid(found.id())));
+        }
+        return !topic.topicId().equals(Uuid.ZERO_UUID);
+    }
+
+    CompletableFuture<AbstractResponse> delete(
+            RunningCoordinator coordinator, OffsetDeleteRequest request, RequestSource source) {
+        OffsetDeleteResponse.Builder response = new OffsetDeleteResponse.Builder();
+        OffsetDeleteRequestTopicCollection existing = new OffsetDeleteRequestTopicCollection();
+        for (OffsetDeleteRequestTopic asked : request.data().topics()) {
+            List<Integer> partitions = asked.partitions().stream()
+                    .map(OffsetDeleteRequestPartition::partitionIndex)
+                    .toList();
+            Optional<Topic> topic = topic(asked.name(), Uuid.ZERO_UUID, partitions);
+            OffsetDeleteRequestTopic valid = new OffsetDeleteRequestTopic().setName(asked.name());
+            for (OffsetDeleteRequestPartition partition : asked.partitions()) {
+                if (topic.filter(found -> found.hasPartition(partition.partitionIndex()))
+                        .isPresent()) {
+                    valid.partitions().add(partition.duplicate());
+                } else {
+                    response.addPartition(asked.name(), partition.partitionIndex(), Errors.UNKNOWN_TOPIC_OR_PARTITION);
+                }
+            }
+            if (!valid.partitions().isEmpty()) {
+                existing.add(valid);
+            }
+        }
+        return coordinator
+                .service()
+                .deleteOffsets(
+                        source.context(),
+                        new OffsetDeleteRequestData()
+                                .setGroupId(request.data().groupId())
+                                .setTopics(existing),
+                        BufferSupplier.NO_CACHING)
+                .thenApply(deleted -> response.merge(deleted).build());
+    }
+}

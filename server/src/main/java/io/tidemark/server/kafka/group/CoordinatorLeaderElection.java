@@ -1,0 +1,222 @@
+package io.tidemark.server.kafka.group;
+
+import io.tidemark.Tidemark;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.server.kafka.admin.Broker;
+import io.tidemark.server.kafka.admin.LiveServers;
+import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicPartition;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
+import org.apache.kafka.coordinator.group.GroupCoordinator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides which partitions of {@code __consumer_offsets} this server leads. The leader of a partition coordinates the
+ * consumer groups that are stored in it. A server remains the leader of its partitions until it stops. Thread-safe.
+ */
+final class CoordinatorLeaderElection {
+    private static final Duration FIRST_RETRY = Duration.ofSeconds(1);
+    private static final int MAX_RETRY_DOUBLINGS = 6;
+
+    private static final Logger LOG = LoggerFactory.getLogger(CoordinatorLeaderElection.class);
+
+    private final Tidemark tidemark;
+    private final LiveServers servers;
+    private final ScheduledExecutorService timer;
+    private final Map<Integer, CoordinatorPartition> partitions = new ConcurrentHashMap<>();
+    private final Map<Integer, Integer> failures = new ConcurrentHashMap<>();
+    private final AtomicInteger epochs = new AtomicInteger();
+
+    /** The partitions that this server leads, or is loading because it was chosen as their leader. */
+    private final Set<Integer> elected = ConcurrentHashMap.newKeySet();
+
+    private volatile List<Optional<Lead>> leaders = List.of();
+    private volatile Optional<GroupCoordinator> coordinator = Optional.empty();
+    private volatile Optional<CoordinatorTopicUpdater> topics = Optional.empty();
+
+    /**
+     * Fencing token that identifies the leader of a partition. The partition's head contains this value as a text, in
+     * the field {@code lead}.
+     *
+     * @param start identifies the server process; a restarted server has a new value
+     * @param election a number that this server process uses only once
+     */
+    private record Lead(int nodeId, String start, int election) {
+        static Lead parse(String value) {
+            String[] parts = value.split("/", 3);
+            return new Lead(Integer.parseInt(parts[0]), parts[1], Integer.parseInt(parts[2]));
+        }
+
+        @Override
+        public String toString() {
+            return nodeId + "/" + start + "/" + election;
+        }
+    }
+
+    CoordinatorLeaderElection(Tidemark tidemark, LiveServers servers, ScheduledExecutorService timer) {
+        this.tidemark = tidemark;
+        this.servers = servers;
+        this.timer = timer;
+    }
+
+    /** Sets the coordinator that loads partitions. Must be called before the first election. */
+    void start(GroupCoordinator newCoordinator, CoordinatorTopicUpdater newTopics) {
+        coordinator = Optional.of(newCoordinator);
+        topics = Optional.of(newTopics);
+    }
+
+    CoordinatorPartition partition(int number) {
+        return partitions.computeIfAbsent(number, CoordinatorPartition::new);
+    }
+
+    /** Returns the partitions whose groups this server coordinates now. */
+    List<CoordinatorPartition> loaded() {
+        return partitions.values().stream()
+                .filter(CoordinatorPartition::isLoaded)
+                .toList();
+    }
+
+    /** Returns whether this server leads the partition, or is loading it because it was chosen as the leader. */
+    boolean isElected(CoordinatorPartition partition) {
+        return elected.contains(partition.number());
+    }
+
+    /**
+     * Returns the server that leads a partition. Returns empty if there is no live leader, or if the leader is still
+     * loading the groups. Clients then ask again later. If they knew a leader that is still loading, their asynchronous
+     * commits would fail.
+     */
+    Optional<Broker> leader(int partition) {
+        if (elected.contains(partition)) {
+            return partition(partition).isLoaded() ? Optional.of(servers.self()) : Optional.empty();
+        }
+        List<Optional<Lead>> current = leaders;
+        return partition < current.size()
+                ? current.get(partition)
+                        .filter(lead -> servers.isLive(lead.start()))
+                        .flatMap(lead -> servers.all().stream()
+                                .filter(server -> server.id() == lead.nodeId())
+                                .findFirst())
+                : Optional.empty();
+    }
+
+    /**
+     * Makes this server the leader of the partitions that are assigned to it and have no live leader. Gives up the
+     * partitions that another server leads now.
+     */
+    synchronized void balance(Topic topic) {
+        if (servers.hasOthers()) {
+            leaders = leaders(topic);
+        }
+        for (int partition = 0; partition < topic.partitionCount(); partition++) {
+            Optional<Lead> other = servers.hasOthers() ? liveOther(leaders.get(partition)) : Optional.empty();
+            boolean isChosen = servers.leader(topic.id(), partition).equals(servers.self());
+            if (other.isPresent() && elected.contains(partition)) {
+                resign(partition(partition));
+            } else if (other.isEmpty() && isChosen && !elected.contains(partition)) {
+                elect(partition);
+            }
+        }
+    }
+
+    private List<Optional<Lead>> leaders(Topic topic) {
+        return tidemark.leaderLog().leaders(topic).stream()
+                .map(lead -> lead.map(Lead::parse))
+                .toList();
+    }
+
+    private Optional<Lead> liveOther(Optional<Lead> lead) {
+        return lead.filter(leader -> !leader.start().equals(servers.start()) && servers.isLive(leader.start()));
+    }
+
+    private void elect(int partition) {
+        elected.add(partition);
+        coordinator.orElseThrow().onElection(partition, epochs.incrementAndGet());
+    }
+
+    /** Gives up the leadership of a partition. Its groups get the error NOT_COORDINATOR from now on. */
+    void resign(CoordinatorPartition partition) {
+        elected.remove(partition.number());
+        partition.markUnloaded();
+        coordinator.orElseThrow().onResignation(partition.number(), OptionalInt.of(epochs.incrementAndGet()));
+    }
+
+    /**
+     * Gives up all partitions. The next call of {@link #balance} takes back those that no other server leads by then.
+     */
+    void resignAll() {
+        elected.forEach(partition -> resign(partition(partition)));
+    }
+
+    /** Makes the coordinator load the partition again, because its state in memory may be wrong. */
+    void reload(CoordinatorPartition partition, Throwable reason) {
+        LOG.warn("groups are loaded again, partition={}", partition.number(), reason);
+        resign(partition);
+        elect(partition.number());
+    }
+
+    /**
+     * Makes this server the leader of the partition, by writing a new fencing token into the partition's head item.
+     * Appends that were sent earlier contain the old value. So they are rejected, even if this server has sent them.
+     *
+     * @return the new fencing token
+     */
+    String lead(TopicPartition partition) {
+        Topic topic = value(tidemark.topics().describe(partition.topic()));
+        Optional<Lead> before = leaders(topic).get(partition.partition());
+        if (liveOther(before).isPresent()) {
+            throw new NotLeaderOrFollowerException("another server leads the partition: " + before);
+        }
+        String next = new Lead(servers.self().id(), servers.start(), epochs.incrementAndGet()).toString();
+        value(tidemark.leaderLog().lead(partition, before.map(Lead::toString), next));
+        return next;
+    }
+
+    private static <T> T value(ResultOrError<T> answer) {
+        if (answer instanceof ResultOrError.Failure<T> refused) {
+            throw new NotLeaderOrFollowerException(refused.details().message());
+        }
+        return ((ResultOrError.Success<T>) answer).value();
+    }
+
+    /**
+     * Called when the coordinator has read all records of a partition. Tells the coordinator which topics exist.
+     * Otherwise, it would take their partitions away from the group members, and give them back a moment later.
+     */
+    void loaded(CoordinatorPartition partition) {
+        topics.ifPresent(CoordinatorTopicUpdater::refresh);
+        failures.remove(partition.number());
+    }
+
+    /** Called when a partition could not be loaded. Repeats the load after 1 s, 2 s, 4 s, up to about a minute. */
+    void loadFailed(CoordinatorPartition partition, Throwable reason) {
+        int before = failures.merge(partition.number(), 1, Integer::sum) - 1;
+        long pauseMs = FIRST_RETRY.toMillis() << Math.min(before, MAX_RETRY_DOUBLINGS);
+        LOG.warn("groups could not be loaded, partition={} retryMs={}", partition.number(), pauseMs, reason);
+        try {
+            // Until the retry, the partition stays in the set "elected", so that nothing else loads it.
+            ScheduledFuture<?> unused = timer.schedule(() -> retry(partition.number()), pauseMs, TimeUnit.MILLISECONDS);
+        } catch (RejectedExecutionException e) {
+            LOG.debug("the server stops", e);
+        }
+    }
+
+    private synchronized void retry(int partition) {
+        if (elected.contains(partition)) {
+            elect(partition);
+        }
+    }
+}

@@ -1,0 +1,231 @@
+package io.tidemark.server.kafka.group;
+
+import com.yammer.metrics.core.MetricsRegistry;
+import io.tidemark.Tidemark;
+import io.tidemark.admin.NewTopic;
+import io.tidemark.record.KafkaError;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.server.kafka.admin.Broker;
+import io.tidemark.server.kafka.admin.BrokerSettings;
+import io.tidemark.server.kafka.admin.LiveServers;
+import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicPartition;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
+import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.coordinator.group.GroupConfigManager;
+import org.apache.kafka.coordinator.group.GroupCoordinator;
+import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
+import org.apache.kafka.coordinator.group.GroupCoordinatorService;
+import org.apache.kafka.coordinator.group.metrics.GroupCoordinatorMetrics;
+import org.apache.kafka.coordinator.group.metrics.GroupCoordinatorRuntimeMetrics;
+import org.apache.kafka.coordinator.group.modern.share.ShareGroupConfig;
+import org.apache.kafka.server.share.persister.NoOpStatePersister;
+import org.apache.kafka.server.util.timer.SystemTimer;
+import org.apache.kafka.server.util.timer.SystemTimerReaper;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The consumer groups of this server: Kafka's group coordinator, which keeps its state in the internal topic
+ * {@code __consumer_offsets}. It starts when this topic exists, or with the first request that concerns groups.
+ * Thread-safe.
+ */
+public final class EmbeddedGroupCoordinator implements AutoCloseable {
+    /** How often the server looks for partitions of {@code __consumer_offsets} without a leader. */
+    private static final Duration LOOK = Duration.ofSeconds(1);
+
+    /** How often the coordinator gets the list of topics, while clients use groups. */
+    private static final Duration TOPICS = Duration.ofSeconds(2);
+
+    /**
+     * How often the coordinator gets new transaction markers. It also gets them before each request that reads offsets.
+     */
+    private static final Duration MARKERS = Duration.ofSeconds(10);
+
+    private static final Logger LOG = LoggerFactory.getLogger(EmbeddedGroupCoordinator.class);
+
+    private final Tidemark tidemark;
+    private final LiveServers servers;
+    private final BrokerSettings settings;
+    private final GroupCoordinatorConfig config;
+    private final Executor workers;
+    private final CoordinatorLeaderElection elections;
+    private final CoordinatorLogReader log;
+    private final CoordinatorLogWriter writer;
+    private volatile boolean hasTopic;
+    private volatile boolean hasLooked;
+
+    // guarded by this object
+    private Optional<RunningCoordinator> running = Optional.empty();
+    private boolean isClosed;
+
+    /** The coordinator, and what it needs while it runs. */
+    record RunningCoordinator(
+            GroupCoordinator service, TransactionEndNotifier markers, CoordinatorTopicUpdater topics) {}
+
+    public EmbeddedGroupCoordinator(
+            Tidemark tidemark,
+            LiveServers servers,
+            BrokerSettings settings,
+            Executor workers,
+            ScheduledExecutorService timer) {
+        this.tidemark = tidemark;
+        this.servers = servers;
+        this.settings = settings;
+        this.config = CoordinatorSettings.with(settings.groups());
+        this.workers = workers;
+        this.elections = new CoordinatorLeaderElection(tidemark, servers, timer);
+        this.log = new CoordinatorLogReader(tidemark);
+        this.writer = new CoordinatorLogWriter(tidemark, elections);
+        if (settings.hasGroups()) {
+            servers.whenSilent(elections::resignAll);
+            repeat(timer, LOOK, this::lead);
+            repeat(
+                    timer,
+                    TOPICS,
+                    () -> current().ifPresent(each -> each.topics().refreshIfUsed()));
+            repeat(
+                    timer,
+                    MARKERS,
+                    () -> current().ifPresent(each -> elections.loaded().forEach(each.markers()::runIfLoaded)));
+        }
+    }
+
+    private void repeat(ScheduledExecutorService timer, Duration interval, Runnable action) {
+        Runnable guarded = () -> {
+            try {
+                action.run();
+            } catch (RuntimeException e) {
+                LOG.warn("the group coordinator could not be updated", e);
+            }
+        };
+        ScheduledFuture<?> unused = timer.scheduleWithFixedDelay(
+                () -> workers.execute(guarded), 0, interval.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private synchronized Optional<RunningCoordinator> current() {
+        return running;
+    }
+
+    /**
+     * Makes this server the leader of {@code __consumer_offsets} partitions that have none. A server that does not
+     * share its stores does this only once, for all partitions.
+     */
+    private void lead() {
+        if (!hasLooked || servers.hasOthers()) {
+            tidemark.topics().find(CoordinatorPartition.TOPIC, List.of()).map(this::lead);
+            hasLooked = true;
+        }
+    }
+
+    private boolean lead(Topic topic) {
+        RunningCoordinator unused = coordinator();
+        elections.balance(topic);
+        hasTopic = true;
+        return true;
+    }
+
+    /** Returns the coordinator. Starts it if it does not run yet. */
+    synchronized RunningCoordinator coordinator() {
+        if (isClosed || !settings.hasGroups()) {
+            throw new CoordinatorNotAvailableException(
+                    "This server has no consumer groups. Start it with --advertise to share those of the table.");
+        }
+        if (running.isEmpty()) {
+            ResultOrError<Topic> topic = tidemark.topics().describe(CoordinatorPartition.TOPIC);
+            int partitions = topic instanceof ResultOrError.Success<Topic> success
+                    ? success.value().partitionCount()
+                    : config.offsetsTopicPartitions();
+            GroupCoordinator service = create();
+            CoordinatorTopicUpdater topics = new CoordinatorTopicUpdater(tidemark.topics(), service);
+            elections.start(service, topics);
+            service.startup(() -> partitions);
+            running = Optional.of(
+                    new RunningCoordinator(service, new TransactionEndNotifier(log, service, elections), topics));
+        }
+        return running.get();
+    }
+
+    private GroupCoordinator create() {
+        return new GroupCoordinatorService.Builder(servers.self().id(), config)
+                .withTime(Time.SYSTEM)
+                .withTimer(new SystemTimerReaper("group-coordinator-reaper", new SystemTimer("group-coordinator")))
+                .withLoader(new CoordinatorLogLoader(log, elections, workers))
+                .withWriter(writer)
+                .withCoordinatorRuntimeMetrics(new GroupCoordinatorRuntimeMetrics(new Metrics()))
+                .withGroupCoordinatorMetrics(new GroupCoordinatorMetrics(new MetricsRegistry(), new Metrics()))
+                .withGroupConfigManager(new GroupConfigManager(Map.of(), config, ShareGroupConfig.fromProps(Map.of())))
+                .withPersister(new NoOpStatePersister())
+                .withAuthorizerPlugin(Optional.empty())
+                .withPartitionMetadataClient(new ShareGroupClientStub())
+                .build();
+    }
+
+    /**
+     * Returns the partition of {@code __consumer_offsets} that stores the group. Creates the topic if there are no groups
+     * yet.
+     */
+    public TopicPartition partition(String groupId) {
+        RunningCoordinator current = coordinator();
+        if (!hasTopic) {
+            createTopic();
+        }
+        return new TopicPartition(CoordinatorPartition.TOPIC, current.service().partitionFor(groupId));
+    }
+
+    private void createTopic() {
+        NewTopic wanted = new NewTopic(
+                CoordinatorPartition.TOPIC.value(),
+                Optional.of(config.offsetsTopicPartitions()),
+                Map.of("cleanup.policy", "compact", "segment.ms", "3600000"));
+        ResultOrError<Topic> created = tidemark.topics().createInternal(wanted);
+        boolean isTaken = created instanceof ResultOrError.Failure<Topic> refused
+                && refused.details().error() == KafkaError.TOPIC_ALREADY_EXISTS;
+        if (isTaken) {
+            created = tidemark.topics().describe(CoordinatorPartition.TOPIC);
+        }
+        if (created instanceof ResultOrError.Failure<Topic> refused) {
+            throw new CoordinatorNotAvailableException(refused.details().message());
+        }
+        created.map(this::lead);
+    }
+
+    /** Returns the server that coordinates a group; empty if it is dead and no other server has taken over yet. */
+    public Optional<Broker> coordinatorOf(String groupId) {
+        return elections.leader(partition(groupId).partition());
+    }
+
+    /** Returns whether other servers may have taken over the groups, so that this one must not answer for them. */
+    boolean isSilent() {
+        return servers.isSilent();
+    }
+
+    CoordinatorLogWriter writer() {
+        return writer;
+    }
+
+    CoordinatorPartition state(TopicPartition partition) {
+        return elections.partition(partition.partition());
+    }
+
+    /** Ends the coordinator. Members of groups notice nothing if a server starts again within their session timeout. */
+    @Override
+    public void close() {
+        Optional<RunningCoordinator> ended;
+        synchronized (this) {
+            isClosed = true;
+            ended = running;
+            running = Optional.empty();
+        }
+        ended.ifPresent(each -> each.service().shutdown());
+    }
+}

@@ -1,0 +1,191 @@
+package io.tidemark.server.kafka.group;
+
+import io.tidemark.Tidemark;
+import io.tidemark.admin.TopicAdmin;
+import io.tidemark.server.kafka.group.EmbeddedGroupCoordinator.RunningCoordinator;
+import io.tidemark.server.kafka.network.KafkaReply;
+import io.tidemark.server.kafka.network.RequestHandlerRegistry;
+import io.tidemark.server.kafka.network.RequestSource;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.apache.kafka.common.errors.NotCoordinatorException;
+import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
+import org.apache.kafka.common.message.DeleteGroupsResponseData;
+import org.apache.kafka.common.message.DescribeGroupsResponseData;
+import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.ConsumerGroupDescribeRequest;
+import org.apache.kafka.common.requests.ConsumerGroupDescribeResponse;
+import org.apache.kafka.common.requests.ConsumerGroupHeartbeatRequest;
+import org.apache.kafka.common.requests.ConsumerGroupHeartbeatResponse;
+import org.apache.kafka.common.requests.DeleteGroupsRequest;
+import org.apache.kafka.common.requests.DeleteGroupsResponse;
+import org.apache.kafka.common.requests.DescribeGroupsRequest;
+import org.apache.kafka.common.requests.DescribeGroupsResponse;
+import org.apache.kafka.common.requests.HeartbeatRequest;
+import org.apache.kafka.common.requests.HeartbeatResponse;
+import org.apache.kafka.common.requests.JoinGroupRequest;
+import org.apache.kafka.common.requests.JoinGroupResponse;
+import org.apache.kafka.common.requests.LeaveGroupRequest;
+import org.apache.kafka.common.requests.LeaveGroupResponse;
+import org.apache.kafka.common.requests.ListGroupsRequest;
+import org.apache.kafka.common.requests.ListGroupsResponse;
+import org.apache.kafka.common.requests.OffsetCommitRequest;
+import org.apache.kafka.common.requests.OffsetDeleteRequest;
+import org.apache.kafka.common.requests.OffsetFetchRequest;
+import org.apache.kafka.common.requests.StreamsGroupDescribeRequest;
+import org.apache.kafka.common.requests.StreamsGroupDescribeResponse;
+import org.apache.kafka.common.requests.StreamsGroupHeartbeatRequest;
+import org.apache.kafka.common.requests.SyncGroupRequest;
+import org.apache.kafka.common.requests.SyncGroupResponse;
+import org.apache.kafka.common.requests.TxnOffsetCommitRequest;
+import org.apache.kafka.common.utils.BufferSupplier;
+
+/** Passes the requests that concern consumer groups to Kafka's group coordinator. */
+public final class GroupRequestForwarder {
+    private final EmbeddedGroupCoordinator groups;
+    private final RequestHandlerRegistry served;
+    private final Executor workers;
+    private final UnchangedOffsetCommitFilter repeated = new UnchangedOffsetCommitFilter();
+
+    public GroupRequestForwarder(EmbeddedGroupCoordinator groups, RequestHandlerRegistry served, Executor workers) {
+        this.groups = groups;
+        this.served = served;
+        this.workers = workers;
+    }
+
+    /** Starts to answer a request. Runs on a worker thread, so it may wait for the stores. */
+    @FunctionalInterface
+    private interface Call<R extends AbstractRequest> {
+        CompletableFuture<? extends AbstractResponse> start(
+                RunningCoordinator coordinator, R request, RequestSource source);
+    }
+
+    private <R extends AbstractRequest> void add(ApiKeys api, Class<R> type, Call<R> call) {
+        served.add(
+                api,
+                type,
+                (request, source) -> CompletableFuture.supplyAsync(groups::coordinator, workers)
+                        .thenComposeAsync(
+                                coordinator -> {
+                                    coordinator.topics().use();
+                                    return call.start(coordinator, request, source);
+                                },
+                                workers)
+                        .thenApply(this::reply));
+    }
+
+    private KafkaReply reply(AbstractResponse response) {
+        if (groups.isSilent()) {
+            throw new NotCoordinatorException("Another server may coordinate this group now.");
+        }
+        return KafkaReply.of(response);
+    }
+
+    /** Registers the handlers of all requests that concern groups, except for FindCoordinator. */
+    public void addAll(Tidemark tidemark) {
+        addMembership(tidemark.topics());
+        addAdministration();
+        CommittedOffsetsApi offsets = new CommittedOffsetsApi(tidemark.topics(), groups, repeated);
+        add(ApiKeys.OFFSET_COMMIT, OffsetCommitRequest.class, offsets::commit);
+        add(ApiKeys.OFFSET_FETCH, OffsetFetchRequest.class, offsets::fetch);
+        add(ApiKeys.OFFSET_DELETE, OffsetDeleteRequest.class, offsets::delete);
+        add(ApiKeys.TXN_OFFSET_COMMIT, TxnOffsetCommitRequest.class, new TxnOffsetCommitApi(tidemark, groups)::commit);
+    }
+
+    private void addMembership(TopicAdmin topics) {
+        add(
+                ApiKeys.JOIN_GROUP,
+                JoinGroupRequest.class,
+                (coordinator, request, source) -> coordinator
+                        .service()
+                        .joinGroup(source.context(), request.data(), BufferSupplier.NO_CACHING)
+                        .thenApply(data -> new JoinGroupResponse(data, request.version())));
+        add(ApiKeys.SYNC_GROUP, SyncGroupRequest.class, (coordinator, request, source) -> {
+            if (!request.areMandatoryProtocolTypeAndNamePresent()) {
+                throw Errors.INCONSISTENT_GROUP_PROTOCOL.exception();
+            }
+            return coordinator
+                    .service()
+                    .syncGroup(source.context(), request.data(), BufferSupplier.NO_CACHING)
+                    .thenApply(SyncGroupResponse::new);
+        });
+        add(
+                ApiKeys.HEARTBEAT,
+                HeartbeatRequest.class,
+                (coordinator, request, source) -> coordinator
+                        .service()
+                        .heartbeat(source.context(), request.data())
+                        .thenApply(HeartbeatResponse::new));
+        add(
+                ApiKeys.LEAVE_GROUP,
+                LeaveGroupRequest.class,
+                (coordinator, request, source) -> coordinator
+                        .service()
+                        .leaveGroup(source.context(), request.normalizedData())
+                        .thenApply(data -> new LeaveGroupResponse(data, request.version())));
+        add(ApiKeys.CONSUMER_GROUP_HEARTBEAT, ConsumerGroupHeartbeatRequest.class, (coordinator, request, source) -> {
+            repeated.heartbeat(request.data().memberId());
+            if (request.data().memberEpoch() == 0) {
+                // The new member may ask for a topic that was just created. The coordinator must know this topic.
+                coordinator.topics().refresh();
+            }
+            return coordinator
+                    .service()
+                    .consumerGroupHeartbeat(source.context(), request.data())
+                    .thenApply(ConsumerGroupHeartbeatResponse::new);
+        });
+        add(
+                ApiKeys.STREAMS_GROUP_HEARTBEAT,
+                StreamsGroupHeartbeatRequest.class,
+                new StreamsGroupHeartbeatApi(topics, workers)::answer);
+    }
+
+    private void addAdministration() {
+        add(
+                ApiKeys.LIST_GROUPS,
+                ListGroupsRequest.class,
+                (coordinator, request, source) -> coordinator
+                        .service()
+                        .listGroups(source.context(), request.data())
+                        .thenApply(ListGroupsResponse::new));
+        add(
+                ApiKeys.DESCRIBE_GROUPS,
+                DescribeGroupsRequest.class,
+                (coordinator, request, source) -> coordinator
+                        .service()
+                        .describeGroups(source.context(), request.data().groups())
+                        .thenApply(described ->
+                                new DescribeGroupsResponse(new DescribeGroupsResponseData().setGroups(described))));
+        add(
+                ApiKeys.DELETE_GROUPS,
+                DeleteGroupsRequest.class,
+                (coordinator, request, source) -> coordinator
+                        .service()
+                        .deleteGroups(
+                                source.context(),
+                                request.data().groupsNames().stream().distinct().toList(),
+                                BufferSupplier.NO_CACHING)
+                        .thenApply(results ->
+                                new DeleteGroupsResponse(new DeleteGroupsResponseData().setResults(results))));
+        add(
+                ApiKeys.CONSUMER_GROUP_DESCRIBE,
+                ConsumerGroupDescribeRequest.class,
+                (coordinator, request, source) -> coordinator
+                        .service()
+                        .consumerGroupDescribe(source.context(), request.data().groupIds())
+                        .thenApply(described -> new ConsumerGroupDescribeResponse(
+                                new ConsumerGroupDescribeResponseData().setGroups(described))));
+        add(
+                ApiKeys.STREAMS_GROUP_DESCRIBE,
+                StreamsGroupDescribeRequest.class,
+                (coordinator, request, source) -> coordinator
+                        .service()
+                        .streamsGroupDescribe(source.context(), request.data().groupIds())
+                        .thenApply(described -> new StreamsGroupDescribeResponse(
+                                new StreamsGroupDescribeResponseData().setGroups(described))));
+    }
+}

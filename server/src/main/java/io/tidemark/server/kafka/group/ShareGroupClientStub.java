@@ -1,0 +1,20 @@
+package io.tidemark.server.kafka.group;
+
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.server.util.PartitionMetadataClient;
+
+/** Placeholder for a client that Kafka's coordinator uses only for share groups. The server does not have them. */
+final class ShareGroupClientStub implements PartitionMetadataClient {
+    @Override
+    public Map<TopicPartition, CompletableFuture<OffsetResponse>> listLatestOffsets(Set<TopicPartition> partitions) {
+        throw new UnsupportedOperationException("there are no share groups");
+    }
+
+    @Override
+    public void close() {
+        // There is nothing to close.
+    }
+}

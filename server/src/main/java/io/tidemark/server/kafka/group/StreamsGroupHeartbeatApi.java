@@ -1,0 +1,104 @@
+package io.tidemark.server.kafka.group;
+
+import io.tidemark.admin.NewTopic;
+import io.tidemark.admin.TopicAdmin;
+import io.tidemark.record.KafkaError;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.server.kafka.group.EmbeddedGroupCoordinator.RunningCoordinator;
+import io.tidemark.server.kafka.network.RequestSource;
+import io.tidemark.topic.Topic;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
+import org.apache.kafka.common.errors.StreamsInvalidTopologyException;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Subtopology;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TopicInfo;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.StreamsGroupHeartbeatRequest;
+import org.apache.kafka.common.requests.StreamsGroupHeartbeatResponse;
+
+/**
+ * Answers StreamsGroupHeartbeat requests (KIP-1071). Creates the internal topics of the Kafka Streams application.
+ *
+ * <p>Kafka's own implementation of this request is in {@code kafka.server.KafkaApis}.
+ */
+final class StreamsGroupHeartbeatApi {
+    private final TopicAdmin topics;
+    private final Executor workers;
+
+    StreamsGroupHeartbeatApi(TopicAdmin topics, Executor workers) {
+        this.topics = topics;
+        this.workers = workers;
+    }
+
+    CompletableFuture<AbstractResponse> answer(
+            RunningCoordinator coordinator, StreamsGroupHeartbeatRequest request, RequestSource source) {
+        if (request.data().topology() != null) {
+            request.data().topology().subtopologies().stream()
+                    .flatMap(StreamsGroupHeartbeatApi::topicNames)
+                    .filter(org.apache.kafka.common.internals.Topic::isInternal)
+                    .forEach(name -> {
+                        throw new StreamsInvalidTopologyException("The application uses the internal topic " + name);
+                    });
+            coordinator.topics().refresh();
+        }
+        return coordinator
+                .service()
+                .streamsGroupHeartbeat(source.context(), request.data())
+                .thenApplyAsync(
+                        result -> {
+                            if (!result.creatableTopics().isEmpty()) {
+                                List<String> errors =
+                                        create(result.creatableTopics().values());
+                                addToStatus(result.data(), errors);
+                                coordinator.topics().refresh();
+                            }
+                            return new StreamsGroupHeartbeatResponse(result.data());
+                        },
+                        workers);
+    }
+
+    private static Stream<String> topicNames(Subtopology subtopology) {
+        return Stream.of(
+                        subtopology.sourceTopics().stream(),
+                        subtopology.repartitionSinkTopics().stream(),
+                        subtopology.repartitionSourceTopics().stream().map(TopicInfo::name),
+                        subtopology.stateChangelogTopics().stream().map(TopicInfo::name))
+                .flatMap(names -> names);
+    }
+
+    private List<String> create(Collection<CreatableTopic> wanted) {
+        List<String> errors = new ArrayList<>();
+        for (CreatableTopic topic : wanted) {
+            Map<String, String> configs = new HashMap<>();
+            topic.configs().forEach(config -> configs.put(config.name(), config.value()));
+            ResultOrError<Topic> created =
+                    topics.create(new NewTopic(topic.name(), Optional.of(topic.numPartitions()), configs));
+            boolean isFailed = created instanceof ResultOrError.Failure<Topic> refused
+                    && refused.details().error() != KafkaError.TOPIC_ALREADY_EXISTS;
+            if (isFailed) {
+                errors.add(topic.name() + ": "
+                        + ((ResultOrError.Failure<Topic>) created).details().message());
+            }
+        }
+        return errors;
+    }
+
+    private static void addToStatus(StreamsGroupHeartbeatResponseData response, List<String> errors) {
+        if (errors.isEmpty() || response.status() == null) {
+            return;
+        }
+        response.status().stream()
+                .filter(status ->
+                        status.statusCode() == StreamsGroupHeartbeatResponse.Status.MISSING_INTERNAL_TOPICS.code())
+                .forEach(status -> status.setStatusDetail(status.statusDetail() + " " + String.join(" ", errors)));
+    }
+}

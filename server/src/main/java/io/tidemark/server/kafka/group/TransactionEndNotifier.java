@@ -1,0 +1,86 @@
+package io.tidemark.server.kafka.group;
+
+import io.tidemark.record.StoredBatch;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.CoordinatorLoadInProgressException;
+import org.apache.kafka.common.errors.NotCoordinatorException;
+import org.apache.kafka.common.requests.TransactionResult;
+import org.apache.kafka.coordinator.group.GroupCoordinator;
+import org.apache.kafka.server.common.TransactionVersion;
+
+/**
+ * Tells the coordinator which transactions have ended. In Kafka, a WriteTxnMarkers request does this. In Tidemark, any
+ * process can end a transaction, so this class reads the markers from the log. Thread-safe.
+ */
+final class TransactionEndNotifier {
+    /** Placeholder for the producer epoch of a marker. The coordinator needs only the producer id. */
+    private static final short ANY_EPOCH = 0;
+
+    private final CoordinatorLogReader log;
+    private final GroupCoordinator coordinator;
+    private final CoordinatorLeaderElection elections;
+
+    TransactionEndNotifier(
+            CoordinatorLogReader log, GroupCoordinator coordinator, CoordinatorLeaderElection elections) {
+        this.log = log;
+        this.coordinator = coordinator;
+        this.elections = elections;
+    }
+
+    /**
+     * Passes all new transaction markers in the log to the coordinator, which handles them before all later requests.
+     * Does nothing if no transaction has offset commits in this partition.
+     */
+    void run(CoordinatorPartition partition) {
+        if (!runIfLoaded(partition)) {
+            // Clients retry after COORDINATOR_LOAD_IN_PROGRESS. After NOT_COORDINATOR, they look for another server.
+            throw elections.isElected(partition)
+                    ? new CoordinatorLoadInProgressException("The coordinator of this group is starting.")
+                    : new NotCoordinatorException("Another server coordinates this group.");
+        }
+    }
+
+    /** Does the same as {@link #run}. Returns false if this server does not coordinate the groups of the partition. */
+    boolean runIfLoaded(CoordinatorPartition partition) {
+        // The lock keeps the markers in order. It also keeps a reload of the partition from completing meanwhile.
+        synchronized (partition) {
+            if (!partition.isLoaded()) {
+                return false;
+            }
+            if (!partition.openTransactions().isEmpty()) {
+                long end = log.read(
+                        partition.name(),
+                        partition.markersReadTo(),
+                        batches -> batches.stream()
+                                .filter(StoredBatch::isControl)
+                                .forEach(marker -> handOver(partition, marker)));
+                partition.markersReadTo(end);
+            }
+            return true;
+        }
+    }
+
+    private void handOver(CoordinatorPartition partition, StoredBatch marker) {
+        int loads = partition.loads();
+        CompletableFuture<Void> done = coordinator.completeTransaction(
+                new TopicPartition(CoordinatorPartition.TOPIC.value(), partition.number()),
+                marker.producerId().orElseThrow(),
+                ANY_EPOCH,
+                0,
+                result(marker),
+                TransactionVersion.TV_2.featureLevel());
+        CompletableFuture<Void> unused = done.whenComplete((nothing, failure) -> {
+            // The coordinator has missed this marker. Only a new load of the partition reads it again.
+            if (failure != null && partition.loads() == loads) {
+                elections.reload(partition, failure);
+            }
+        });
+    }
+
+    static TransactionResult result(StoredBatch marker) {
+        return marker.transactionResult().orElseThrow() == io.tidemark.record.TransactionResult.COMMIT
+                ? TransactionResult.COMMIT
+                : TransactionResult.ABORT;
+    }
+}

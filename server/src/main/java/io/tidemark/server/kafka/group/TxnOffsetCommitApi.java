@@ -1,0 +1,132 @@
+package io.tidemark.server.kafka.group;
+
+import io.tidemark.Tidemark;
+import io.tidemark.producer.ProducerEpoch;
+import io.tidemark.producer.ProducerTransaction;
+import io.tidemark.record.KafkaError;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.server.kafka.group.CoordinatorLogWriter.Transaction;
+import io.tidemark.server.kafka.group.EmbeddedGroupCoordinator.RunningCoordinator;
+import io.tidemark.server.kafka.network.RequestSource;
+import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicName;
+import io.tidemark.topic.TopicPartition;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.TxnOffsetCommitRequest;
+import org.apache.kafka.common.requests.TxnOffsetCommitResponse;
+import org.apache.kafka.common.utils.BufferSupplier;
+
+/** Answers TxnOffsetCommit requests: offset commits that take effect when their transaction is committed. */
+final class TxnOffsetCommitApi {
+    /**
+     * For requests of this version and later, the server adds the partition of the group to the transaction. Clients
+     * that send older versions do this themselves, with AddOffsetsToTxn.
+     */
+    private static final int FIRST_VERSION_THAT_ADDS = 5;
+
+    private static final int VERSION_WITH_ABORTABLE = 4;
+
+    /** First version whose clients retry after COORDINATOR_LOAD_IN_PROGRESS. Older clients stop (KAFKA-7296). */
+    private static final int FIRST_VERSION_WITH_LOADING = 2;
+
+    private final Tidemark tidemark;
+    private final EmbeddedGroupCoordinator groups;
+
+    TxnOffsetCommitApi(Tidemark tidemark, EmbeddedGroupCoordinator groups) {
+        this.tidemark = tidemark;
+        this.groups = groups;
+    }
+
+    CompletableFuture<AbstractResponse> commit(
+            RunningCoordinator coordinator, TxnOffsetCommitRequest request, RequestSource source) {
+        TxnOffsetCommitResponse.Builder response = new TxnOffsetCommitResponse.Builder();
+        TxnOffsetCommitRequestData data =
+                request.data().duplicate().setTopics(existing(coordinator, request, response));
+        if (data.topics().isEmpty()) {
+            return CompletableFuture.completedFuture(response.build());
+        }
+        TopicPartition partition = groups.partition(data.groupId());
+        boolean adds = request.version() >= FIRST_VERSION_THAT_ADDS;
+        ResultOrError<ProducerTransaction> joined = tidemark.leaderLog()
+                .addToTransaction(
+                        partition,
+                        data.transactionalId(),
+                        new ProducerEpoch(data.producerId(), data.producerEpoch()),
+                        adds);
+        if (joined instanceof ResultOrError.Failure<ProducerTransaction> refused) {
+            Errors error = error(request, refused.details().error());
+            return CompletableFuture.completedFuture(request.getErrorResponse(error.exception()));
+        }
+        source.checkMayChangeTransaction();
+        coordinator.markers().run(groups.state(partition));
+        ProducerTransaction transaction = ((ResultOrError.Success<ProducerTransaction>) joined).value();
+        return groups.writer()
+                .inTransaction(
+                        new Transaction(data.transactionalId(), adds, transaction),
+                        () -> coordinator
+                                .service()
+                                .commitTransactionalOffsets(source.context(), data, BufferSupplier.NO_CACHING))
+                .thenApply(committed -> withKnownErrors(
+                        request.version(), response.merge(committed).build()));
+    }
+
+    /** Returns the requested partitions that exist. Adds an error to the response for each one that does not exist. */
+    private List<TxnOffsetCommitRequestTopic> existing(
+            RunningCoordinator coordinator, TxnOffsetCommitRequest request, TxnOffsetCommitResponse.Builder response) {
+        List<TxnOffsetCommitRequestTopic> existing = new ArrayList<>();
+        for (TxnOffsetCommitRequestTopic asked : request.data().topics()) {
+            List<Integer> partitions = asked.partitions().stream()
+                    .map(TxnOffsetCommitRequestPartition::partitionIndex)
+                    .toList();
+            ResultOrError<Topic> found =
+                    TopicName.parse(asked.name()).then(name -> tidemark.topics().find(name, partitions));
+            found.map(topic -> {
+                coordinator.topics().add(topic);
+                return topic;
+            });
+            TxnOffsetCommitRequestTopic valid = new TxnOffsetCommitRequestTopic().setName(asked.name());
+            for (TxnOffsetCommitRequestPartition partition : asked.partitions()) {
+                boolean exists = found instanceof ResultOrError.Success<Topic> topic
+                        && topic.value().hasPartition(partition.partitionIndex());
+                if (exists) {
+                    valid.partitions().add(partition.duplicate());
+                } else {
+                    response.addPartition(asked.name(), partition.partitionIndex(), Errors.UNKNOWN_TOPIC_OR_PARTITION);
+                }
+            }
+            if (!valid.partitions().isEmpty()) {
+                existing.add(valid);
+            }
+        }
+        return existing;
+    }
+
+    private static Errors error(TxnOffsetCommitRequest request, KafkaError error) {
+        if (error == KafkaError.CONCURRENT_TRANSACTIONS) {
+            // The previous transaction of the producer has not ended yet. Clients retry after both of these errors.
+            return request.version() >= FIRST_VERSION_WITH_LOADING
+                    ? Errors.COORDINATOR_LOAD_IN_PROGRESS
+                    : Errors.COORDINATOR_NOT_AVAILABLE;
+        }
+        return error == KafkaError.INVALID_TXN_STATE && request.version() == VERSION_WITH_ABORTABLE
+                ? Errors.TRANSACTION_ABORTABLE
+                : Errors.forCode(error.code());
+    }
+
+    private static AbstractResponse withKnownErrors(short version, TxnOffsetCommitResponse response) {
+        if (version < FIRST_VERSION_WITH_LOADING) {
+            response.data().topics().stream()
+                    .flatMap(topic -> topic.partitions().stream())
+                    .filter(partition -> partition.errorCode() == Errors.COORDINATOR_LOAD_IN_PROGRESS.code())
+                    .forEach(partition -> partition.setErrorCode(Errors.COORDINATOR_NOT_AVAILABLE.code()));
+        }
+        return response;
+    }
+}

@@ -1,0 +1,152 @@
+package io.tidemark.server.kafka.group;
+
+import io.tidemark.concurrent.LruCache;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.message.HeartbeatRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
+import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponsePartition;
+import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponseTopic;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartitions;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopics;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.RequestContext;
+import org.apache.kafka.coordinator.group.GroupCoordinator;
+
+/**
+ * Recognizes offset commits that change nothing, so that they are not written to the stores. Consumers send a commit
+ * every 5 seconds, also if there are no new records. Thread-safe.
+ */
+final class UnchangedOffsetCommitFilter {
+    /** After this time, a repeated commit is stored again, because old offsets expire. */
+    private static final Duration REFRESH = Duration.ofHours(1);
+
+    private static final int MAX_COMMITS = 10_000;
+    private static final int NO_GENERATION = -1;
+
+    private final LruCache<OffsetCommitRequestData, Instant> stored = new LruCache<>(MAX_COMMITS);
+
+    /** Members whose group uses the protocol of KIP-848. */
+    private final LruCache<String, Boolean> modernMembers = new LruCache<>(MAX_COMMITS);
+
+    /** Called for each heartbeat of a member whose group uses the protocol of KIP-848. */
+    void heartbeat(String memberId) {
+        modernMembers.put(memberId, true);
+    }
+
+    /** Remembers an offset commit that was stored. */
+    void stored(OffsetCommitRequestData commit) {
+        stored.put(commit, Instant.now());
+    }
+
+    /** Returns the answer to a commit that changes nothing and comes from a current member; empty for other commits. */
+    CompletableFuture<Optional<OffsetCommitResponseData>> answer(
+            GroupCoordinator coordinator, RequestContext context, OffsetCommitRequestData commit) {
+        boolean isRecent = stored.get(commit)
+                .filter(time -> Duration.between(time, Instant.now()).compareTo(REFRESH) < 0)
+                .isPresent();
+        if (!isRecent) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        return isMember(coordinator, context, commit)
+                .thenCombine(
+                        committed(coordinator, context, commit),
+                        (isMember, committed) -> isMember && committed.equals(offsets(commit)))
+                .thenApply(changesNothing -> changesNothing ? Optional.of(success(commit)) : Optional.empty());
+    }
+
+    /**
+     * Returns whether the commit comes from a current member of the group. Sends a heartbeat to find out. Like a
+     * commit, the heartbeat also extends the session of the member.
+     */
+    private CompletableFuture<Boolean> isMember(
+            GroupCoordinator coordinator, RequestContext context, OffsetCommitRequestData commit) {
+        boolean isSimple = commit.generationIdOrMemberEpoch() == NO_GENERATION;
+        if (isSimple || modernMembers.get(commit.memberId()).isPresent()) {
+            return CompletableFuture.completedFuture(true);
+        }
+        HeartbeatRequestData heartbeat = new HeartbeatRequestData()
+                .setGroupId(commit.groupId())
+                .setMemberId(commit.memberId())
+                .setGroupInstanceId(commit.groupInstanceId())
+                .setGenerationId(commit.generationIdOrMemberEpoch());
+        return coordinator.heartbeat(context, heartbeat).thenApply(answer -> answer.errorCode() == Errors.NONE.code());
+    }
+
+    /** Returns the offsets of a commit as text, so that they can be compared with {@link #committed}. */
+    private static List<String> offsets(OffsetCommitRequestData commit) {
+        List<String> offsets = new ArrayList<>();
+        for (OffsetCommitRequestTopic topic : commit.topics()) {
+            for (OffsetCommitRequestPartition partition : topic.partitions()) {
+                offsets.add(text(
+                        topic.name(),
+                        partition.partitionIndex(),
+                        partition.committedOffset(),
+                        partition.committedLeaderEpoch(),
+                        Optional.ofNullable(partition.committedMetadata()).orElse("")));
+            }
+        }
+        return offsets.stream().sorted().toList();
+    }
+
+    private static String text(String topic, Object... values) {
+        return topic + " " + List.of(values);
+    }
+
+    private static CompletableFuture<List<String>> committed(
+            GroupCoordinator coordinator, RequestContext context, OffsetCommitRequestData commit) {
+        OffsetFetchRequestGroup group = new OffsetFetchRequestGroup()
+                .setGroupId(commit.groupId())
+                .setMemberId(commit.memberId().isEmpty() ? null : commit.memberId())
+                .setMemberEpoch(commit.generationIdOrMemberEpoch())
+                .setTopics(commit.topics().stream()
+                        .map(topic -> new OffsetFetchRequestTopics()
+                                .setName(topic.name())
+                                .setTopicId(topic.topicId())
+                                .setPartitionIndexes(topic.partitions().stream()
+                                        .map(OffsetCommitRequestPartition::partitionIndex)
+                                        .toList()))
+                        .toList());
+        return coordinator
+                .fetchOffsets(context, group, false)
+                .thenApply(fetched -> {
+                    List<String> offsets = new ArrayList<>();
+                    for (OffsetFetchResponseTopics topic : fetched.topics()) {
+                        for (OffsetFetchResponsePartitions partition : topic.partitions()) {
+                            offsets.add(text(
+                                    topic.name(),
+                                    partition.partitionIndex(),
+                                    partition.committedOffset(),
+                                    partition.committedLeaderEpoch(),
+                                    Optional.ofNullable(partition.metadata()).orElse("")));
+                        }
+                    }
+                    return offsets.stream().sorted().toList();
+                })
+                // If the offsets cannot be read, the commit is handled like a new one. The client then gets the right
+                // error.
+                .exceptionally(failure -> List.of());
+    }
+
+    private static OffsetCommitResponseData success(OffsetCommitRequestData commit) {
+        return new OffsetCommitResponseData()
+                .setTopics(commit.topics().stream()
+                        .map(topic -> new OffsetCommitResponseTopic()
+                                .setName(topic.name())
+                                .setTopicId(topic.topicId())
+                                .setPartitions(topic.partitions().stream()
+                                        .map(partition -> new OffsetCommitResponsePartition()
+                                                .setPartitionIndex(partition.partitionIndex()))
+                                        .toList()))
+                        .toList());
+    }
+}

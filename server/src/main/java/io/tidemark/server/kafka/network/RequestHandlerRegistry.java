@@ -1,0 +1,97 @@
+package io.tidemark.server.kafka.network;
+
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.apache.kafka.common.message.ApiMessageType.ListenerType;
+import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
+import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersionCollection;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.RequestContext;
+
+/** The kinds of requests that the server answers, with their versions and handlers. Filled once, at the start. */
+public final class RequestHandlerRegistry {
+    private final Executor workers;
+    private final BooleanSupplier isSilent;
+    private final Map<ApiKeys, Served<?>> served = new EnumMap<>(ApiKeys.class);
+
+    private record Served<R extends AbstractRequest>(ApiVersion versions, Class<R> type, RequestHandler<R> handler) {
+        CompletableFuture<KafkaReply> handle(AbstractRequest request, RequestSource source) {
+            return handler.handle(type.cast(request), source);
+        }
+    }
+
+    /**
+     * @param workers runs the handlers that block
+     * @param isSilent returns whether the last heartbeat of this server is too old
+     */
+    public RequestHandlerRegistry(Executor workers, BooleanSupplier isSilent) {
+        this.workers = workers;
+        this.isSilent = isSilent;
+    }
+
+    /** Registers a non-blocking handler for all versions of an API key. */
+    public <R extends AbstractRequest> void add(ApiKeys api, Class<R> type, RequestHandler<R> handler) {
+        ApiVersion versions = api.toApiVersionForApiResponse(false, ListenerType.BROKER)
+                .orElseThrow(() -> new IllegalArgumentException(api + " is not for clients"));
+        served.put(api, new Served<>(versions, type, handler));
+    }
+
+    /** Registers a blocking handler for all versions of an API key. The handler runs on a worker thread. */
+    public <R extends AbstractRequest> void addBlocking(
+            ApiKeys api, Class<R> type, Function<R, AbstractResponse> handler) {
+        add(
+                api,
+                type,
+                (request, source) ->
+                        CompletableFuture.supplyAsync(() -> KafkaReply.of(handler.apply(request)), workers));
+    }
+
+    /**
+     * Like {@link #addBlocking}, but rejects the request if its client has disconnected or this server's heartbeat is
+     * too old. See {@link RequestSource#mayChangeTransaction}.
+     */
+    public <R extends AbstractRequest> void addTransactional(
+            ApiKeys api, Class<R> type, Function<R, AbstractResponse> handler) {
+        add(
+                api,
+                type,
+                (request, source) -> CompletableFuture.supplyAsync(
+                        () -> {
+                            source.checkMayChangeTransaction();
+                            return KafkaReply.of(handler.apply(request));
+                        },
+                        workers));
+    }
+
+    /** Sets the highest version that the server answers, for a kind of request that is already added. */
+    public void limit(ApiKeys api, int maxVersion) {
+        Served<?> limited = Optional.ofNullable(served.get(api)).orElseThrow();
+        limited.versions().setMaxVersion((short) maxVersion);
+    }
+
+    /** Returns the kinds of requests and their versions, for the answer to ApiVersions. */
+    public ApiVersionCollection versions() {
+        ApiVersionCollection versions = new ApiVersionCollection(served.size());
+        served.values().forEach(each -> versions.add(each.versions().duplicate()));
+        return versions;
+    }
+
+    boolean isServed(ApiKeys api, short version) {
+        Served<?> found = served.get(api);
+        return found != null
+                && version >= found.versions().minVersion()
+                && version <= found.versions().maxVersion();
+    }
+
+    CompletableFuture<KafkaReply> handle(AbstractRequest request, RequestContext context, BooleanSupplier isOpen) {
+        RequestSource source = new RequestSource(context, isOpen, isSilent);
+        return Optional.ofNullable(served.get(request.apiKey())).orElseThrow().handle(request, source);
+    }
+}

@@ -1,0 +1,225 @@
+package io.tidemark.server.kafka.records;
+
+import io.tidemark.log.PartitionOffsets;
+import io.tidemark.log.PartitionStatus;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.topic.TopicPartition;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * Wakes Fetch requests that wait for new records. All fetches that wait for the same partition share the reads of its
+ * offsets. Thread-safe.
+ *
+ * <p>Appends of this process wake the fetches at once, through {@link #changed}. To see the appends of other processes,
+ * {@link #checkDuePartitions} reads the offsets of many partitions together. The longer a partition has no new records,
+ * the less often its offsets are read.
+ */
+final class NewRecordsWatcher {
+    /** How often {@link #checkDuePartitions} must be called. */
+    static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
+
+    private static final long FIRST_SILENCE_MS = 10_000;
+    private static final long LONG_SILENCE_MS = 60_000;
+
+    /** A partition is no longer watched if no fetch has asked for it for this time. */
+    private static final long MAX_UNUSED_MS = 5_000;
+
+    private final Function<List<TopicPartition>, List<ResultOrError<PartitionStatus>>> reader;
+    private final Clock clock;
+    private final Map<TopicPartition, Watched> partitions = new HashMap<>();
+
+    /** The state of a watched partition. Guarded by the lock of the {@link NewRecordsWatcher}. */
+    private static final class Watched {
+        final Set<Runnable> waiting = new HashSet<>();
+        /** The offsets from the last read; empty if the partition has changed since that read. */
+        Optional<PartitionOffsets> offsets = Optional.empty();
+
+        long changeCount;
+        long lastReadMs;
+        long lastChangeMs;
+        long lastUseMs;
+
+        Watched(long nowMs) {
+            this.lastChangeMs = nowMs;
+        }
+
+        long intervalMs(long nowMs) {
+            long silenceMs = nowMs - lastChangeMs;
+            if (silenceMs < FIRST_SILENCE_MS) {
+                return CHECK_INTERVAL.toMillis();
+            }
+            return silenceMs < LONG_SILENCE_MS ? 1_000 : 2_000;
+        }
+
+        /** Returns whether the offsets must be read now. All partitions with the same interval are read together. */
+        boolean isDue(long nowMs) {
+            long intervalMs = intervalMs(nowMs);
+            return !waiting.isEmpty() && nowMs / intervalMs != lastReadMs / intervalMs;
+        }
+    }
+
+    /**
+     * A partition whose offsets must be read.
+     *
+     * @param changeCount the number of changes before the read; if it grows during the read, the result is ignored
+     */
+    private record DuePartition(TopicPartition partition, long changeCount) {}
+
+    /** @param reader reads the offsets of several partitions at once */
+    NewRecordsWatcher(Function<List<TopicPartition>, List<ResultOrError<PartitionStatus>>> reader, Clock clock) {
+        this.reader = reader;
+        this.clock = clock;
+    }
+
+    /**
+     * Starts to watch these partitions, and returns how many changes they have had so far. A fetch must call this
+     * method before it reads, so that {@link #nextChange} does not miss an append during the read.
+     */
+    synchronized long startWatching(Collection<TopicPartition> asked) {
+        long nowMs = clock.millis();
+        long changes = 0;
+        for (TopicPartition partition : asked) {
+            Watched watched = partitions.computeIfAbsent(partition, key -> new Watched(nowMs));
+            watched.lastUseMs = nowMs;
+            changes += watched.changeCount;
+        }
+        return changes;
+    }
+
+    /** Returns the offsets of a partition if they were read a moment ago. Otherwise, the caller must read them. */
+    synchronized Optional<PartitionOffsets> recentOffsets(TopicPartition partition) {
+        long nowMs = clock.millis();
+        return Optional.ofNullable(partitions.get(partition))
+                .filter(watched ->
+                        nowMs - watched.lastReadMs <= watched.intervalMs(nowMs) + 2 * CHECK_INTERVAL.toMillis())
+                .flatMap(watched -> watched.offsets);
+    }
+
+    /**
+     * Returns a future that completes with true at the next change of one of these partitions.
+     *
+     * @param seen the offsets that the fetch has read
+     * @param changes the result of {@link #startWatching} before the fetch has read the offsets
+     */
+    CompletableFuture<Boolean> nextChange(Map<TopicPartition, PartitionOffsets> seen, long changes) {
+        CompletableFuture<Boolean> change = new CompletableFuture<>();
+        Runnable wake = () -> change.complete(true);
+        if (!register(wake, seen, changes)) {
+            return CompletableFuture.completedFuture(true);
+        }
+        CompletableFuture<Boolean> unused = change.whenComplete((done, failure) -> forget(wake, seen.keySet()));
+        return change;
+    }
+
+    private synchronized boolean register(Runnable wake, Map<TopicPartition, PartitionOffsets> seen, long changes) {
+        if (startWatching(seen.keySet()) != changes) {
+            return false;
+        }
+        long nowMs = clock.millis();
+        seen.forEach((partition, offsets) -> {
+            Watched watched = Optional.ofNullable(partitions.get(partition)).orElseThrow();
+            if (watched.offsets.isEmpty()) {
+                watched.offsets = Optional.of(offsets);
+                watched.lastReadMs = nowMs;
+            }
+            watched.waiting.add(wake);
+        });
+        return true;
+    }
+
+    private synchronized void forget(Runnable wake, Collection<TopicPartition> asked) {
+        asked.forEach(partition ->
+                Optional.ofNullable(partitions.get(partition)).ifPresent(watched -> watched.waiting.remove(wake)));
+    }
+
+    /** Wakes the fetches that wait for this partition. Called after each append of this process. */
+    void changed(TopicPartition partition) {
+        List<Runnable> woken;
+        synchronized (this) {
+            Watched watched = partitions.get(partition);
+            if (watched == null) {
+                return;
+            }
+            woken = change(watched, Optional.empty());
+        }
+        woken.forEach(Runnable::run);
+    }
+
+    /**
+     * Stores a change of a partition, and returns the fetches to wake. The caller must release the lock before it wakes
+     * them.
+     */
+    private List<Runnable> change(Watched watched, Optional<PartitionOffsets> offsets) {
+        watched.offsets = offsets;
+        watched.changeCount++;
+        watched.lastChangeMs = clock.millis();
+        List<Runnable> waiting = List.copyOf(watched.waiting);
+        watched.waiting.clear();
+        return waiting;
+    }
+
+    /** Reads the offsets of the partitions that are due, and wakes the fetches that wait for changed ones. */
+    void checkDuePartitions() {
+        read(due(false));
+    }
+
+    /**
+     * Reads the offsets of all watched partitions. Called after a transaction has ended, because the last stable offset
+     * of its partitions has changed.
+     */
+    void checkAllPartitions() {
+        read(due(true));
+    }
+
+    private synchronized List<DuePartition> due(boolean all) {
+        long nowMs = clock.millis();
+        partitions.values().removeIf(watched -> watched.waiting.isEmpty() && nowMs - watched.lastUseMs > MAX_UNUSED_MS);
+        List<DuePartition> due = new ArrayList<>();
+        partitions.forEach((partition, watched) -> {
+            if (all || watched.isDue(nowMs)) {
+                watched.lastReadMs = nowMs;
+                due.add(new DuePartition(partition, watched.changeCount));
+            }
+        });
+        return due;
+    }
+
+    private void read(List<DuePartition> due) {
+        if (due.isEmpty()) {
+            return;
+        }
+        List<ResultOrError<PartitionStatus>> answers =
+                reader.apply(due.stream().map(DuePartition::partition).toList());
+        for (int i = 0; i < due.size(); i++) {
+            Optional<PartitionOffsets> offsets =
+                    answers.get(i) instanceof ResultOrError.Success<PartitionStatus> success
+                            ? Optional.of(success.value().offsets())
+                            : Optional.empty();
+            update(due.get(i), offsets).forEach(Runnable::run);
+        }
+    }
+
+    /**
+     * Stores the offsets that were read, and returns the fetches to wake. A partition that cannot be read counts as
+     * changed, so that the next fetch reports the error.
+     */
+    private synchronized List<Runnable> update(DuePartition read, Optional<PartitionOffsets> offsets) {
+        return Optional.ofNullable(partitions.get(read.partition()))
+                // if the partition has changed while it was read, the result may be outdated
+                .filter(watched -> watched.changeCount == read.changeCount())
+                .filter(watched -> offsets.isEmpty() || !watched.offsets.equals(offsets))
+                .map(watched -> change(watched, offsets))
+                .orElse(List.of());
+    }
+}

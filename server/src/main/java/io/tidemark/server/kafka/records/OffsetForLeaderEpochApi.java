@@ -1,0 +1,62 @@
+package io.tidemark.server.kafka.records;
+
+import io.tidemark.Tidemark;
+import io.tidemark.log.PartitionStatus;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.topic.TopicName;
+import io.tidemark.topic.TopicPartition;
+import java.util.List;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderPartition;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderTopic;
+import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
+import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.EpochEndOffset;
+import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.OffsetForLeaderTopicResult;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.OffsetsForLeaderEpochRequest;
+import org.apache.kafka.common.requests.OffsetsForLeaderEpochResponse;
+
+/**
+ * Answers OffsetForLeaderEpoch requests. Consumers ask where the epoch of their last record ends, to find out whether a
+ * new leader has lost records. Tidemark never loses records, so the only epoch is 0, and it ends at the high watermark.
+ */
+public final class OffsetForLeaderEpochApi {
+    private static final int CURRENT = 0;
+
+    private final Tidemark tidemark;
+
+    public OffsetForLeaderEpochApi(Tidemark tidemark) {
+        this.tidemark = tidemark;
+    }
+
+    public AbstractResponse answer(OffsetsForLeaderEpochRequest request) {
+        OffsetForLeaderEpochResponseData response = new OffsetForLeaderEpochResponseData();
+        for (OffsetForLeaderTopic topic : request.data().topics()) {
+            OffsetForLeaderTopicResult answered = new OffsetForLeaderTopicResult().setTopic(topic.topic());
+            topic.partitions().forEach(partition -> answered.partitions().add(answer(topic.topic(), partition)));
+            response.topics().add(answered);
+        }
+        return new OffsetsForLeaderEpochResponse(response);
+    }
+
+    private EpochEndOffset answer(String topic, OffsetForLeaderPartition partition) {
+        EpochEndOffset answer = new EpochEndOffset().setPartition(partition.partition());
+        int known = ConsumerRequestFields.leaderEpoch(partition.currentLeaderEpoch())
+                .orElse(CURRENT);
+        if (known != CURRENT) {
+            Errors error = known < CURRENT ? Errors.FENCED_LEADER_EPOCH : Errors.UNKNOWN_LEADER_EPOCH;
+            return answer.setErrorCode(error.code());
+        }
+        ResultOrError<PartitionStatus> status = TopicName.parse(topic)
+                .then(name -> tidemark.status(List.of(new TopicPartition(name, partition.partition())))
+                        .get(0));
+        if (status instanceof ResultOrError.Failure<PartitionStatus> refused) {
+            return answer.setErrorCode(refused.details().error().code());
+        }
+        if (partition.leaderEpoch() != CURRENT) {
+            return answer;
+        }
+        PartitionStatus found = ((ResultOrError.Success<PartitionStatus>) status).value();
+        return answer.setLeaderEpoch(CURRENT).setEndOffset(found.offsets().highWatermark());
+    }
+}

@@ -1,0 +1,152 @@
+package io.tidemark.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import io.tidemark.store.ConditionWaiter;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests how the local server delivers records to functions with URLs. */
+class LocalSubscriptionDeliveryIT {
+    private static final ObjectMapper MAPPER = new ObjectMapper();
+    private static final int HANGING = 10;
+
+    /** Number of appends whose delivery is measured. CI uses few, because other work on the machine slows them down. */
+    private static final int MEASURED = Integer.getInteger("tidemark.deliveries", 50);
+
+    private final List<Received> received = new CopyOnWriteArrayList<>();
+    private final CountDownLatch stopped = new CountDownLatch(1);
+    private HttpServer functions;
+    private LocalServer server;
+    private HttpApiClient client;
+
+    @TempDir
+    private Path data;
+
+    private record Received(String value, long nanos) {}
+
+    @BeforeEach
+    void start() throws Exception {
+        functions = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        functions.setExecutor(Executors.newCachedThreadPool());
+        functions.createContext("/works", this::answer);
+        functions.createContext("/hangs", exchange -> {
+            exchange.getRequestBody().readAllBytes();
+            ConditionWaiter.open(stopped);
+            exchange.close();
+        });
+        functions.start();
+        server = LocalServer.start(
+                ServerOptions.DEFAULT.withPort(0).withKafkaPort(0).withLocation(new DataLocation.Directory(data)));
+        client = new HttpApiClient(server.url());
+    }
+
+    @AfterEach
+    void stop() {
+        server.close();
+        stopped.countDown();
+        functions.stop(0);
+    }
+
+    private void answer(HttpExchange exchange) throws IOException {
+        JsonNode event = MAPPER.readTree(exchange.getRequestBody());
+        long now = System.nanoTime();
+        event.path("records")
+                .forEach(partition -> partition.forEach(record -> received.add(new Received(
+                        new String(
+                                Base64.getDecoder().decode(record.path("value").textValue()), StandardCharsets.UTF_8),
+                        now))));
+        // Sends an answer without a body, because Java's server would send a body only about 40 ms after the headers.
+        exchange.sendResponseHeaders(200, -1);
+        exchange.close();
+    }
+
+    private void subscribe(String topic, String path) throws Exception {
+        client.post("/topics", "{\"topic_name\":\"" + topic + "\"}");
+        String function = "http://127.0.0.1:" + functions.getAddress().getPort() + path;
+        assertThat(client.put("/topics/" + topic + "/subscriptions/s", "{\"function\":\"" + function + "\"}")
+                        .status())
+                .isEqualTo(201);
+    }
+
+    private void append(String topic, String value) throws Exception {
+        client.post("/topics/" + topic + "/records", "{\"value\":{\"type\":\"STRING\",\"data\":\"" + value + "\"}}");
+    }
+
+    /**
+     * Also prints the median time from an append to the call of the function. The goal is 50 ms, but the test does not
+     * fail if it takes longer.
+     */
+    @Test
+    void appendedRecordsReachTheFunctionOneByOneInOrder() throws Exception {
+        subscribe("orders", "/works");
+        List<Long> micros = new ArrayList<>();
+        for (int i = 0; i < MEASURED; i++) {
+            long begin = System.nanoTime();
+            append("orders", "r" + i);
+            int count = i + 1;
+            ConditionWaiter.holds("record " + i + " is delivered", () -> received.size() == count);
+            micros.add((received.get(i).nanos() - begin) / 1_000);
+        }
+
+        assertThat(received.stream().map(Received::value))
+                .containsExactlyElementsOf(
+                        IntStream.range(0, MEASURED).mapToObj(i -> "r" + i).toList());
+        micros.sort(null);
+        System.out.printf("from append to call: median %d us, of %d%n", micros.get(MEASURED / 2), MEASURED);
+    }
+
+    @Test
+    void tenHangingFunctionsDelayNoOtherSubscription() throws Exception {
+        for (int i = 0; i < HANGING; i++) {
+            subscribe("slow" + i, "/hangs");
+            append("slow" + i, "never");
+        }
+        subscribe("orders", "/works");
+
+        append("orders", "tea");
+
+        ConditionWaiter.holds("the other function is called", () -> !received.isEmpty());
+        assertThat(client.get("/topics/slow0/subscriptions/s")
+                        .json()
+                        .path("partitions")
+                        .path(0)
+                        .path("lag")
+                        .intValue())
+                .isEqualTo(1);
+    }
+
+    @Test
+    void recordsThatWereAppendedBeforeARestartAreDeliveredAfterIt() throws Exception {
+        subscribe("orders", "/works");
+        client.post("/topics/orders/subscriptions/s:pause", "");
+        append("orders", "tea");
+        server.close();
+        server = LocalServer.start(
+                ServerOptions.DEFAULT.withPort(0).withKafkaPort(0).withLocation(new DataLocation.Directory(data)));
+        client = new HttpApiClient(server.url());
+
+        assertThat(received).isEmpty();
+        client.post("/topics/orders/subscriptions/s:resume", "");
+
+        ConditionWaiter.holds("the record is delivered", () -> received.size() == 1);
+    }
+}

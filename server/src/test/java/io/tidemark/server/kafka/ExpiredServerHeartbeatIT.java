@@ -1,0 +1,121 @@
+package io.tidemark.server.kafka;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.admin.NewTopic;
+import io.tidemark.layout.ServerItem;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.simulation.StoreCall;
+import io.tidemark.simulation.StoreInterceptor;
+import io.tidemark.store.ConditionWaiter;
+import io.tidemark.store.StoreUnavailableException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.EndTxnRequestData;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.InitProducerIdResponseData;
+import org.apache.kafka.common.message.ListGroupsRequestData;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.EndTxnRequest;
+import org.apache.kafka.common.requests.InitProducerIdRequest;
+import org.apache.kafka.common.requests.InitProducerIdResponse;
+import org.apache.kafka.common.requests.ListGroupsRequest;
+import org.apache.kafka.common.requests.ProduceRequest;
+import org.junit.jupiter.api.Test;
+
+/** Tests a server whose last heartbeat is too old. Its clients may already use another server. */
+final class ExpiredServerHeartbeatIT {
+    private static final String ID = "writer";
+    private static final String TOPIC = "orders";
+    private static final short PRODUCE_VERSION = 12;
+    private static final short END_VERSION = 5;
+    private static final int TIMEOUT_MS = 600_000;
+
+    /** Lets all heartbeats of a server fail. */
+    private static final class NoHeartbeats implements StoreInterceptor {
+        @Override
+        public <T> T intercept(StoreCall call, Supplier<T> action) {
+            if (call.kind() == StoreCall.Kind.UPDATE && call.isFor(ServerItem.key(1))) {
+                throw new StoreUnavailableException(StoreUnavailableException.Effect.NONE, "no heartbeats");
+            }
+            return action.get();
+        }
+    }
+
+    @Test
+    void transactionalRequestsGetRetriableErrorsIfServerHeartbeatIsStale() throws Exception {
+        try (TestServer healthy = new TestServer();
+                KafkaServer silent = healthy.another(MultiServerGroupsIT.SHARED, new NoHeartbeats());
+                RawClient toSilent = new RawClient(TestServer.port(silent))) {
+            assertThat(healthy.process().topics().create(new NewTopic(TOPIC, Optional.of(1), Map.of())))
+                    .isInstanceOf(ResultOrError.Success.class);
+            ConditionWaiter.holds("the server is silent", () -> isSilent(toSilent));
+            try (RawClient toHealthy = new RawClient(healthy.port())) {
+                InitProducerIdResponseData producer = ((InitProducerIdResponse) toHealthy.call(init())).data();
+                assertThat(errors(toHealthy, produce(producer, 0))).containsExactly(Errors.NONE);
+
+                assertThat(errors(toSilent, produce(producer, 1))).containsExactly(Errors.REQUEST_TIMED_OUT);
+                assertThat(errors(toSilent, end(producer, false))).containsExactly(Errors.NOT_COORDINATOR);
+                assertThat(errors(toSilent, init())).containsExactly(Errors.NOT_COORDINATOR);
+
+                // Sequence 1 was not stored, and the transaction is still open.
+                assertThat(errors(toHealthy, produce(producer, 2)))
+                        .containsExactly(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
+                assertThat(errors(toHealthy, end(producer, true))).containsExactly(Errors.NONE);
+            }
+        }
+    }
+
+    private static boolean isSilent(RawClient client) {
+        LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
+        AbstractRequest request = new ListGroupsRequest.Builder(new ListGroupsRequestData()).build();
+        return errors(client, request).contains(Errors.NOT_COORDINATOR);
+    }
+
+    private static Set<Errors> errors(RawClient client, AbstractRequest request) {
+        try {
+            return client.call(request).errorCounts().keySet();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static AbstractRequest init() {
+        InitProducerIdRequestData data =
+                new InitProducerIdRequestData().setTransactionalId(ID).setTransactionTimeoutMs(TIMEOUT_MS);
+        return new InitProducerIdRequest.Builder(data).build();
+    }
+
+    private static AbstractRequest produce(InitProducerIdResponseData producer, int sequence) {
+        SimpleRecord record = new SimpleRecord(System.currentTimeMillis(), new byte[1]);
+        MemoryRecords batch = MemoryRecords.withTransactionalRecords(
+                Compression.NONE, producer.producerId(), producer.producerEpoch(), sequence, record);
+        TopicProduceData topic = new TopicProduceData().setName(TOPIC);
+        topic.partitionData().add(new PartitionProduceData().setRecords(batch));
+        ProduceRequestData data = new ProduceRequestData().setTransactionalId(ID);
+        data.topicData().add(topic);
+        return new ProduceRequest(data.setAcks((short) -1).setTimeoutMs(TIMEOUT_MS), PRODUCE_VERSION);
+    }
+
+    private static AbstractRequest end(InitProducerIdResponseData producer, boolean committed) {
+        EndTxnRequestData data = new EndTxnRequestData()
+                .setTransactionalId(ID)
+                .setProducerId(producer.producerId())
+                .setProducerEpoch(producer.producerEpoch())
+                .setCommitted(committed);
+        return new EndTxnRequest.Builder(data, true).build(END_VERSION);
+    }
+}

@@ -1,0 +1,26 @@
+package io.tidemark.server.kafka.published;
+
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.platform.engine.DiscoverySelector;
+
+/** Short tests of clients and tools. A few of them run in each build, and all of them in CI. */
+final class ApacheKafkaClientTestsIT extends ApacheKafkaTestRunner {
+    static Stream<List<DiscoverySelector>> tests() {
+        Stream<List<DiscoverySelector>> always = classes(
+                "org.apache.kafka.clients.producer.ProducerIntegrationTest",
+                "org.apache.kafka.tools.consumer.group.DeleteConsumerGroupsTest");
+        if (!Boolean.getBoolean("tidemark.thorough")) {
+            return always;
+        }
+        Stream<List<DiscoverySelector>> others = classes(
+                "org.apache.kafka.clients.consumer.PlaintextConsumerAssignTest",
+                "org.apache.kafka.clients.consumer.PlaintextConsumerCallbackTest",
+                "org.apache.kafka.clients.consumer.PlaintextConsumerCommitTest",
+                "org.apache.kafka.clients.consumer.PlaintextConsumerFetchTest",
+                "org.apache.kafka.clients.producer.ProducerCompressionTest",
+                "org.apache.kafka.tools.DeleteRecordsCommandTest",
+                "org.apache.kafka.tools.GetOffsetShellTest");
+        return Stream.concat(always, others);
+    }
+}

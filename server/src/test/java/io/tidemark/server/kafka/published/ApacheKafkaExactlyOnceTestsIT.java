@@ -1,0 +1,49 @@
+package io.tidemark.server.kafka.published;
+
+import static org.junit.platform.engine.discovery.DiscoverySelectors.selectIteration;
+import static org.junit.platform.engine.discovery.DiscoverySelectors.selectMethod;
+
+import java.lang.reflect.Method;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.kafka.streams.integration.EosIntegrationTest;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.platform.engine.DiscoverySelector;
+
+/** Tests of transactions in Kafka Streams. */
+@EnabledIfSystemProperty(named = "tidemark.thorough", matches = "true")
+final class ApacheKafkaExactlyOnceTestsIT extends ApacheKafkaTestRunner {
+    /**
+     * These tests run only with the newer protocol for groups. With the classic one, Kafka Streams does not leave its
+     * group when it stops, and they wait 30 seconds for the end of the session. It is the same with a broker.
+     */
+    private static final Set<String> WAIT_WITH_CLASSIC_PROTOCOL = Set.of(
+            "shouldBeAbleToRestartAfterClose",
+            "shouldCommitCorrectOffsetIfInputTopicIsTransactional",
+            "shouldNotViolateEosIfOneTaskFails",
+            "shouldNotViolateEosIfOneTaskFailsWithState",
+            "shouldNotViolateEosIfOneTaskGetsFencedUsingIsolatedAppInstances");
+
+    static Stream<List<DiscoverySelector>> tests() {
+        return Stream.of(Arrays.stream(EosIntegrationTest.class.getDeclaredMethods())
+                .filter(method -> method.isAnnotationPresent(ParameterizedTest.class))
+                .map(ApacheKafkaExactlyOnceTestsIT::variants)
+                .toList());
+    }
+
+    /**
+     * Selects at most one variant of a test for each group protocol. Skips variants that differ only in client threads.
+     */
+    private static DiscoverySelector variants(Method test) {
+        DiscoverySelector all = selectMethod(EosIntegrationTest.class, test);
+        boolean hasThreads = test.getParameterCount() == 2;
+        int classic = hasThreads ? 1 : 0;
+        int newer = hasThreads ? 3 : 1;
+        return WAIT_WITH_CLASSIC_PROTOCOL.contains(test.getName())
+                ? selectIteration(all, newer)
+                : selectIteration(all, classic, newer);
+    }
+}

@@ -1,0 +1,184 @@
+package io.tidemark.server.kafka.records;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.log.PartitionOffsets;
+import io.tidemark.log.PartitionStatus;
+import io.tidemark.record.KafkaError;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.topic.TopicName;
+import io.tidemark.topic.TopicPartition;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+final class NewRecordsWatcherTest {
+    private static final TopicPartition ORDERS = new TopicPartition(new TopicName("orders"), 0);
+
+    private final Map<TopicPartition, Long> ends = new HashMap<>();
+    private final ManualClock clock = new ManualClock();
+    private final NewRecordsWatcher watch = new NewRecordsWatcher(this::read, clock);
+    private int reads;
+
+    private static final class ManualClock extends Clock {
+        private Instant now = Instant.parse("2026-01-01T00:00:00Z");
+
+        @Override
+        public Instant instant() {
+            return now;
+        }
+
+        @Override
+        public ZoneId getZone() {
+            return ZoneOffset.UTC;
+        }
+
+        @Override
+        public Clock withZone(ZoneId zone) {
+            return this;
+        }
+    }
+
+    private List<ResultOrError<PartitionStatus>> read(List<TopicPartition> partitions) {
+        reads++;
+        return partitions.stream()
+                .map(partition -> Optional.ofNullable(ends.get(partition))
+                        .map(end -> ResultOrError.of(new PartitionStatus(offsets(end), end)))
+                        .orElseGet(() -> ResultOrError.failure(KafkaError.UNKNOWN_TOPIC_OR_PARTITION, "deleted")))
+                .toList();
+    }
+
+    private static PartitionOffsets offsets(long end) {
+        return new PartitionOffsets(0, end, end);
+    }
+
+    /** Starts a fetch that has read all records of this partition, and now waits for new ones. */
+    private CompletableFuture<Boolean> waitAtEnd(TopicPartition partition) {
+        long changes = watch.startWatching(List.of(partition));
+        return watch.nextChange(Map.of(partition, offsets(ends.getOrDefault(partition, 0L))), changes);
+    }
+
+    private void runChecks(int count) {
+        for (int i = 0; i < count; i++) {
+            clock.now = clock.now.plus(NewRecordsWatcher.CHECK_INTERVAL);
+            watch.checkDuePartitions();
+        }
+    }
+
+    @Test
+    void appendOfTheSameProcessWakesAllFetchesThatWaitForThePartition() {
+        TopicPartition other = new TopicPartition(new TopicName("orders"), 1);
+        ends.put(ORDERS, 5L);
+        ends.put(other, 5L);
+        CompletableFuture<Boolean> first = waitAtEnd(ORDERS);
+        CompletableFuture<Boolean> second = waitAtEnd(ORDERS);
+        CompletableFuture<Boolean> ofOther = waitAtEnd(other);
+
+        watch.changed(ORDERS);
+
+        assertThat(first).isCompletedWithValue(true);
+        assertThat(second).isCompletedWithValue(true);
+        assertThat(ofOther).isNotDone();
+        assertThat(reads).isZero();
+    }
+
+    @Test
+    void fetchDoesNotMissAppendThatHappensWhileItReads() {
+        ends.put(ORDERS, 5L);
+        long changes = watch.startWatching(List.of(ORDERS));
+        watch.changed(ORDERS);
+
+        assertThat(watch.nextChange(Map.of(ORDERS, offsets(5)), changes)).isCompletedWithValue(true);
+    }
+
+    @Test
+    void appendOfAnotherProcessWakesFetchAtTheNextCheck() {
+        ends.put(ORDERS, 5L);
+        CompletableFuture<Boolean> change = waitAtEnd(ORDERS);
+        runChecks(3);
+        assertThat(change).isNotDone();
+
+        ends.put(ORDERS, 6L);
+        runChecks(1);
+
+        assertThat(change).isCompletedWithValue(true);
+        assertThat(watch.recentOffsets(ORDERS)).contains(offsets(6));
+    }
+
+    @Test
+    void deletionOfTheTopicWakesTheWaitingFetch() {
+        ends.put(ORDERS, 5L);
+        CompletableFuture<Boolean> change = waitAtEnd(ORDERS);
+
+        ends.clear();
+        runChecks(1);
+
+        assertThat(change).isCompletedWithValue(true);
+        assertThat(watch.recentOffsets(ORDERS)).isEmpty();
+    }
+
+    @Test
+    void idlePartitionsArePolledTogetherWithBackoff() {
+        List<TopicPartition> partitions = IntStream.range(0, 12)
+                .mapToObj(partition -> new TopicPartition(new TopicName("orders"), partition))
+                .toList();
+        for (TopicPartition partition : partitions) {
+            ends.put(partition, 5L);
+            assertThat(waitAtEnd(partition)).isNotDone();
+            clock.now = clock.now.plusMillis(7);
+        }
+
+        int checksPerMinute = 240;
+        runChecks(checksPerMinute);
+        assertThat(reads).as("reads in the first minute").isBetween(80, 100);
+
+        reads = 0;
+        runChecks(checksPerMinute);
+        assertThat(reads).as("reads in the second minute").isBetween(29, 31);
+    }
+
+    @Test
+    void offsetsOfPartitionWithoutWaitingFetchAreNotRead() {
+        ends.put(ORDERS, 5L);
+        CompletableFuture<Boolean> change = waitAtEnd(ORDERS);
+        assertThat(change.complete(false)).isTrue();
+
+        runChecks(100);
+
+        assertThat(reads).isZero();
+        assertThat(watch.recentOffsets(ORDERS)).isEmpty();
+    }
+
+    @Test
+    void checkOfAllPartitionsWakesFetchWhenTransactionHasEnded() {
+        ends.put(ORDERS, 5L);
+        long changes = watch.startWatching(List.of(ORDERS));
+        PartitionOffsets withOpenTransaction = new PartitionOffsets(0, 3, 5);
+        CompletableFuture<Boolean> change = watch.nextChange(Map.of(ORDERS, withOpenTransaction), changes);
+
+        watch.checkAllPartitions();
+
+        assertThat(change).isCompletedWithValue(true);
+    }
+
+    @Test
+    void cachedOffsetsAreExpiredAfterOneSecond() {
+        ends.put(ORDERS, 5L);
+        CompletableFuture<Boolean> change = waitAtEnd(ORDERS);
+        assertThat(watch.recentOffsets(ORDERS)).contains(offsets(5));
+        assertThat(change.complete(false)).isTrue();
+
+        clock.now = clock.now.plus(Duration.ofSeconds(1));
+
+        assertThat(watch.recentOffsets(ORDERS)).isEmpty();
+    }
+}

@@ -1,0 +1,82 @@
+package io.tidemark.admin;
+
+import io.tidemark.concurrent.LruCache;
+import io.tidemark.partition.TopicCache;
+import io.tidemark.record.KafkaError;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicId;
+import io.tidemark.topic.TopicName;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * Finds topics by id. The store has no index for this, so this class remembers the names of the ids that it has seen.
+ * If it does not know an id, it reads the list of all topics. Thread-safe.
+ */
+final class TopicByIdFinder {
+    /**
+     * Minimum time between two reads of the list of all topics. Without it, each request with an unknown id would read
+     * the whole list.
+     */
+    static final Duration LIST_INTERVAL = Duration.ofSeconds(1);
+
+    private static final int MAX_IDS = 10_000;
+
+    private final UncachedTopicReader store;
+    private final TopicCache cache;
+    private final Clock clock;
+    private final LruCache<TopicId, TopicName> names = new LruCache<>(MAX_IDS);
+    private Instant lastList = Instant.MIN;
+
+    TopicByIdFinder(UncachedTopicReader store, TopicCache cache, Clock clock) {
+        this.store = store;
+        this.cache = cache;
+        this.clock = clock;
+    }
+
+    /** Remembers the name of a topic that was read from the store, and returns the topic. */
+    Topic add(Topic topic) {
+        names.put(topic.id(), topic.name());
+        return topic;
+    }
+
+    /**
+     * Returns the topic with this id, or UNKNOWN_TOPIC_ID. The topic comes from the cache, so its configs may be stale.
+     */
+    ResultOrError<Topic> find(TopicId id) {
+        if (names.get(id).isEmpty()) {
+            readList();
+        }
+        return names.get(id)
+                .flatMap(name -> current(id, name))
+                .map(ResultOrError::of)
+                .orElseGet(() -> ResultOrError.failure(
+                        KafkaError.UNKNOWN_TOPIC_ID, "There is no topic with the id " + id + "."));
+    }
+
+    /** Returns the topic with this name, if it still has this id. Returns empty if another topic has the name now. */
+    private Optional<Topic> current(TopicId id, TopicName name) {
+        Optional<Topic> cached =
+                cache.cachedOrRead(name).filter(topic -> topic.id().equals(id));
+        return cached.isPresent()
+                ? cached
+                : cache.fresh(name).filter(topic -> topic.id().equals(id));
+    }
+
+    private synchronized void readList() {
+        Instant now = clock.instant();
+        if (now.isBefore(lastList.plus(LIST_INTERVAL)) && !now.isBefore(lastList)) {
+            return;
+        }
+        Optional<String> after = Optional.empty();
+        do {
+            TopicListPage page = store.page(after);
+            page.topics().forEach(this::add);
+            after = page.next();
+        } while (after.isPresent());
+        lastList = now;
+    }
+}

@@ -1,0 +1,121 @@
+package io.tidemark.cluster;
+
+import io.tidemark.layout.ItemFormatVersion;
+import io.tidemark.layout.PartitionHead;
+import io.tidemark.partition.PartitionErrorConverter;
+import io.tidemark.partition.PartitionFinder;
+import io.tidemark.partition.PartitionFinder.Found;
+import io.tidemark.partition.PartitionHeadStore;
+import io.tidemark.produce.Append;
+import io.tidemark.produce.BatchAppendResult;
+import io.tidemark.produce.PartitionBatch;
+import io.tidemark.produce.ProduceRequest;
+import io.tidemark.produce.TransactionPartitionAdder;
+import io.tidemark.producer.ProducerEpoch;
+import io.tidemark.producer.ProducerTransaction;
+import io.tidemark.record.CommitDeadline;
+import io.tidemark.record.KafkaError;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.store.ConditionalWriteResult;
+import io.tidemark.store.ItemCondition;
+import io.tidemark.store.ItemUpdate;
+import io.tidemark.store.ItemValue;
+import io.tidemark.topic.PartitionId;
+import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicPartition;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/**
+ * Writes to the partitions of internal topics. Each of these partitions has one leader at a time. Appends of former
+ * leaders are rejected, even if they do not know yet that they were replaced. Transaction markers can be written
+ * without being the leader.
+ *
+ * <p>Thread-safe.
+ */
+public final class InternalTopicWriter {
+    private final PartitionFinder partitions;
+    private final PartitionHeadStore heads;
+    private final Append append;
+    private final TransactionPartitionAdder partitionAdder;
+
+    public InternalTopicWriter(
+            PartitionFinder partitions,
+            PartitionHeadStore heads,
+            Append append,
+            TransactionPartitionAdder partitionAdder) {
+        this.partitions = partitions;
+        this.heads = heads;
+        this.append = append;
+        this.partitionAdder = partitionAdder;
+    }
+
+    /**
+     * Returns the current leader of each partition, in the order of the partitions. Reads all heads with one request.
+     */
+    public List<Optional<String>> leaders(Topic topic) {
+        List<PartitionId> ids = IntStream.range(0, topic.partitionCount())
+                .mapToObj(topic::partition)
+                .toList();
+        Map<PartitionId, PartitionHead> read = heads.readAll(ids);
+        return ids.stream()
+                .map(id -> Optional.ofNullable(read.get(id))
+                        .flatMap(head -> head.guards().lead()))
+                .toList();
+    }
+
+    /**
+     * Replaces the leader of a partition. After this call, appends of the earlier leader are rejected, even if it has
+     * already sent them.
+     *
+     * @param expected the leader that the caller has seen. If the partition has another leader now, this method changes
+     *     nothing.
+     * @param next a text that identifies the new leader. It must never have been used before.
+     * @return the high watermark, which includes all appends of earlier leaders; or FENCED_LEADER_EPOCH
+     * @throws io.tidemark.store.StoreUnavailableException if it is unknown whether the leader was replaced
+     */
+    public ResultOrError<Long> lead(TopicPartition partition, Optional<String> expected, String next) {
+        ItemUpdate update = ItemUpdate.builder()
+                .when(ItemFormatVersion.currentCondition())
+                .when(expected.map(lead -> ItemCondition.equal(PartitionHead.LEAD, ItemValue.of(lead)))
+                        .orElseGet(() -> ItemCondition.absent(PartitionHead.LEAD)))
+                .set(PartitionHead.LEAD, ItemValue.of(next))
+                .build();
+        return partitions.find(partition).then(found -> {
+            if (heads.update(found.id(), update) instanceof ConditionalWriteResult.Applied<PartitionHead> applied) {
+                return ResultOrError.of(applied.item().offsets().high());
+            }
+            return ResultOrError.failure(KafkaError.FENCED_LEADER_EPOCH, "Another server has become the leader.");
+        });
+    }
+
+    /**
+     * Adds the partition to the transaction of a producer. The leader must call this before it appends a batch of this
+     * transaction to the partition.
+     *
+     * @param adds whether to add the partition. If false, only checks that the client has already added it.
+     */
+    public ResultOrError<ProducerTransaction> addToTransaction(
+            TopicPartition partition, String transactionalId, ProducerEpoch producer, boolean adds) {
+        return PartitionErrorConverter.guard(
+                partition,
+                () -> partitions
+                        .find(partition)
+                        .then((Found found) -> partitionAdder.add(transactionalId, producer, List.of(found), adds)));
+    }
+
+    /**
+     * Appends one batch.
+     *
+     * @return the offsets of the batch. The error FENCED_LEADER_EPOCH is final: another server leads the partition.
+     *     After REQUEST_TIMED_OUT, the batch may be in the log.
+     */
+    public ResultOrError<BatchAppendResult> append(
+            PartitionBatch batch, Optional<String> transactionalId, boolean adds, ProduceRequest.Leader leader) {
+        ProduceRequest request =
+                new ProduceRequest(transactionalId, List.of(batch), adds, CommitDeadline.NONE, Optional.of(leader));
+        return append.produce(request).get(0);
+    }
+}

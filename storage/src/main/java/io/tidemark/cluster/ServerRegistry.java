@@ -1,0 +1,73 @@
+package io.tidemark.cluster;
+
+import io.tidemark.layout.ItemFormatVersion;
+import io.tidemark.layout.ServerItem;
+import io.tidemark.store.ConditionalWriteResult;
+import io.tidemark.store.Item;
+import io.tidemark.store.ItemCondition;
+import io.tidemark.store.ItemIterator;
+import io.tidemark.store.ItemStore;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The servers that clients can reach. All of them use the same stores. Thread-safe. */
+public final class ServerRegistry {
+    private static final int PAGE_SIZE = 100;
+
+    /** Maximum number of tries to find a free node id. A try fails if another server takes the id first. */
+    private static final int MAX_TRIES = 20;
+
+    private final ItemStore items;
+
+    public ServerRegistry(ItemStore items) {
+        this.items = items;
+    }
+
+    /** Returns all servers, including crashed servers that were not removed yet. */
+    public List<ServerItem> all() {
+        List<ServerItem> servers = new ArrayList<>();
+        new ItemIterator(items, ServerItem.range(PAGE_SIZE))
+                .forEachRemaining(entry -> servers.add(ServerItem.decode(entry.key(), entry.item())));
+        return servers;
+    }
+
+    /**
+     * Adds a server. If another server has the same address, replaces that server and takes its node id, because only
+     * one process can use an address.
+     *
+     * @param start identifies this server process; a value that was never used before
+     */
+    public ServerItem join(String host, int port, String start) {
+        for (int i = 0; i < MAX_TRIES; i++) {
+            List<ServerItem> servers = all();
+            Optional<ServerItem> before = servers.stream()
+                    .filter(server -> server.host().equals(host) && server.port() == port)
+                    .findFirst();
+            int nodeId = before.map(ServerItem::nodeId)
+                    .orElseGet(() -> 1
+                            + servers.stream()
+                                    .mapToInt(ServerItem::nodeId)
+                                    .max()
+                                    .orElse(0));
+            ServerItem joined = new ServerItem(nodeId, host, port, start, 0);
+            ItemCondition unchanged =
+                    before.map(ServerItem::sameStartCondition).orElseGet(ItemFormatVersion::absentCondition);
+            if (items.put(ServerItem.key(nodeId), joined.encode(), List.of(unchanged))
+                    instanceof ConditionalWriteResult.Applied<Item>) {
+                return joined;
+            }
+        }
+        throw new IllegalStateException("other servers start all the time, so this one gets no node id");
+    }
+
+    /** Stores that this server is still alive. Returns false if another process has started at the same address. */
+    public boolean beat(ServerItem server) {
+        return items.update(ServerItem.key(server.nodeId()), server.beat()) instanceof ConditionalWriteResult.Applied;
+    }
+
+    /** Removes a server that was stopped, or that has crashed long ago. */
+    public void remove(ServerItem server) {
+        items.delete(ServerItem.key(server.nodeId()), List.of(server.sameStartCondition()));
+    }
+}

@@ -1,0 +1,72 @@
+package io.tidemark.compaction;
+
+import io.tidemark.layout.AbortedTransaction;
+import io.tidemark.record.StoredBatch;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Finds the data of transactions that a compaction pass can remove: batches of aborted transactions, and markers whose
+ * transactions have no batches left. The pass must read the log in offset order. Used by one thread.
+ */
+final class RemovableTransactionTracker {
+    /**
+     * The aborted transactions of each producer id. The inner map has the first offset of each transaction as key, and
+     * the offset of its marker as value.
+     */
+    private final Map<Long, NavigableMap<Long, Long>> aborted = new HashMap<>();
+
+    /**
+     * Ids of the producers with an open transaction: the pass has found batches of the transaction, but not its marker
+     * yet.
+     */
+    private final Set<Long> openProducers;
+
+    /**
+     * @param openProducers ids of the producers whose transaction is open where the pass starts to read: it has earlier
+     *     batches, and its marker comes later
+     */
+    RemovableTransactionTracker(List<AbortedTransaction> known, Set<Long> openProducers) {
+        this.openProducers = new HashSet<>(openProducers);
+        known.forEach(each -> aborted.computeIfAbsent(each.producerId(), id -> new TreeMap<>())
+                .put(each.firstOffset(), each.markerOffset()));
+    }
+
+    /** Returns whether the batch belongs to an aborted transaction. */
+    boolean isAborted(StoredBatch batch) {
+        return batch.isTransactional()
+                && batch.producerId()
+                        .flatMap(producer -> Optional.ofNullable(aborted.get(producer)))
+                        .flatMap(ranges -> Optional.ofNullable(ranges.floorEntry(batch.baseOffset())))
+                        .filter(range -> range.getValue() >= batch.baseOffset())
+                        .isPresent();
+    }
+
+    /**
+     * Remembers that the transaction of this batch has records, so that its marker is kept. Call this also for batches
+     * that the compaction pass removes.
+     */
+    void addBatch(StoredBatch batch) {
+        if (batch.isTransactional()) {
+            batch.producerId().ifPresent(openProducers::add);
+        }
+    }
+
+    /**
+     * Remembers that this marker ends the transaction of its producer. Returns whether the transaction had batches. If
+     * so, compaction must keep the marker.
+     */
+    boolean endWithMarker(StoredBatch marker) {
+        return marker.producerId().map(openProducers::remove).orElse(false);
+    }
+
+    Set<Long> openProducers() {
+        return Set.copyOf(openProducers);
+    }
+}

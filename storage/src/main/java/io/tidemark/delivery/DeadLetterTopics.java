@@ -1,0 +1,135 @@
+package io.tidemark.delivery;
+
+import io.tidemark.admin.NewTopic;
+import io.tidemark.admin.TopicAdmin;
+import io.tidemark.produce.BatchAppendResult;
+import io.tidemark.produce.PartitionBatch;
+import io.tidemark.produce.ProduceRequest;
+import io.tidemark.record.BatchWriter;
+import io.tidemark.record.Bytes;
+import io.tidemark.record.CompressionCodec;
+import io.tidemark.record.KafkaError;
+import io.tidemark.record.NewRecord;
+import io.tidemark.record.RecordHeader;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.record.StoredRecord;
+import io.tidemark.topic.SubscriptionName;
+import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicName;
+import io.tidemark.topic.TopicPartition;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Stores dead letters, which are records that the function of a subscription could not handle. They are appended to a
+ * separate topic. The headers of a dead letter say from which partition and offset the record came, and why the
+ * function has failed. Thread-safe.
+ */
+final class DeadLetterTopics {
+    private static final String SUFFIX = ".dead";
+    private static final String HEADER_PREFIX = "tidemark-";
+    private static final String TOPIC = HEADER_PREFIX + "topic";
+    private static final String PARTITION = HEADER_PREFIX + "partition";
+    private static final String OFFSET = HEADER_PREFIX + "offset";
+    private static final String ERROR = HEADER_PREFIX + "error";
+
+    /**
+     * Configs of a topic for dead letters. Its records never expire. Records of any size and with any timestamp are
+     * accepted.
+     */
+    private static final Map<String, String> CONFIGS = Map.of(
+            "retention.ms", "-1",
+            "max.message.bytes", Integer.toString(Integer.MAX_VALUE),
+            "message.timestamp.after.max.ms", Long.toString(Long.MAX_VALUE));
+
+    private final TopicAdmin topics;
+    private final Function<ProduceRequest, List<ResultOrError<BatchAppendResult>>> produce;
+
+    /** @param produce appends record batches */
+    DeadLetterTopics(TopicAdmin topics, Function<ProduceRequest, List<ResultOrError<BatchAppendResult>>> produce) {
+        this.topics = topics;
+        this.produce = produce;
+    }
+
+    /** Returns whether the topic has the name of a topic for dead letters. */
+    static boolean isDeadLetterTopic(TopicName topic) {
+        return topic.value().endsWith(SUFFIX);
+    }
+
+    /** Returns the name of the topic for the dead letters of a subscription, or INVALID_REQUEST if it is too long. */
+    static ResultOrError<TopicName> topicOf(TopicName topic, SubscriptionName subscription) {
+        String name = topic + "." + subscription + SUFFIX;
+        if (name.length() <= TopicName.MAX_LENGTH) {
+            return ResultOrError.of(new TopicName(name));
+        }
+        return ResultOrError.failure(
+                KafkaError.INVALID_REQUEST,
+                "The topic for dead letters would be called " + name + ", which is longer than " + TopicName.MAX_LENGTH
+                        + " characters. Choose a shorter name for the subscription, or dead_letters=false.");
+    }
+
+    /** Creates the topic for dead letters, unless it already exists. */
+    ResultOrError<Topic> createTopic(TopicName name) {
+        ResultOrError<Topic> created = topics.create(new NewTopic(name.value(), Optional.of(1), CONFIGS));
+        boolean exists = created instanceof ResultOrError.Failure<Topic> refused
+                && refused.details().error() == KafkaError.TOPIC_ALREADY_EXISTS;
+        return exists ? topics.describe(name) : created;
+    }
+
+    /** Appends a record to the topic for dead letters. */
+    ResultOrError<BatchAppendResult> append(TopicName topic, DeliveredRecord delivered, String error) {
+        ResultOrError<BatchAppendResult> answer = tryToAppend(topic, delivered, error);
+        boolean isMissing = answer instanceof ResultOrError.Failure<BatchAppendResult> refused
+                && refused.details().error() == KafkaError.UNKNOWN_TOPIC_OR_PARTITION;
+        return isMissing ? createTopic(topic).then(created -> tryToAppend(topic, delivered, error)) : answer;
+    }
+
+    private ResultOrError<BatchAppendResult> tryToAppend(TopicName topic, DeliveredRecord delivered, String error) {
+        StoredRecord record = delivered.record();
+        List<RecordHeader> headers = new ArrayList<>(withoutOurs(record.headers()));
+        headers.add(header(TOPIC, delivered.source().topic().value()));
+        headers.add(header(PARTITION, Integer.toString(delivered.source().partition())));
+        headers.add(header(OFFSET, Long.toString(delivered.sourceOffset())));
+        headers.add(header(ERROR, error));
+        NewRecord letter = new NewRecord(Math.max(-1, record.timestampMs()), record.key(), record.value(), headers);
+        Bytes batch = BatchWriter.write(List.of(letter), CompressionCodec.UNCOMPRESSED, Optional.empty(), false);
+        PartitionBatch target = new PartitionBatch(new TopicPartition(topic, 0), batch);
+        return produce.apply(new ProduceRequest(Optional.empty(), List.of(target)))
+                .get(0);
+    }
+
+    /**
+     * Converts a dead letter back to the record that was first sent to the function, with its original topic,
+     * partition, offset and headers.
+     */
+    static DeliveredRecord restored(DeliveredRecord letter) {
+        StoredRecord record = letter.record();
+        Map<String, String> ours = new HashMap<>();
+        record.headers().forEach(header -> header.value().ifPresent(value -> ours.put(header.name(), value.utf8())));
+        try {
+            TopicPartition source = new TopicPartition(
+                    new TopicName(ours.getOrDefault(TOPIC, "")), Integer.parseInt(ours.getOrDefault(PARTITION, "")));
+            long offset = Long.parseLong(ours.getOrDefault(OFFSET, ""));
+            StoredRecord first = new StoredRecord(
+                    record.offset(), record.timestampMs(), record.key(), record.value(), withoutOurs(record.headers()));
+            return new DeliveredRecord(source, offset, letter.timestampType(), first);
+        } catch (IllegalArgumentException e) {
+            // a client has written this record into the topic, so it has no headers that say where it came from
+            return letter;
+        }
+    }
+
+    private static List<RecordHeader> withoutOurs(List<RecordHeader> headers) {
+        return headers.stream()
+                .filter(header -> !List.of(TOPIC, PARTITION, OFFSET, ERROR).contains(header.name()))
+                .toList();
+    }
+
+    private static RecordHeader header(String name, String value) {
+        return new RecordHeader(name, Optional.of(Bytes.utf8(value)));
+    }
+}

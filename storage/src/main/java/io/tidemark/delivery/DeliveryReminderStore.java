@@ -1,0 +1,52 @@
+package io.tidemark.delivery;
+
+import io.tidemark.concurrent.LruCache;
+import io.tidemark.layout.DeliveryReminder;
+import io.tidemark.store.ItemIterator;
+import io.tidemark.store.ItemStore;
+import io.tidemark.topic.SubscribedPartition;
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * Stores and reads reminders to check subscriptions for undelivered records. A process skips reminders that it has
+ * already stored. This is safe, because a reminder is never deleted before it is due. Thread-safe.
+ */
+final class DeliveryReminderStore {
+    private static final int MAX_REMEMBERED = 10_000;
+    private static final int ITEMS_PER_QUERY = 100;
+
+    private final ItemStore items;
+    private final LruCache<SubscribedPartition, DeliveryReminder> written = new LruCache<>(MAX_REMEMBERED);
+
+    DeliveryReminderStore(ItemStore items) {
+        this.items = items;
+    }
+
+    /**
+     * Stores a reminder that restarts a delivery after one to two minutes, in case its start request is lost. The first
+     * request cannot arrive after that, because Lambda drops an asynchronous call after one minute.
+     */
+    void putForStart(SubscribedPartition partition, Instant now) {
+        put(DeliveryReminder.notBefore(now.plus(DeliveryReminder.STEP), partition), now);
+    }
+
+    /** Stores a reminder that is due at this time, or less than a minute later. */
+    void put(DeliveryReminder note, Instant now) {
+        boolean isThere = written.get(note.partition()).filter(note::equals).isPresent()
+                && note.at().isAfter(now);
+        if (!isThere) {
+            items.put(note.key(), note.encode(), List.of());
+            written.put(note.partition(), note);
+        }
+    }
+
+    void delete(DeliveryReminder note) {
+        items.delete(note.key(), List.of());
+    }
+
+    /** Returns the reminders that are due, the oldest first. */
+    ItemIterator due(Instant now) {
+        return new ItemIterator(items, DeliveryReminder.due(now, ITEMS_PER_QUERY));
+    }
+}

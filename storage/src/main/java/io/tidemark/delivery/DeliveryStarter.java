@@ -1,0 +1,140 @@
+package io.tidemark.delivery;
+
+import io.tidemark.layout.DeliveryReminder;
+import io.tidemark.layout.PartitionHead;
+import io.tidemark.layout.SubscriptionCursor;
+import io.tidemark.layout.SubscriptionCursor.Lease;
+import io.tidemark.layout.SubscriptionCursor.State;
+import io.tidemark.layout.UnreadableItemException;
+import io.tidemark.partition.ParallelCalls;
+import io.tidemark.partition.PartitionHeadStore;
+import io.tidemark.store.ItemIterator;
+import io.tidemark.store.ItemKey;
+import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.store.StoreUnavailableException;
+import io.tidemark.subscription.SubscriptionStore;
+import io.tidemark.topic.PartitionId;
+import io.tidemark.topic.SubscribedPartition;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Starts {@link PartitionDelivery} for partitions in which a subscription has undelivered records. Does not wait until the
+ * records are delivered. Thread-safe.
+ *
+ * <p>A delivery run can be lost before it starts, or crash. So this class first stores a reminder. When the reminder is
+ * due and there are still undelivered records, {@link #wakeDue} starts the run again.
+ */
+final class DeliveryStarter {
+    private static final int PARALLEL = 32;
+
+    private static final Logger LOG = LoggerFactory.getLogger(DeliveryStarter.class);
+
+    private final SubscriptionStore subscriptions;
+    private final DeliveryReminderStore notes;
+    private final PartitionHeadStore heads;
+    private final RuntimeEnvironment environment;
+
+    DeliveryStarter(
+            SubscriptionStore subscriptions,
+            DeliveryReminderStore notes,
+            PartitionHeadStore heads,
+            RuntimeEnvironment environment) {
+        this.subscriptions = subscriptions;
+        this.notes = notes;
+        this.heads = heads;
+        this.environment = environment;
+    }
+
+    /**
+     * Starts delivery runs for the changed partitions, if a subscription has undelivered records there.
+     *
+     * @param start starts a run, and returns without waiting for it
+     */
+    void wake(List<PartitionId> changed, Consumer<SubscribedPartition> start) {
+        heads.readAll(changed)
+                .forEach((partition, head) -> subscriptions.cursors(partition).forEach((id, cursor) -> {
+                    if (isBehind(cursor, head)) {
+                        startUnlessBusy(id, cursor, start);
+                    }
+                }));
+    }
+
+    private void startUnlessBusy(
+            SubscribedPartition id, SubscriptionCursor cursor, Consumer<SubscribedPartition> start) {
+        Instant now = environment.clock().instant();
+        boolean isLeased = leaseEnd(cursor).isAfter(now);
+        if (!isLeased && cursor.attempts().notBefore().isAfter(now)) {
+            // do not start delivery during a retry delay: a stored reminder starts it when the delay ends
+            return;
+        }
+        notes.putForStart(id, now);
+        if (!isLeased) {
+            start.accept(id);
+        }
+    }
+
+    /**
+     * Handles all reminders that are due. If this fails for one reminder, it stays due, and the others are still
+     * handled.
+     */
+    void wakeDue(Consumer<SubscribedPartition> start) {
+        Instant now = environment.clock().instant();
+        ItemIterator due = notes.due(now);
+        while (due.hasNextPage()) {
+            List<ItemKey> keys =
+                    due.nextPage().stream().map(entry -> entry.key()).toList();
+            ParallelCalls.map(environment.executor(), PARALLEL, keys, key -> handle(key, now, start));
+        }
+    }
+
+    private boolean handle(ItemKey key, Instant now, Consumer<SubscribedPartition> start) {
+        try {
+            handle(DeliveryReminder.decode(key), now, start);
+            return true;
+        } catch (StoreUnavailableException | UnreadableItemException e) {
+            LOG.warn("a delivery note stays due, note={} reason={}", key.sortKey(), e.toString());
+            return false;
+        }
+    }
+
+    private void handle(DeliveryReminder note, Instant now, Consumer<SubscribedPartition> start) {
+        SubscribedPartition id = note.partition();
+        Optional<SubscriptionCursor> cursor = subscriptions.cursor(id).filter(found -> found.state() != State.PAUSED);
+        if (cursor.isPresent()) {
+            Instant busyUntil = busyUntil(cursor.get());
+            if (busyUntil.isAfter(now)) {
+                notes.put(DeliveryReminder.notBefore(busyUntil, id), now);
+            } else if (Optional.ofNullable(
+                            heads.readAll(List.of(id.partition())).get(id.partition()))
+                    .filter(head -> isBehind(cursor.get(), head))
+                    .isPresent()) {
+                notes.putForStart(id, now);
+                start.accept(id);
+            }
+        }
+        notes.delete(note);
+    }
+
+    private static boolean isBehind(SubscriptionCursor cursor, PartitionHead head) {
+        return cursor.state() != State.PAUSED && cursor.next() < cursor.end(head);
+    }
+
+    /**
+     * Returns the time before which no new run may start. This is the end of the current lease, or of the pause after a
+     * failure.
+     */
+    private static Instant busyUntil(SubscriptionCursor cursor) {
+        Instant leaseEnd = leaseEnd(cursor);
+        Instant notBefore = cursor.attempts().notBefore();
+        return leaseEnd.isAfter(notBefore) ? leaseEnd : notBefore;
+    }
+
+    private static Instant leaseEnd(SubscriptionCursor cursor) {
+        return cursor.lease().map(Lease::end).orElse(Instant.EPOCH);
+    }
+}

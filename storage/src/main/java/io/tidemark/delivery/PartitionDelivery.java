@@ -1,0 +1,319 @@
+package io.tidemark.delivery;
+
+import io.tidemark.delivery.DeliveryRules.Decision;
+import io.tidemark.delivery.SubscriberInvoker.Answer;
+import io.tidemark.layout.DeliveryReminder;
+import io.tidemark.layout.Subscription;
+import io.tidemark.layout.SubscriptionCursor;
+import io.tidemark.layout.SubscriptionCursor.Lease;
+import io.tidemark.layout.SubscriptionCursor.State;
+import io.tidemark.layout.SubscriptionCursor.Totals;
+import io.tidemark.log.Fetch;
+import io.tidemark.log.FetchRequest;
+import io.tidemark.log.FetchResult;
+import io.tidemark.log.FetchedBatches;
+import io.tidemark.log.IsolationLevel;
+import io.tidemark.partition.PartitionFinder;
+import io.tidemark.partition.PartitionFinder.Found;
+import io.tidemark.produce.BatchAppendResult;
+import io.tidemark.record.CommitDeadline;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.store.ConditionalWriteResult;
+import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.subscription.SubscriptionStore;
+import io.tidemark.topic.SubscribedPartition;
+import io.tidemark.topic.TopicPartition;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Delivers the records of one partition to the function of a subscription. Several runs for the same partition are
+ * safe, because only the run that has the lease calls the function. Thread-safe.
+ */
+final class PartitionDelivery {
+    /**
+     * How long a lease is valid. This is longer than a function may run. So no other run can call the function before
+     * the current call has ended.
+     */
+    static final Duration LEASE = SubscriberInvoker.CALL_LIMIT.plusSeconds(30);
+
+    /**
+     * Longest retry delay that a delivery run waits for while it keeps its lease. For a longer delay, the run stores a
+     * reminder ({@link DeliveryReminder}) and ends.
+     */
+    private static final Duration MAX_PAUSE = Duration.ofSeconds(5);
+
+    private static final int FETCH_BYTES = 4 << 20;
+
+    private static final Logger LOG = LoggerFactory.getLogger(PartitionDelivery.class);
+
+    private final SubscriptionStore subscriptions;
+    private final DeliveryReminderStore notes;
+    private final DeadLetterTopics deadLetters;
+    private final Reader reader;
+    private final RuntimeEnvironment environment;
+
+    /** Finds partitions and reads their records. */
+    record Reader(PartitionFinder partitions, Fetch fetch) {}
+
+    PartitionDelivery(
+            SubscriptionStore subscriptions,
+            DeliveryReminderStore notes,
+            DeadLetterTopics deadLetters,
+            Reader reader,
+            RuntimeEnvironment environment) {
+        this.subscriptions = subscriptions;
+        this.notes = notes;
+        this.deadLetters = deadLetters;
+        this.reader = reader;
+        this.environment = environment;
+    }
+
+    /**
+     * Delivers records until all are delivered, until a longer pause is needed after a failure, or until the deadline.
+     *
+     * @param deadline after this time, the run does not call the function again
+     */
+    void run(SubscribedPartition id, SubscriberInvoker target, CommitDeadline deadline) {
+        // Read the cursor first. A subscription is stored before its cursors, so a cursor without a subscription is an
+        // orphan.
+        Optional<SubscriptionCursor> cursor = subscriptions.cursor(id);
+        if (cursor.isEmpty()) {
+            return;
+        }
+        Optional<Subscription> subscription = subscriptions
+                .find(id.partition().topic(), id.subscription())
+                .filter(found -> found.stamp() == cursor.get().subscription());
+        if (subscription.isEmpty()) {
+            subscriptions.deleteCursor(id, cursor.get().subscription());
+            return;
+        }
+        if (subscription.get().paused()) {
+            // The subscription is paused, so pause its cursor too. The cursor can still be active if the partition was
+            // added while the user paused the subscription.
+            SubscriptionCursor paused =
+                    cursor.get().with(State.PAUSED, cursor.get().attempts());
+            subscriptions.replace(id, cursor, paused);
+            return;
+        }
+        Optional<Found> partition = partition(subscription.get(), id);
+        if (partition.isPresent()) {
+            new Run(id, subscription.get(), partition.get(), target, deadline).from(cursor);
+        }
+    }
+
+    private Optional<Found> partition(Subscription subscription, SubscribedPartition id) {
+        TopicPartition name =
+                new TopicPartition(subscription.topic(), id.partition().partition());
+        ResultOrError<Found> found = reader.partitions().find(name);
+        return found instanceof ResultOrError.Success<Found> success
+                ? Optional.of(success.value())
+                        .filter(partition -> partition.id().equals(id.partition()))
+                : Optional.empty();
+    }
+
+    /** One call of {@link PartitionDelivery#run}. Used by one thread. */
+    private final class Run {
+        private final SubscribedPartition id;
+        private final Subscription subscription;
+        private final Found partition;
+        private final SubscriberInvoker target;
+        private final CommitDeadline deadline;
+        private final DeliveryRules rules;
+        private final long holder = environment.random().nextLong();
+        private Optional<FetchedBatches> ahead = Optional.empty();
+
+        Run(
+                SubscribedPartition id,
+                Subscription subscription,
+                Found partition,
+                SubscriberInvoker target,
+                CommitDeadline deadline) {
+            this.id = id;
+            this.subscription = subscription;
+            this.partition = partition;
+            this.target = target;
+            this.deadline = deadline;
+            this.rules = new DeliveryRules(subscription);
+        }
+
+        void from(Optional<SubscriptionCursor> first) {
+            Optional<SubscriptionCursor> cursor = first;
+            while (cursor.isPresent()) {
+                cursor = step(cursor.get());
+            }
+        }
+
+        /**
+         * Sends the next records to the function, and returns the new cursor. Returns empty if delivery must stop for
+         * now.
+         *
+         * @param cursor the cursor as it was last read; another process may have changed it since
+         */
+        private Optional<SubscriptionCursor> step(SubscriptionCursor cursor) {
+            Instant now = now();
+            if (cursor.subscription() != subscription.stamp() || cursor.isLeasedToOther(holder, now)) {
+                return Optional.empty();
+            }
+            Instant notBefore = cursor.attempts().notBefore();
+            if (cursor.state() == State.PAUSED || notBefore.isAfter(now.plus(MAX_PAUSE))) {
+                return ended(cursor);
+            }
+            if (deadline.hasPassed(environment.clock())) {
+                notes.put(DeliveryReminder.notBefore(now, id), now);
+                return ended(cursor);
+            }
+            if (notBefore.isAfter(now)) {
+                environment.sleeper().sleep(Duration.between(now, notBefore));
+            }
+            return deliver(cursor);
+        }
+
+        private Optional<SubscriptionCursor> deliver(SubscriptionCursor cursor) {
+            TopicPartition name =
+                    new TopicPartition(subscription.topic(), id.partition().partition());
+            if (ahead.filter(fetched -> contains(fetched, cursor.next())).isEmpty()) {
+                FetchResult fetched = fetch(name, cursor.next());
+                if (fetched instanceof FetchResult.OutOfRange outOfRange) {
+                    return skipTo(outOfRange.logStartOffset(), cursor);
+                }
+                if (fetched instanceof FetchResult.FailedFetch failed) {
+                    String error =
+                            "cannot read the records: " + failed.details().message();
+                    return goOn(cursor, rules.afterRefusal(cursor, new Answer.Unavailable(error, false), now()), true);
+                }
+                ahead = Optional.of((FetchedBatches) fetched);
+            }
+            RecordsToDeliver next = RecordsToDeliver.of(subscription, name, cursor, ahead.orElseThrow());
+            if (!next.records().isEmpty()) {
+                return send(cursor, next);
+            }
+            return next.end() > cursor.next()
+                    ? replace(cursor, cursor.at(next.end()).with(Optional.empty()))
+                    : ended(cursor);
+        }
+
+        /**
+         * Returns whether the fetched batches contain this offset. If so, the next call of the function needs no new
+         * fetch.
+         */
+        private static boolean contains(FetchedBatches fetched, long offset) {
+            return !fetched.batches().isEmpty()
+                    && fetched.batches().get(0).baseOffset() <= offset
+                    && offset < fetched.nextOffset();
+        }
+
+        private FetchResult fetch(TopicPartition name, long offset) {
+            FetchRequest request = new FetchRequest(
+                    name, offset, FETCH_BYTES, IsolationLevel.READ_COMMITTED, Duration.ZERO, Optional.empty());
+            return reader.fetch().fetch(request, partition);
+        }
+
+        /** Moves the cursor to the log start, because the records below it were deleted before they were delivered. */
+        private Optional<SubscriptionCursor> skipTo(long logStart, SubscriptionCursor cursor) {
+            long skipped = Math.max(0, logStart - cursor.next());
+            LOG.warn(
+                    "records were deleted before they were delivered, topic={} partition={} subscription={} offsets={}",
+                    subscription.topic(),
+                    id.partition().partition(),
+                    subscription.name(),
+                    skipped);
+            Totals totals = new Totals(
+                    cursor.totals().skipped() + skipped, cursor.totals().deadLetters());
+            return replace(cursor, cursor.at(logStart).with(totals));
+        }
+
+        private Optional<SubscriptionCursor> send(SubscriptionCursor cursor, RecordsToDeliver next) {
+            SubscriptionCursor leased = cursor;
+            if (!isLeasedForACall(cursor)) {
+                ConditionalWriteResult<SubscriptionCursor> taken =
+                        subscriptions.replace(id, Optional.of(cursor), cursor.with(newLease()));
+                if (taken instanceof ConditionalWriteResult.ConditionFailed<SubscriptionCursor> failed) {
+                    return failed.current();
+                }
+                leased = ((ConditionalWriteResult.Applied<SubscriptionCursor>) taken).item();
+            }
+            if (next.isTooLarge()) {
+                return store(
+                        leased, next, rules.forTooLarge(leased, next.records().get(0), now()));
+            }
+            Answer answer = target.call(subscription.settings().function(), next.records());
+            return store(leased, next, rules.afterCall(leased, next, answer, now()));
+        }
+
+        private Optional<SubscriptionCursor> store(
+                SubscriptionCursor leased, RecordsToDeliver sent, Decision decision) {
+            SubscriptionCursor after = decision.cursor();
+            if (decision.deadLetter().isPresent()) {
+                ResultOrError<BatchAppendResult> stored = deadLetters.append(
+                        subscription.deadLetters().orElseThrow(),
+                        decision.deadLetter().get(),
+                        after.attempts().lastError());
+                if (stored instanceof ResultOrError.Failure<BatchAppendResult> refused) {
+                    String error =
+                            "cannot store a dead letter: " + refused.details().message();
+                    return goOn(leased, rules.afterRefusal(leased, new Answer.Unavailable(error, false), now()), true);
+                }
+            }
+            return goOn(leased, after, after.next() < sent.stable());
+        }
+
+        /**
+         * Stores the new cursor. Keeps the lease if more records can be delivered soon. If a longer pause is needed
+         * first, stores a reminder, so that a new run starts after the pause.
+         */
+        private Optional<SubscriptionCursor> goOn(
+                SubscriptionCursor expected, SubscriptionCursor next, boolean hasMore) {
+            Instant notBefore = next.attempts().notBefore();
+            boolean mustWait = notBefore.isAfter(now().plus(MAX_PAUSE));
+            if (mustWait) {
+                notes.put(DeliveryReminder.notBefore(notBefore, id), now());
+            }
+            return replace(expected, next.with(hasMore && !mustWait ? newLease() : Optional.empty()));
+        }
+
+        /**
+         * Releases the lease, and returns empty to stop delivery. If another process has changed the cursor first,
+         * returns that cursor, and delivery continues with it.
+         */
+        private Optional<SubscriptionCursor> ended(SubscriptionCursor cursor) {
+            boolean hasLease =
+                    cursor.lease().filter(held -> held.holder() == holder).isPresent();
+            if (!hasLease) {
+                return Optional.empty();
+            }
+            return replace(cursor, cursor.with(Optional.empty()))
+                    .filter(current ->
+                            !current.equals(cursor.with(Optional.empty()).stamped(current.revision())));
+        }
+
+        /**
+         * Replaces the stored cursor, and returns the new cursor. If another process has changed the stored cursor,
+         * returns the changed cursor instead. This happens, for example, if a user moves the cursor to another offset.
+         */
+        private Optional<SubscriptionCursor> replace(SubscriptionCursor expected, SubscriptionCursor next) {
+            ConditionalWriteResult<SubscriptionCursor> outcome = subscriptions.replace(id, Optional.of(expected), next);
+            return outcome instanceof ConditionalWriteResult.Applied<SubscriptionCursor> applied
+                    ? Optional.of(applied.item())
+                    : ((ConditionalWriteResult.ConditionFailed<SubscriptionCursor>) outcome).current();
+        }
+
+        private boolean isLeasedForACall(SubscriptionCursor cursor) {
+            Instant needed = now().plus(SubscriberInvoker.CALL_TIMEOUT);
+            return cursor.lease()
+                    .filter(held -> held.holder() == holder && !held.end().isBefore(needed))
+                    .isPresent();
+        }
+
+        private Optional<Lease> newLease() {
+            return Optional.of(new Lease(holder, now().plus(LEASE)));
+        }
+
+        private Instant now() {
+            return Instant.ofEpochMilli(environment.clock().millis());
+        }
+    }
+}

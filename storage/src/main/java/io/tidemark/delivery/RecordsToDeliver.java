@@ -1,0 +1,120 @@
+package io.tidemark.delivery;
+
+import io.tidemark.layout.Subscription;
+import io.tidemark.layout.SubscriptionCursor;
+import io.tidemark.log.FetchedBatches;
+import io.tidemark.log.IsolationLevel;
+import io.tidemark.record.StoredBatch;
+import io.tidemark.record.StoredRecord;
+import io.tidemark.topic.TopicPartition;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The next records of a subscription, for one call of its function.
+ *
+ * @param records empty if the offsets up to {@code end} have no committed records
+ * @param end the offset after these records. PartitionDelivery continues there.
+ * @param stable the offset at which delivery must stop for now, because later records are not committed yet
+ * @param isTooLarge true if the only record is too large to send to the function
+ */
+record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, boolean isTooLarge) {
+    /** Bytes of the function's JSON payload that are reserved for everything except the records. */
+    private static final int ENVELOPE_BYTES = 1_000;
+
+    RecordsToDeliver {
+        records = List.copyOf(records);
+    }
+
+    /** Chooses the records for the next call: as many as the subscription allows and as fit into the payload. */
+    static RecordsToDeliver of(
+            Subscription subscription, TopicPartition partition, SubscriptionCursor cursor, FetchedBatches fetched) {
+        long stable = Math.min(fetched.lastStableOffset(), cursor.until().orElse(Long.MAX_VALUE));
+        int limit = cursor.attempts().batchSize() == 0
+                ? subscription.settings().batchSize()
+                : cursor.attempts().batchSize();
+        Collector collector = new Collector(subscription.isRedrive(), partition, cursor.next(), limit);
+        for (StoredBatch batch : fetched.visibleBatches(IsolationLevel.READ_COMMITTED)) {
+            if (collector.cutAt.isEmpty() && batch.baseOffset() < stable) {
+                collector.read(batch);
+            }
+        }
+        long end = Math.min(stable, collector.cutAt.orElse(fetched.nextOffset()));
+        return new RecordsToDeliver(collector.records, end, stable, collector.isTooLarge);
+    }
+
+    /** Collects records until the payload of the function call is full. */
+    private static final class Collector implements StoredBatch.RecordSink {
+        private final boolean restoresSource;
+        private final TopicPartition partition;
+        private final long next;
+        private final int limit;
+        private final List<DeliveredRecord> records = new ArrayList<>();
+        private Optional<StoredBatch> batch = Optional.empty();
+        private long sizeBytes = ENVELOPE_BYTES;
+        private Optional<Long> cutAt = Optional.empty();
+        private boolean isTooLarge;
+
+        Collector(boolean restoresSource, TopicPartition partition, long next, int limit) {
+            this.restoresSource = restoresSource;
+            this.partition = partition;
+            this.next = next;
+            this.limit = limit;
+        }
+
+        void read(StoredBatch current) {
+            batch = Optional.of(current);
+            current.read(SubscriberInvoker.MAX_EVENT_BYTES, this);
+        }
+
+        @Override
+        public boolean take(StoredRecord record) {
+            if (record.offset() < next) {
+                return true;
+            }
+            DeliveredRecord delivered = delivered(record);
+            sizeBytes += delivered.maxJsonBytes();
+            if (sizeBytes > SubscriberInvoker.MAX_EVENT_BYTES && records.isEmpty()) {
+                return takeTooLarge(delivered);
+            }
+            if (sizeBytes > SubscriberInvoker.MAX_EVENT_BYTES || records.size() == limit) {
+                return cut(record.offset());
+            }
+            records.add(delivered);
+            return true;
+        }
+
+        @Override
+        public boolean tooLarge(long offset) {
+            if (offset < next) {
+                return true;
+            }
+            if (!records.isEmpty()) {
+                return cut(offset);
+            }
+            StoredRecord record = batch.orElseThrow().records().stream()
+                    .filter(found -> found.offset() == offset)
+                    .findFirst()
+                    .orElseThrow();
+            return takeTooLarge(delivered(record));
+        }
+
+        private boolean takeTooLarge(DeliveredRecord delivered) {
+            records.add(delivered);
+            isTooLarge = true;
+            return cut(delivered.record().offset() + 1);
+        }
+
+        private boolean cut(long offset) {
+            cutAt = Optional.of(offset);
+            return false;
+        }
+
+        private DeliveredRecord delivered(StoredRecord record) {
+            DeliveredRecord delivered = new DeliveredRecord(
+                    partition, record.offset(), batch.orElseThrow().timestampType(), record);
+            return restoresSource ? DeadLetterTopics.restored(delivered) : delivered;
+        }
+    }
+}

@@ -1,0 +1,322 @@
+package io.tidemark.delivery;
+
+import io.tidemark.admin.TopicAdmin;
+import io.tidemark.layout.PartitionHead;
+import io.tidemark.layout.Subscription;
+import io.tidemark.layout.Subscription.Settings;
+import io.tidemark.layout.SubscriptionCursor;
+import io.tidemark.layout.SubscriptionCursor.Attempts;
+import io.tidemark.layout.SubscriptionCursor.State;
+import io.tidemark.log.Fetch;
+import io.tidemark.log.ListOffsets;
+import io.tidemark.partition.LogSpan;
+import io.tidemark.partition.PartitionFinder;
+import io.tidemark.partition.PartitionHeadStore;
+import io.tidemark.partition.PartitionReader;
+import io.tidemark.partition.PartitionSnapshot;
+import io.tidemark.produce.BatchAppendResult;
+import io.tidemark.produce.ProduceRequest;
+import io.tidemark.record.CommitDeadline;
+import io.tidemark.record.KafkaError;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.store.ItemStore;
+import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.subscription.SubscriptionStore;
+import io.tidemark.topic.PartitionId;
+import io.tidemark.topic.SubscribedPartition;
+import io.tidemark.topic.SubscriptionName;
+import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicName;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Manages subscriptions, and delivers records to their functions. Thread-safe.
+ *
+ * <p>If the store does not answer, a method throws {@link io.tidemark.store.StoreUnavailableException}. The caller can
+ * safely repeat the call.
+ */
+public final class SubscriptionService {
+    private final TopicAdmin topics;
+    private final SubscriptionStore store;
+    private final SubscriptionStartFinder offsets;
+    private final SubscriptionCreation creation;
+    private final PartitionDelivery delivery;
+    private final DeliveryStarter waker;
+    private final PartitionReader reader;
+    private final RuntimeEnvironment environment;
+
+    /**
+     * The parts of the log that subscriptions use.
+     *
+     * @param produce appends dead letters
+     */
+    public record LogAccess(
+            TopicAdmin topics,
+            PartitionFinder partitions,
+            PartitionHeadStore heads,
+            PartitionReader reader,
+            Fetch fetch,
+            ListOffsets listOffsets,
+            Function<ProduceRequest, List<ResultOrError<BatchAppendResult>>> produce) {}
+
+    public SubscriptionService(ItemStore items, LogAccess log, RuntimeEnvironment environment) {
+        DeliveryReminderStore notes = new DeliveryReminderStore(items);
+        DeadLetterTopics deadLetters = new DeadLetterTopics(log.topics(), log.produce());
+        this.topics = log.topics();
+        this.store = new SubscriptionStore(items, environment);
+        this.offsets = new SubscriptionStartFinder(log.listOffsets());
+        this.creation = new SubscriptionCreation(topics, store, offsets, deadLetters, environment);
+        this.delivery = new PartitionDelivery(
+                store, notes, deadLetters, new PartitionDelivery.Reader(log.partitions(), log.fetch()), environment);
+        this.waker = new DeliveryStarter(store, notes, log.heads(), environment);
+        this.reader = log.reader();
+        this.environment = environment;
+    }
+
+    /**
+     * Creates a subscription, or changes its settings. If a crash has interrupted the creation, the same request
+     * completes it. Otherwise, repeating a request changes nothing.
+     *
+     * @param maxPartitions how many partitions all subscriptions together may have
+     */
+    public ResultOrError<Subscription> put(SubscriptionRequest request, int maxPartitions) {
+        return creation.put(request, maxPartitions);
+    }
+
+    /** Returns the subscriptions of a topic, sorted by name. */
+    public ResultOrError<List<SubscriptionStatus>> list(TopicName topic) {
+        return topics.describe(topic)
+                .map(found -> store.list(Optional.of(found.id())).stream()
+                        .map(subscription -> status(found, subscription))
+                        .toList());
+    }
+
+    public ResultOrError<SubscriptionStatus> describe(TopicName topic, String name) {
+        return topics.describe(topic).then(found -> find(found, name).map(subscription -> status(found, subscription)));
+    }
+
+    private ResultOrError<Subscription> find(Topic topic, String name) {
+        return SubscriptionName.parse(name)
+                .then(valid ->
+                        store.find(topic.id(), valid).map(ResultOrError::of).orElseGet(() -> missing(topic, name)));
+    }
+
+    private static ResultOrError<Subscription> missing(Topic topic, String name) {
+        return ResultOrError.failure(
+                KafkaError.RESOURCE_NOT_FOUND, "The topic " + topic.name() + " has no subscription " + name + ".");
+    }
+
+    private SubscriptionStatus status(Topic topic, Subscription subscription) {
+        Map<Integer, SubscriptionStatus.Progress> partitions = new ConcurrentSkipListMap<>();
+        creation.forEachPartition(topic, number -> {
+            PartitionId partition = topic.partition(number);
+            store.cursor(new SubscribedPartition(partition, subscription.name()))
+                    .flatMap(cursor -> reader.read(partition, snapshot -> progress(number, cursor, snapshot)))
+                    .ifPresent(progress -> partitions.put(number, progress));
+        });
+        return new SubscriptionStatus(subscription, List.copyOf(partitions.values()));
+    }
+
+    private SubscriptionStatus.Progress progress(int partition, SubscriptionCursor cursor, PartitionSnapshot snapshot) {
+        PartitionHead head = snapshot.head();
+        long next = Math.max(cursor.next(), snapshot.logStartOffset());
+        long lag = Math.max(0, cursor.end(head) - next);
+        Optional<Duration> behind = Optional.empty();
+        if (lag > 0) {
+            Iterator<LogSpan> spans = snapshot.spansFrom(next);
+            long timestampMs = spans.hasNext() ? spans.next().maxTimestampMs() : -1;
+            long ageMs = Math.max(0, environment.clock().millis() - timestampMs);
+            behind = timestampMs < 0 ? Optional.empty() : Optional.of(Duration.ofMillis(ageMs));
+        }
+        return new SubscriptionStatus.Progress(partition, cursor, lag, behind);
+    }
+
+    /**
+     * Moves the subscription to the first record at or after a time, in all partitions. The time is in epoch
+     * milliseconds.
+     */
+    public ResultOrError<Subscription> seekToTime(TopicName topic, String name, long timestampMs) {
+        return topics.describe(topic)
+                .then(found -> find(found, name).map(subscription -> {
+                    creation.forEachPartition(found, partition -> {
+                        long offset = offsets.find(found, partition, timestampMs);
+                        store.changeCursor(
+                                subscription,
+                                found.partition(partition),
+                                cursor -> cleared(cursor).at(offset));
+                    });
+                    creation.wakeAll(found);
+                    return subscription;
+                }));
+    }
+
+    /**
+     * Moves the subscription to an offset in one partition. Returns OFFSET_OUT_OF_RANGE if the partition does not have
+     * this offset.
+     */
+    public ResultOrError<Subscription> seekToOffset(TopicName topic, String name, int partition, long offset) {
+        return topics.describe(topic)
+                .then(found -> find(found, name).then(subscription -> {
+                    if (!found.hasPartition(partition)) {
+                        return ResultOrError.failure(
+                                KafkaError.UNKNOWN_TOPIC_OR_PARTITION,
+                                "Topic " + topic + " has no partition " + partition + ".");
+                    }
+                    long first = offsets.find(found, partition, Settings.EARLIEST);
+                    long end = offsets.find(found, partition, Settings.LATEST);
+                    if (offset < first || offset > end) {
+                        return ResultOrError.failure(
+                                KafkaError.OFFSET_OUT_OF_RANGE,
+                                "Offset " + offset + " is out of range: the partition has " + first + " to " + end
+                                        + ".");
+                    }
+                    store.changeCursor(
+                            subscription,
+                            found.partition(partition),
+                            cursor -> cleared(cursor).at(offset));
+                    store.wake(found.partition(partition));
+                    return ResultOrError.of(subscription);
+                }));
+    }
+
+    /** Pauses a subscription. A call of the function that has already begun is not interrupted. */
+    public ResultOrError<Subscription> pause(TopicName topic, String name) {
+        return change(
+                topic,
+                name,
+                true,
+                cursor -> cursor.with(State.PAUSED, cleared(cursor).attempts()));
+    }
+
+    /** Resumes a subscription that a user has paused, or that waits because its function has failed. */
+    public ResultOrError<Subscription> resume(TopicName topic, String name) {
+        return change(
+                topic,
+                name,
+                false,
+                cursor -> cursor.with(State.ACTIVE, cleared(cursor).attempts()));
+    }
+
+    private ResultOrError<Subscription> change(
+            TopicName topic, String name, boolean paused, UnaryOperator<SubscriptionCursor> change) {
+        return topics.describe(topic)
+                .then(found -> find(found, name)
+                        .then(subscription -> store.update(subscription, subscription.pausedUpdate(paused))
+                                .map(ResultOrError::of)
+                                .orElseGet(() -> missing(found, name)))
+                        .then(changed -> topics.restartGrowth(found).map(current -> {
+                            creation.forEachPartition(
+                                    current,
+                                    partition -> store.changeCursor(changed, current.partition(partition), change));
+                            if (!paused) {
+                                creation.wakeAll(current);
+                            }
+                            return changed;
+                        })));
+    }
+
+    /**
+     * Returns a copy of the cursor without its failure counts. If delivery waits because of a failure, it becomes
+     * active again.
+     */
+    private static SubscriptionCursor cleared(SubscriptionCursor cursor) {
+        return cursor.with(cursor.state() == State.PAUSED ? State.PAUSED : State.ACTIVE, Attempts.NONE);
+    }
+
+    /** Deletes a subscription, but keeps the topic with its dead letters. */
+    public ResultOrError<Subscription> delete(TopicName topic, String name) {
+        return topics.describe(topic)
+                .then(found -> find(found, name).map(subscription -> {
+                    store.delete(subscription);
+                    creation.forEachPartition(
+                            found,
+                            partition -> store.deleteCursor(
+                                    new SubscribedPartition(found.partition(partition), subscription.name()),
+                                    subscription.stamp()));
+                    return subscription;
+                }));
+    }
+
+    /**
+     * Sends all existing dead letters of a subscription to its function again, except those that were already sent
+     * again. For this, creates a second subscription, which is called {@code redrive} and reads the topic with the dead
+     * letters. If the function fails again, the record becomes a new dead letter.
+     */
+    public ResultOrError<Subscription> redrive(TopicName topic, String name) {
+        return topics.describe(topic).then(found -> find(found, name)).then(subscription -> {
+            if (subscription.deadLetters().isEmpty()) {
+                return SubscriptionCreation.refused("The subscription " + name + " has no dead letters.");
+            }
+            return topics.describe(subscription.deadLetters().get()).then(letters -> redrive(subscription, letters));
+        });
+    }
+
+    private ResultOrError<Subscription> redrive(Subscription subscription, Topic letters) {
+        Optional<Subscription> existing = store.find(letters.id(), SubscriptionCreation.REDRIVE);
+        Settings own = subscription.settings();
+        Subscription wanted = new Subscription(
+                letters.name(),
+                letters.id(),
+                SubscriptionCreation.REDRIVE,
+                new Settings(own.function(), Settings.EARLIEST, own.batchSize(), own.tries()),
+                Optional.of(letters.name()),
+                false,
+                existing.map(Subscription::stamp)
+                        .orElseGet(() -> environment.random().nextLong()));
+        long end = offsets.find(letters, 0, Settings.LATEST);
+        return creation.complete(existing, wanted, letters).map(redrive -> {
+            store.changeCursor(
+                    redrive, letters.partition(0), cursor -> cleared(cursor).endingAt(end));
+            creation.wakeAll(letters);
+            return redrive;
+        });
+    }
+
+    /**
+     * Starts delivery for the changed partitions, if a subscription has undelivered records there.
+     *
+     * @param start starts {@link #deliver} for a partition, and returns without waiting for it
+     */
+    public void wake(List<PartitionId> changed, Consumer<SubscribedPartition> start) {
+        waker.wake(changed, start);
+    }
+
+    /**
+     * Starts delivery for all partitions in which a subscription has undelivered records. Call this when a process
+     * starts, because {@link #wake} was not called while the process was stopped.
+     */
+    public void wakeAll(Consumer<SubscribedPartition> start) {
+        List<PartitionId> partitions = store.list(Optional.empty()).stream()
+                .flatMap(subscription -> topics.find(subscription.topicId())
+                                instanceof ResultOrError.Success<Topic> topic
+                        ? IntStream.range(0, topic.value().partitionCount()).mapToObj(topic.value()::partition)
+                        : Stream.<PartitionId>empty())
+                .distinct()
+                .toList();
+        waker.wake(partitions, start);
+    }
+
+    /** Restarts deliveries that crashed, never started, or have finished their retry delay. Call this every minute. */
+    public void wakeDue(Consumer<SubscribedPartition> start) {
+        waker.wakeDue(start);
+    }
+
+    /**
+     * Delivers the records of one partition to the function of a subscription, until there are no more.
+     *
+     * @param deadline after this time, this method does not call the function again
+     */
+    public void deliver(SubscribedPartition partition, SubscriberInvoker target, CommitDeadline deadline) {
+        delivery.run(partition, target, deadline);
+    }
+}

@@ -1,0 +1,46 @@
+package io.tidemark.delivery;
+
+import io.tidemark.layout.Subscription.Settings;
+import io.tidemark.log.FoundOffset;
+import io.tidemark.log.IsolationLevel;
+import io.tidemark.log.ListOffsets;
+import io.tidemark.log.ListOffsetsRequest;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.store.StoreUnavailableException;
+import io.tidemark.store.StoreUnavailableException.Effect;
+import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicPartition;
+import java.util.List;
+import java.util.Optional;
+
+/** Finds the offset at which a subscription begins. */
+record SubscriptionStartFinder(ListOffsets listOffsets) {
+
+    /**
+     * Returns the offset of the first committed record at or after a time. If there is none, returns the end of the
+     * committed records.
+     *
+     * @param start a time in epoch milliseconds, or one of the constants of {@link Settings}
+     * @throws StoreUnavailableException if the store does not answer
+     */
+    long find(Topic topic, int partition, long start) {
+        TopicPartition name = new TopicPartition(topic.name(), partition);
+        if (start < 0) {
+            return ask(name, start).orElseThrow();
+        }
+        // Find the end before the search. Otherwise, a record that is appended after the search could be skipped.
+        long end = ask(name, Settings.LATEST).orElseThrow();
+        return ask(name, start).orElse(end);
+    }
+
+    private Optional<Long> ask(TopicPartition partition, long timestamp) {
+        ListOffsetsRequest.Entry entry = new ListOffsetsRequest.Entry(partition, timestamp, Optional.empty());
+        ResultOrError<FoundOffset> answer = listOffsets
+                .list(new ListOffsetsRequest(IsolationLevel.READ_COMMITTED, false, List.of(entry)))
+                .get(0);
+        if (answer instanceof ResultOrError.Failure<FoundOffset> refused) {
+            throw new StoreUnavailableException(Effect.NONE, refused.details().message());
+        }
+        return ((ResultOrError.Success<FoundOffset>) answer).value().offset();
+    }
+}

@@ -1,0 +1,70 @@
+package io.tidemark.layout;
+
+import io.tidemark.store.Item;
+import io.tidemark.store.ItemKey;
+import io.tidemark.store.ItemRangeQuery;
+import io.tidemark.topic.PartitionId;
+import io.tidemark.topic.SubscribedPartition;
+import io.tidemark.topic.SubscriptionName;
+import io.tidemark.topic.TopicId;
+import java.time.Duration;
+import java.time.Instant;
+
+/**
+ * A reminder to check at the time {@code at} whether a subscription has undelivered records. The item has the partition
+ * key {@code W} and the sort key {@code <time>#<topic id>#<partition>#<subscription>}.
+ *
+ * @param at a multiple of {@link #STEP}
+ */
+public record DeliveryReminder(Instant at, SubscribedPartition partition) {
+    /** Time between two checks for due reminders. Each reminder is due at a multiple of this duration. */
+    public static final Duration STEP = Duration.ofMinutes(1);
+
+    private static final String PARTITION_KEY = "W";
+    private static final String LOWEST = "!";
+    private static final String SEPARATOR = "#";
+    private static final int PARTS = 4;
+
+    /** Creates a reminder that is due at this time, or less than one {@link #STEP} later. */
+    public static DeliveryReminder notBefore(Instant time, SubscribedPartition partition) {
+        long stepMs = STEP.toMillis();
+        long steps = Math.floorDiv(Math.max(0, time.toEpochMilli()) + stepMs - 1, stepMs);
+        return new DeliveryReminder(Instant.ofEpochMilli(steps * stepMs), partition);
+    }
+
+    /**
+     * Returns the query for all reminders that are due at the time {@code now} or were due before, the oldest first.
+     */
+    public static ItemRangeQuery due(Instant now, int limit) {
+        return ItemRangeQuery.ascending(
+                PARTITION_KEY, LOWEST, PartitionItemKeys.sortable(now.toEpochMilli()) + "~", limit);
+    }
+
+    public ItemKey key() {
+        return new ItemKey(
+                PARTITION_KEY,
+                String.join(
+                        SEPARATOR,
+                        PartitionItemKeys.sortable(at.toEpochMilli()),
+                        partition.partition().topic().toString(),
+                        Integer.toString(partition.partition().partition()),
+                        partition.subscription().value()));
+    }
+
+    /** Returns an item with only the layout version. All values of the reminder are in the key. */
+    public Item encode() {
+        return new ItemBuilder().build();
+    }
+
+    public static DeliveryReminder decode(ItemKey key) {
+        String[] parts = key.sortKey().split(SEPARATOR, PARTS);
+        if (parts.length != PARTS) {
+            throw new UnreadableItemException("delivery note " + key.sortKey() + " has no time, partition and name");
+        }
+        return new DeliveryReminder(
+                Instant.ofEpochMilli(Long.parseLong(parts[0])),
+                new SubscribedPartition(
+                        new PartitionId(TopicId.parse(parts[1]), Integer.parseInt(parts[2])),
+                        new SubscriptionName(parts[3])));
+    }
+}

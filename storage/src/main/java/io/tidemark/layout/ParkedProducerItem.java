@@ -1,0 +1,75 @@
+package io.tidemark.layout;
+
+import io.tidemark.producer.ProducerState;
+import io.tidemark.store.Item;
+import io.tidemark.store.ItemCondition;
+import io.tidemark.store.ItemKey;
+import io.tidemark.store.ItemRangeQuery;
+import io.tidemark.store.ItemValue;
+import io.tidemark.store.ItemValuePath;
+import io.tidemark.topic.PartitionId;
+import java.nio.BufferUnderflowException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The state of an idle producer that was moved out of the head, so that the head stays small. Its item has the sort key
+ * {@code Y#<producer id>}. Maintenance deletes the item after a day.
+ *
+ * @param parkedAt when the state was moved, with millisecond precision
+ */
+public record ParkedProducerItem(long producerId, ProducerState state, Instant parkedAt) {
+    private static final String PREFIX = "Y#";
+    private static final ItemValuePath STATE = ItemValuePath.of("px");
+    private static final ItemValuePath NEWEST_OFFSET = ItemValuePath.of("po");
+    private static final ItemValuePath PARKED_AT = ItemValuePath.of("at");
+
+    public static ItemKey key(PartitionId partition, long producerId) {
+        return new ItemKey(PartitionItemKeys.partitionKey(partition), PREFIX + PartitionItemKeys.sortable(producerId));
+    }
+
+    /** Returns the query for all idle producers that were moved out of this partition's head. */
+    public static ItemRangeQuery range(PartitionId partition, int limit) {
+        return ItemRangeQuery.ascending(
+                PartitionItemKeys.partitionKey(partition),
+                PREFIX + PartitionItemKeys.sortable(0),
+                PREFIX + PartitionItemKeys.sortable(Long.MAX_VALUE),
+                limit);
+    }
+
+    /** Returns conditions that are true only while the stored item has exactly these values. */
+    public List<ItemCondition> unchangedConditions() {
+        return List.of(
+                ItemFormatVersion.currentCondition(),
+                ItemCondition.equal(STATE, ItemValue.of(ProducerStateCodec.pack(state))),
+                ItemCondition.equal(PARKED_AT, ItemValue.of(parkedAt.toEpochMilli())),
+                state.newestOffset()
+                        .map(offset -> ItemCondition.equal(NEWEST_OFFSET, ItemValue.of(offset)))
+                        .orElseGet(() -> ItemCondition.absent(NEWEST_OFFSET)));
+    }
+
+    public Item encode() {
+        ItemBuilder item = new ItemBuilder()
+                .set(STATE, ItemValue.of(ProducerStateCodec.pack(state)))
+                .set(PARKED_AT, ItemValue.of(parkedAt.toEpochMilli()));
+        state.newestOffset().ifPresent(offset -> item.set(NEWEST_OFFSET, ItemValue.of(offset)));
+        return item.build();
+    }
+
+    public static ParkedProducerItem decode(ItemKey key, Item item) {
+        AttributeReader attributes = ItemFormatVersion.read("parked producer " + key.sortKey(), item);
+        Optional<Long> newestOffset = item.attribute(NEWEST_OFFSET.attribute()).isPresent()
+                ? Optional.of(attributes.number(NEWEST_OFFSET))
+                : Optional.empty();
+        try {
+            ProducerState state = ProducerStateCodec.unpack(attributes.bytes(STATE.attribute()), newestOffset);
+            return new ParkedProducerItem(
+                    Long.parseLong(key.sortKey().substring(PREFIX.length())),
+                    state,
+                    Instant.ofEpochMilli(attributes.number(PARKED_AT)));
+        } catch (BufferUnderflowException | IllegalArgumentException e) {
+            throw attributes.damaged(STATE.attribute(), "a packed producer");
+        }
+    }
+}

@@ -1,0 +1,125 @@
+package io.tidemark.maintenance;
+
+import io.tidemark.concurrent.LruCache;
+import io.tidemark.layout.ParkedProducerItem;
+import io.tidemark.layout.PartitionHead;
+import io.tidemark.partition.ParallelCalls;
+import io.tidemark.partition.ParkedProducerStore;
+import io.tidemark.partition.PartitionHeadStore;
+import io.tidemark.store.ConditionalWriteResult;
+import io.tidemark.store.ItemIterator;
+import io.tidemark.store.ItemQueryResult;
+import io.tidemark.store.ItemStore;
+import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.topic.PartitionId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Maintenance step that parks idle producers: it moves their state from the head into separate items. It deletes these
+ * items after a day. Thread-safe.
+ */
+final class ParkIdleProducersStep implements MaintenanceStep {
+    /**
+     * How long the state of a producer is kept after it was moved out of the head. Kafka forgets idle producers after
+     * the same time ({@code producer.id.expiration.ms}).
+     */
+    static final Duration EXPIRATION = Duration.ofDays(1);
+
+    /** Minimum time between two scans of a partition for expired producer states. A scan can read very many items. */
+    private static final Duration MIN_BETWEEN_READS = Duration.ofHours(1);
+
+    private static final int ITEMS_PER_QUERY = 100;
+    private static final int DELETES_AT_ONCE = 16;
+
+    private final ItemStore items;
+    private final RuntimeEnvironment environment;
+    private final LruCache<PartitionId, Instant> nextReads;
+    private final ParkedProducerStore parking;
+
+    /**
+     * @param nextReads cache that says when to read the parked producers of each partition next. All maintenance runs
+     *     of the process share it.
+     */
+    ParkIdleProducersStep(ItemStore items, RuntimeEnvironment environment, LruCache<PartitionId, Instant> nextReads) {
+        this.items = items;
+        this.environment = environment;
+        this.nextReads = nextReads;
+        this.parking = new ParkedProducerStore(new PartitionHeadStore(items), environment.executor());
+    }
+
+    @Override
+    public MaintenanceStepName name() {
+        return MaintenanceStepName.PARK_PRODUCERS;
+    }
+
+    @Override
+    public MaintenanceStepResult run(MaintenanceStepInput job) {
+        Optional<ConditionalWriteResult<PartitionHead>> parked =
+                parking.parkSome(job.partition(), job.head(), job.now());
+        if (parked.isPresent()) {
+            return parked.get() instanceof ConditionalWriteResult.Applied<PartitionHead> applied
+                    ? new MaintenanceStepResult.Done(applied.item(), true)
+                    : new MaintenanceStepResult.Skipped("an idle producer has appended meanwhile");
+        }
+        PartitionHead head = job.head();
+        Optional<Instant> nextExpiration = head.guards().parked() == 0 ? Optional.empty() : deleteExpired(job);
+        if (ParkedProducerStore.mayBecomeIdle(head)) {
+            return MaintenanceStepResult.idleUntil(job.now().plus(ParkedProducerStore.IDLE_TIME));
+        }
+        return nextExpiration.map(MaintenanceStepResult::idleUntil).orElseGet(MaintenanceStepResult::idle);
+    }
+
+    /**
+     * Deletes expired producer states, unless the next scan for them is not due yet. Returns when to call this method
+     * again.
+     */
+    private Optional<Instant> deleteExpired(MaintenanceStepInput job) {
+        Optional<Instant> next = nextReads.get(job.partition());
+        if (next.filter(job.now()::isBefore).isPresent()) {
+            return next;
+        }
+        Optional<Instant> expiration = readAndDelete(job);
+        Instant earliest = job.now().plus(MIN_BETWEEN_READS);
+        Optional<Instant> read = expiration.map(time -> time.isBefore(earliest) ? earliest : time);
+        read.ifPresentOrElse(time -> nextReads.put(job.partition(), time), () -> nextReads.remove(job.partition()));
+        return read;
+    }
+
+    /**
+     * Scans the producer states outside the head, and deletes the expired ones. Stops at the time limit of the
+     * maintenance run. Returns when the next state expires.
+     */
+    private Optional<Instant> readAndDelete(MaintenanceStepInput job) {
+        Optional<Instant> next = Optional.empty();
+        List<ParkedProducerItem> expired = new ArrayList<>();
+        ItemIterator stored = new ItemIterator(items, ParkedProducerItem.range(job.partition(), ITEMS_PER_QUERY));
+        while (stored.hasNext() && environment.clock().instant().isBefore(job.end())) {
+            ItemQueryResult.Entry entry = stored.next();
+            ParkedProducerItem producer = ParkedProducerItem.decode(entry.key(), entry.item());
+            Instant expiration = producer.parkedAt().plus(EXPIRATION);
+            if (!expiration.isAfter(job.now())) {
+                expired.add(producer);
+            } else if (next.isEmpty() || expiration.isBefore(next.get())) {
+                next = Optional.of(expiration);
+            }
+            if (expired.size() == ITEMS_PER_QUERY || !stored.hasNext()) {
+                delete(job.partition(), expired);
+                expired.clear();
+            }
+        }
+        return next;
+    }
+
+    private void delete(PartitionId partition, List<ParkedProducerItem> expired) {
+        ParallelCalls.map(
+                environment.executor(),
+                DELETES_AT_ONCE,
+                expired,
+                producer -> items.delete(
+                        ParkedProducerItem.key(partition, producer.producerId()), producer.unchangedConditions()));
+    }
+}

@@ -1,0 +1,187 @@
+package io.tidemark.partition;
+
+import io.tidemark.layout.ItemFormatVersion;
+import io.tidemark.layout.ParkedProducerItem;
+import io.tidemark.layout.PartitionHead;
+import io.tidemark.layout.ProducerStateCodec;
+import io.tidemark.producer.IdempotencyKey;
+import io.tidemark.producer.ProducerState;
+import io.tidemark.store.ConditionalWriteResult;
+import io.tidemark.store.Item;
+import io.tidemark.store.ItemCondition;
+import io.tidemark.store.ItemKey;
+import io.tidemark.store.ItemStore;
+import io.tidemark.store.ItemUpdate;
+import io.tidemark.store.ItemValue;
+import io.tidemark.topic.PartitionId;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+
+/**
+ * Parks idle producers: moves the state of each idle producer from the head into its own item. This keeps the head
+ * small, because each append pays for the size of the head. Without parking, the head would grow, because Kafka's
+ * clients get a new producer id at each start. Thread-safe.
+ *
+ * <p>A parked producer can append again. If an append does not find its producer in the head, it reads the producer's
+ * item. The number {@link PartitionHead.Guards#parked} then shows whether the item may have changed since it was read.
+ */
+public final class ParkedProducerStore {
+    /** If the head has more than this number of producers, the idle producers are parked. */
+    public static final int PARK_IDLE_ABOVE = 8;
+
+    /**
+     * If the head has more than this number of producers, active producers are parked too. The producers that have not
+     * appended for the longest time are parked first.
+     */
+    static final int PARK_ANY_ABOVE = 64;
+
+    /** A producer is idle if it has not appended for more than this time. */
+    public static final Duration IDLE_TIME = Duration.ofMinutes(2);
+
+    /** Maximum number of producers that one head update parks, because the size of an update expression is limited. */
+    static final int MAX_AT_ONCE = 25;
+
+    private static final ConditionalWriteResult<PartitionHead> NOTHING =
+            new ConditionalWriteResult.ConditionFailed<>(Optional.empty());
+
+    private final int parkAnyAbove;
+    private final PartitionHeadStore heads;
+    private final ItemStore items;
+    private final Executor executor;
+
+    public ParkedProducerStore(PartitionHeadStore heads, Executor executor) {
+        this(heads, executor, PARK_ANY_ABOVE);
+    }
+
+    /** @param parkAnyAbove maximum number of producers in the head; used instead of {@link #PARK_ANY_ABOVE} */
+    public ParkedProducerStore(PartitionHeadStore heads, Executor executor, int parkAnyAbove) {
+        this.parkAnyAbove = parkAnyAbove;
+        this.heads = heads;
+        this.items = heads.items();
+        this.executor = executor;
+    }
+
+    /**
+     * Parks idle producers, until the head has few of them. Stops if another process changes one of them.
+     *
+     * @return the head after the last update
+     */
+    public PartitionHead parkAll(PartitionId partition, PartitionHead head, Instant now) {
+        PartitionHead current = head;
+        while (parkSome(partition, current, now).orElse(NOTHING)
+                instanceof ConditionalWriteResult.Applied<PartitionHead> applied) {
+            current = applied.item();
+        }
+        return current;
+    }
+
+    /**
+     * Parks at most {@link #MAX_AT_ONCE} idle producers, with one update of the head.
+     *
+     * @return the result of the update; empty if no producer is idle
+     */
+    public Optional<ConditionalWriteResult<PartitionHead>> parkSome(
+            PartitionId partition, PartitionHead head, Instant now) {
+        List<ParkedProducerItem> idle = idle(head, now);
+        if (idle.isEmpty()) {
+            return Optional.empty();
+        }
+        ParallelCalls.map(executor, idle, producer -> put(partition, producer));
+        return Optional.of(heads.update(partition, removal(head, idle)));
+    }
+
+    /** Returns the state of a parked producer. Returns empty if the producer is not parked. */
+    public Optional<ProducerState> read(PartitionId partition, long producerId) {
+        ItemKey key = ParkedProducerItem.key(partition, producerId);
+        return items.get(key).map(item -> ParkedProducerItem.decode(key, item).state());
+    }
+
+    /**
+     * Returns whether maintenance must check the partition again later, because producers in its head may become idle
+     * and must then be parked.
+     */
+    public static boolean mayBecomeIdle(PartitionHead head) {
+        return head.producers().size()
+                > PARK_IDLE_ABOVE + head.transactions().open().size();
+    }
+
+    /** Returns the producers to park next. A producer with an open transaction is never parked. */
+    private List<ParkedProducerItem> idle(PartitionHead head, Instant now) {
+        List<Map.Entry<Long, ProducerState>> longestIdleFirst = head.producers().entrySet().stream()
+                .filter(producer ->
+                        head.transactions().openOf(producer.getKey()).isEmpty())
+                .sorted(Comparator.comparingInt((Map.Entry<Long, ProducerState> producer) ->
+                                -rank(producer.getKey(), producer.getValue(), now))
+                        .thenComparing(Map.Entry::getKey))
+                .toList();
+        Instant parkedAt = now.truncatedTo(ChronoUnit.MILLIS);
+        int left = head.producers().size();
+        List<ParkedProducerItem> parked = new ArrayList<>();
+        for (Map.Entry<Long, ProducerState> producer : longestIdleFirst) {
+            int idleMinutes = rank(producer.getKey(), producer.getValue(), now);
+            boolean leaves = left > parkAnyAbove
+                    || (left > PARK_IDLE_ABOVE && idleMinutes > IDLE_TIME.toMinutes())
+                    || IdempotencyKey.isProducerId(producer.getKey());
+            if (!leaves || parked.size() == MAX_AT_ONCE) {
+                return parked;
+            }
+            parked.add(new ParkedProducerItem(producer.getKey(), producer.getValue(), parkedAt));
+            left--;
+        }
+        return parked;
+    }
+
+    /**
+     * Returns how long the producer has been idle, in minutes. Returns the maximum for the producer of an idempotency
+     * key, so that it is parked first: such a producer appends only once.
+     */
+    private static int rank(long producerId, ProducerState state, Instant now) {
+        return IdempotencyKey.isProducerId(producerId) ? Integer.MAX_VALUE : state.idleMinutes(now);
+    }
+
+    /** Stores the item of a producer. Replaces an older state of the same producer, but never a newer one. */
+    private boolean put(PartitionId partition, ParkedProducerItem producer) {
+        ItemKey key = ParkedProducerItem.key(partition, producer.producerId());
+        List<ItemCondition> conditions = List.of(ItemFormatVersion.absentCondition());
+        while (true) {
+            ConditionalWriteResult<Item> outcome = items.put(key, producer.encode(), conditions);
+            if (outcome instanceof ConditionalWriteResult.Applied) {
+                return true;
+            }
+            Optional<ParkedProducerItem> stored = ((ConditionalWriteResult.ConditionFailed<Item>) outcome)
+                    .current()
+                    .map(item -> ParkedProducerItem.decode(key, item));
+            if (stored.isPresent() && !stored.get().state().isOlderThan(producer.state())) {
+                return false;
+            }
+            conditions = stored.map(ParkedProducerItem::unchangedConditions)
+                    .orElseGet(() -> List.of(ItemFormatVersion.absentCondition()));
+        }
+    }
+
+    private static ItemUpdate removal(PartitionHead head, List<ParkedProducerItem> producers) {
+        ItemUpdate.Builder update = ItemUpdate.builder().when(ItemFormatVersion.currentCondition());
+        long parked = 0;
+        for (ParkedProducerItem producer : producers) {
+            long id = producer.producerId();
+            update.when(ItemCondition.equal(
+                            PartitionHead.producer(id), ItemValue.of(ProducerStateCodec.pack(producer.state()))))
+                    .remove(PartitionHead.producer(id))
+                    .remove(PartitionHead.producerOffset(id));
+            long newest = producer.state().newestOffset().orElse(head.offsets().high() - 1);
+            parked = Math.max(parked, newest + 1);
+        }
+        if (head.guards().parked() < parked) {
+            update.when(ItemCondition.atMost(PartitionHead.PARKED, parked))
+                    .set(PartitionHead.PARKED, ItemValue.of(parked));
+        }
+        return update.build();
+    }
+}

@@ -1,0 +1,205 @@
+package io.tidemark.partition;
+
+import io.tidemark.layout.ItemFormatVersion;
+import io.tidemark.layout.SmallObjectItem;
+import io.tidemark.record.Bytes;
+import io.tidemark.store.ConditionalWriteResult;
+import io.tidemark.store.Item;
+import io.tidemark.store.ItemIterator;
+import io.tidemark.store.ItemKey;
+import io.tidemark.store.ItemQueryResult;
+import io.tidemark.store.ItemRangeQuery;
+import io.tidemark.store.ItemStore;
+import io.tidemark.store.ObjectRange;
+import io.tidemark.store.ObjectStore;
+import io.tidemark.store.ObjectWriter;
+import io.tidemark.store.StoreUnavailableException;
+import io.tidemark.store.StoreUnavailableException.Effect;
+import io.tidemark.store.StoreUnavailableException.Kind;
+import io.tidemark.store.StoredObject;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
+
+/**
+ * Object store that keeps small batch objects in the item store, and all other objects in another object store. The key
+ * of an object shows where it is stored ({@link SmallObjectItem}). Thread-safe.
+ */
+public final class SizeRoutingObjectStore implements ObjectStore {
+    /** Maximum number of tries to store a small object, if the item store does not answer. */
+    private static final int MAX_PUTS = 3;
+
+    private static final String HIGHEST = "~";
+
+    private final ObjectStore objects;
+    private final ItemStore items;
+    private final Executor executor;
+    private final Executor readers;
+
+    private SizeRoutingObjectStore(ObjectStore objects, ItemStore items, Executor executor) {
+        this.objects = objects;
+        this.items = items;
+        this.executor = executor;
+        this.readers = objects.isLocal() ? Runnable::run : executor;
+    }
+
+    /**
+     * Combines the two stores. Returns {@code objects} itself if it is already such a combination.
+     *
+     * @param executor runs the requests of {@link #getAll} and {@link #delete} in parallel
+     */
+    public static ObjectStore of(ObjectStore objects, ItemStore items, Executor executor) {
+        return objects instanceof SizeRoutingObjectStore
+                ? objects
+                : new SizeRoutingObjectStore(objects, items, executor);
+    }
+
+    @Override
+    public boolean putIfAbsent(String key, Bytes content) {
+        Optional<ItemKey> small = SmallObjectItem.key(key);
+        objects.checkFreeSpace();
+        return small.isPresent() ? putItem(small.get(), content) : objects.putIfAbsent(key, content);
+    }
+
+    /**
+     * Creates the item of a small object. If the store does not answer, tries again. The first try may have created the
+     * item, although its reply was lost. So if the item already exists with the same content, returns true.
+     */
+    private boolean putItem(ItemKey key, Bytes content) {
+        Item item = SmallObjectItem.encode(content);
+        boolean mayBeStored = false;
+        for (int puts = 1; ; puts++) {
+            try {
+                ConditionalWriteResult<Item> outcome =
+                        items.put(key, item, List.of(ItemFormatVersion.absentCondition()));
+                return outcome instanceof ConditionalWriteResult.Applied
+                        || (mayBeStored
+                                && outcome.equals(new ConditionalWriteResult.ConditionFailed<>(Optional.of(item))));
+            } catch (StoreUnavailableException e) {
+                if (puts == MAX_PUTS || e.kind() != Kind.OUTAGE) {
+                    throw e;
+                }
+                mayBeStored |= e.effect() == Effect.UNKNOWN;
+            }
+        }
+    }
+
+    /**
+     * Starts to write an object in parts.
+     *
+     * @throws IllegalArgumentException if the key belongs to a small object. {@link #putIfAbsent} writes it at once.
+     */
+    @Override
+    public ObjectWriter write(String key) {
+        if (SmallObjectItem.key(key).isPresent()) {
+            throw new IllegalArgumentException("the small object " + key + " cannot be written in parts");
+        }
+        return objects.write(key);
+    }
+
+    @Override
+    public Optional<Bytes> get(String key, long position, int length) {
+        Optional<ItemKey> small = SmallObjectItem.key(key);
+        if (small.isEmpty()) {
+            return objects.get(key, position, length);
+        }
+        ObjectStore.checkRange(position, length);
+        return items.get(small.get()).map(item -> part(small.get(), item, position, length));
+    }
+
+    private static Bytes part(ItemKey key, Item item, long position, int length) {
+        return SmallObjectItem.decode(key, item).part(position, length);
+    }
+
+    /**
+     * Reads the parts in parallel, unless the store is local. Up to {@link ItemStore#MAX_KEYS} small objects need only
+     * one request.
+     */
+    @Override
+    public List<Optional<Bytes>> getAll(List<ObjectRange> ranges) {
+        List<List<ObjectRange>> requests = new ArrayList<>();
+        List<ObjectRange> small = new ArrayList<>();
+        for (ObjectRange range : ranges) {
+            if (SmallObjectItem.key(range.key()).isPresent()) {
+                small.add(range);
+            } else {
+                requests.add(List.of(range));
+            }
+        }
+        for (int from = 0; from < small.size(); from += ItemStore.MAX_KEYS) {
+            requests.add(small.subList(from, Math.min(from + ItemStore.MAX_KEYS, small.size())));
+        }
+        Map<ObjectRange, Optional<Bytes>> read = new HashMap<>();
+        ParallelCalls.map(readers, requests, this::read).forEach(read::putAll);
+        return ranges.stream()
+                .map(range -> Objects.requireNonNull(read.get(range)))
+                .toList();
+    }
+
+    /** Reads one part of any object, or parts of several small objects, with one request. */
+    private Map<ObjectRange, Optional<Bytes>> read(List<ObjectRange> request) {
+        if (request.size() == 1) {
+            ObjectRange range = request.get(0);
+            return Map.of(range, get(range.key(), range.position(), range.length()));
+        }
+        Map<ObjectRange, ItemKey> keys = new HashMap<>();
+        for (ObjectRange range : request) {
+            ObjectStore.checkRange(range.position(), range.length());
+            keys.put(range, SmallObjectItem.key(range.key()).orElseThrow());
+        }
+        Map<ItemKey, Item> found = items.getAll(keys.values().stream().collect(Collectors.toUnmodifiableSet()));
+        Map<ObjectRange, Optional<Bytes>> read = new HashMap<>();
+        keys.forEach((range, key) -> read.put(
+                range,
+                Optional.ofNullable(found.get(key)).map(item -> part(key, item, range.position(), range.length()))));
+        return read;
+    }
+
+    @Override
+    public boolean isLocal() {
+        return objects.isLocal();
+    }
+
+    @Override
+    public List<StoredObject> list(String prefix, String after, int limit) {
+        List<StoredObject> found = new ArrayList<>(objects.list(prefix, after, limit));
+        // if the list from the bucket is full, the result needs no small objects after the last key of this list
+        String last = found.size() == limit ? found.get(limit - 1).key() : prefix + HIGHEST;
+        found.addAll(listSmall(prefix, after, last, limit));
+        found.sort(Comparator.comparing(StoredObject::key));
+        return List.copyOf(found.subList(0, Math.min(limit, found.size())));
+    }
+
+    private List<StoredObject> listSmall(String prefix, String after, String last, int limit) {
+        List<StoredObject> found = new ArrayList<>();
+        String first = after.compareTo(prefix) > 0 ? after : prefix;
+        for (ItemRangeQuery range : SmallObjectItem.between(first, last, limit)) {
+            ItemIterator entries = new ItemIterator(items, range);
+            while (found.size() < limit && entries.hasNext()) {
+                ItemQueryResult.Entry entry = entries.next();
+                String key = SmallObjectItem.objectKey(entry.key());
+                if (!key.equals(after)) {
+                    int sizeBytes =
+                            SmallObjectItem.decode(entry.key(), entry.item()).size();
+                    found.add(new StoredObject(key, sizeBytes));
+                }
+            }
+        }
+        return found;
+    }
+
+    @Override
+    public void delete(List<String> keys) {
+        List<ItemKey> small =
+                keys.stream().flatMap(key -> SmallObjectItem.key(key).stream()).toList();
+        ParallelCalls.map(executor, small, key -> items.delete(key, List.of()));
+        objects.delete(
+                keys.stream().filter(key -> SmallObjectItem.key(key).isEmpty()).toList());
+    }
+}

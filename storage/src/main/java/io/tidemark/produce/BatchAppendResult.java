@@ -1,0 +1,26 @@
+package io.tidemark.produce;
+
+import io.tidemark.record.KafkaError;
+import io.tidemark.record.KafkaErrorDetails;
+import java.util.Optional;
+
+/**
+ * The answer for an appended batch. The batch is durable, and all readers can see it.
+ *
+ * @param baseOffset the offset of the first record
+ * @param lastOffset the offset of the last record
+ * @param logAppendTimeMs the time of the append in epoch milliseconds, if the topic uses LogAppendTime; otherwise
+ *     empty. For a duplicate, this is the time of the repeated request.
+ * @param logStartOffset the log start offset of the partition after the append
+ */
+public record BatchAppendResult(long baseOffset, long lastOffset, Optional<Long> logAppendTimeMs, long logStartOffset) {
+
+    /**
+     * The error if it is unknown whether the batch was appended. After any other error, the batch was certainly not
+     * appended.
+     */
+    public static final KafkaErrorDetails OUTCOME_UNKNOWN = new KafkaErrorDetails(
+            KafkaError.REQUEST_TIMED_OUT,
+            "It is not known whether the batch was appended. An idempotent producer can safely send it again. Any other"
+                    + " producer may write it twice.");
+}

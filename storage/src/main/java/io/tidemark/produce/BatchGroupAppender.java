@@ -1,0 +1,265 @@
+package io.tidemark.produce;
+
+import io.tidemark.concurrent.GroupCommit;
+import io.tidemark.concurrent.LruCache;
+import io.tidemark.layout.PartitionHead;
+import io.tidemark.partition.PartitionHeadStore;
+import io.tidemark.partition.PartitionHeadStore.CachedHead;
+import io.tidemark.partition.TailWriter;
+import io.tidemark.producer.ProducerState;
+import io.tidemark.store.ConditionalWriteResult;
+import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.store.StoreUnavailableException;
+import io.tidemark.store.StoreUnavailableException.Effect;
+import io.tidemark.store.StoreUnavailableException.Kind;
+import io.tidemark.topic.PartitionId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Appends stored batches to their partitions. Batches that wait for the same partition are appended with one head
+ * update. Thread-safe.
+ */
+final class BatchGroupAppender {
+    /** Maximum number of batches in one head update, because the size of an update expression is limited. */
+    static final int MAX_GROUP = 32;
+
+    /** A group of batches gives up after this number of failed store calls. */
+    static final int MAX_FAILURES = 6;
+
+    /** A group of batches gives up after this number of head updates that failed because the head had changed. */
+    private static final int MAX_ROUNDS = 200;
+
+    private static final int MAX_CACHED_PARTITIONS = 1_000;
+    private static final Duration OUTAGE_PAUSE = Duration.ofMillis(50);
+
+    private static final Logger LOG = LoggerFactory.getLogger(BatchGroupAppender.class);
+
+    private final PartitionHeadStore heads;
+    private final FullTailBackoff fullTail;
+    private final AppendOutcomeFinder lostAppend;
+    private final RuntimeEnvironment environment;
+
+    /**
+     * The queue of waiting batches for each partition. If a queue is removed from this cache, two groups may append to
+     * the partition at the same time, which does no harm.
+     */
+    private final LruCache<PartitionId, GroupCommit<List<PendingBatch>, List<Supplier<Outcome>>>> partitions =
+            new LruCache<>(MAX_CACHED_PARTITIONS);
+
+    BatchGroupAppender(TailWriter tails, RuntimeEnvironment environment) {
+        this.heads = tails.heads();
+        this.fullTail = new FullTailBackoff(tails, environment);
+        this.lostAppend = new AppendOutcomeFinder(heads, environment);
+        this.environment = environment;
+    }
+
+    /** What happened to a batch. */
+    sealed interface Outcome {
+
+        /**
+         * The batch is in the log, and has its answer.
+         *
+         * @param added for the first batch of a head update, the number of batches in this update; for all other
+         *     batches 0
+         */
+        record Appended(PartitionHead head, int added) implements Outcome {}
+
+        /** It is not confirmed that the batch was appended. */
+        enum NotConfirmed implements Outcome {
+            /**
+             * The batch cannot be appended to the current head. The caller must decide again what to do with the batch.
+             */
+            DECIDE_AGAIN,
+            /** The partition has no head. */
+            NO_HEAD,
+            /** The deadline of the request has passed. */
+            TOO_LATE,
+            /** The store did not answer, or the head was changed too often. */
+            GAVE_UP,
+            /** A reply was lost, so the batch may be in the log. */
+            UNCLEAR
+        }
+    }
+
+    /**
+     * Appends batches of one partition, together with other batches that wait for this partition.
+     *
+     * @return the outcome of each batch, in the same order
+     */
+    List<Supplier<Outcome>> append(List<PendingBatch> batches) {
+        PartitionId partition = batches.get(0).partition();
+        return partitions
+                .getOrPut(
+                        partition,
+                        () -> new GroupCommit<>(
+                                new GroupCommit.Limits<>(1, List::size, MAX_GROUP),
+                                environment.sleeper()::await,
+                                callers -> run(partition, callers)))
+                .run(batches);
+    }
+
+    private List<Supplier<List<Supplier<Outcome>>>> run(PartitionId partition, List<List<PendingBatch>> callers) {
+        List<PendingBatch> all = new ArrayList<>();
+        callers.forEach(all::addAll);
+        Map<PendingBatch, Supplier<Outcome>> outcomes = new Group(partition, all).run(MAX_ROUNDS);
+        all.forEach(batch -> outcomes.putIfAbsent(batch, () -> Outcome.NotConfirmed.GAVE_UP));
+        List<Supplier<List<Supplier<Outcome>>>> results = new ArrayList<>();
+        for (List<PendingBatch> batches : callers) {
+            results.add(() -> batches.stream().map(outcomes::get).toList());
+        }
+        return results;
+    }
+
+    /**
+     * Tries to append batches of one partition with a single head update. Does not wait for other groups. A batch that
+     * is missing from the result was not appended.
+     */
+    Map<PendingBatch, Supplier<Outcome>> tryOnce(List<PendingBatch> batches) {
+        return new Group(batches.get(0).partition(), batches).run(1);
+    }
+
+    /** The batches of one group that have no outcome yet. Used by one thread. */
+    private final class Group {
+        private final PartitionId partition;
+        private final Map<PendingBatch, Supplier<Outcome>> outcomes = new HashMap<>();
+        private List<PendingBatch> left;
+        private int failures;
+        private int fullTails;
+
+        /**
+         * Maximum number of batches of one producer in a head update. Starts at the number that the head keeps to
+         * detect duplicates. Drops to 1 after a conflict, because any concurrent append fails an update with several
+         * batches of one producer.
+         */
+        private int maxPerProducer = ProducerState.MAX_BATCHES;
+
+        Group(PartitionId partition, List<PendingBatch> batches) {
+            this.partition = partition;
+            this.left = batches;
+        }
+
+        /** Tries at most {@code maxRounds} head updates. Returns the outcomes of the finished batches. */
+        Map<PendingBatch, Supplier<Outcome>> run(int maxRounds) {
+            try {
+                for (int round = 0; !left.isEmpty() && round < maxRounds && failures < MAX_FAILURES; round++) {
+                    appendNext();
+                    removeDone();
+                }
+            } catch (RuntimeException | Error e) {
+                // batches of earlier rounds may already be in the log, so only the remaining batches fail
+                removeDone();
+                left.forEach(batch -> outcomes.put(batch, () -> {
+                    throw e;
+                }));
+            }
+            return outcomes;
+        }
+
+        private void removeDone() {
+            left = left.stream().filter(batch -> !outcomes.containsKey(batch)).toList();
+        }
+
+        private void end(PendingBatch batch, Outcome outcome) {
+            outcomes.put(batch, () -> outcome);
+        }
+
+        private void appendNext() {
+            left.stream()
+                    .filter(batch -> batch.deadline().hasPassed(environment.clock()))
+                    .forEach(batch -> end(batch, Outcome.NotConfirmed.TOO_LATE));
+            Optional<CachedHead> head = heads.cachedOrRead(partition);
+            if (head.isEmpty()) {
+                left.forEach(batch -> end(batch, Outcome.NotConfirmed.NO_HEAD));
+                return;
+            }
+            if (head.get().head().tail().size() >= AppendDecision.MAX_TAIL_LENGTH) {
+                fullTail.sealOrWait(partition, head.get().head(), fullTails++);
+                failures = 0;
+                return;
+            }
+            AppendPlan plan = plan(head.get());
+            if (!plan.batches().isEmpty()) {
+                send(plan, head.get().head());
+            }
+        }
+
+        /** Plans an update of this head. Batches that do not fit into it stay for the next round. */
+        private AppendPlan plan(CachedHead head) {
+            AppendPlan plan = new AppendPlan(head, environment.clock().instant(), maxPerProducer);
+            for (PendingBatch batch : left) {
+                if (outcomes.containsKey(batch)) {
+                    continue;
+                }
+                if (plan.isFullFor(batch)) {
+                    break;
+                }
+                if (!plan.add(batch)) {
+                    end(batch, Outcome.NotConfirmed.DECIDE_AGAIN);
+                }
+            }
+            return plan;
+        }
+
+        private void send(AppendPlan plan, PartitionHead before) {
+            try {
+                // If a condition of the update is false, the cache now has the current head, and the next round uses
+                // this head.
+                if (heads.update(partition, plan.update())
+                        instanceof ConditionalWriteResult.Applied<PartitionHead> applied) {
+                    PartitionHead head = applied.item();
+                    appended(plan.batches(), head.offsets().high() - plan.recordCount(), head);
+                } else {
+                    maxPerProducer = 1;
+                }
+            } catch (StoreUnavailableException e) {
+                LOG.debug("append got no answer, partition={} effect={}", partition, e.effect());
+                if (e.kind() == Kind.DISK && e.effect() == Effect.NONE) {
+                    // the disk is full, so another try would fail, too
+                    throw e;
+                }
+                failures++;
+                if (e.effect() == Effect.UNKNOWN) {
+                    findOut(plan.batches(), before);
+                } else {
+                    environment.sleeper().sleep(OUTAGE_PAUSE);
+                }
+            }
+        }
+
+        /** Finds out whether a head update with a lost reply has taken effect. */
+        private void findOut(List<PendingBatch> sent, PartitionHead before) {
+            boolean isLate = sent.stream().allMatch(batch -> batch.deadline().hasPassed(environment.clock()));
+            AppendOutcomeFinder.Result result = isLate
+                    ? new AppendOutcomeFinder.Result.Unclear()
+                    : lostAppend.find(
+                            partition,
+                            sent.get(0).reference().orElseThrow(),
+                            before.offsets().high());
+            if (result instanceof AppendOutcomeFinder.Result.Found found) {
+                appended(sent, found.baseOffset(), found.head());
+            } else if (result instanceof AppendOutcomeFinder.Result.Unclear) {
+                sent.forEach(batch -> end(batch, Outcome.NotConfirmed.UNCLEAR));
+            }
+        }
+
+        /** Answers the batches at once, because the next group may contain later batches of their producers. */
+        private void appended(List<PendingBatch> batches, long baseOffset, PartitionHead head) {
+            long offset = baseOffset;
+            int added = batches.size();
+            for (PendingBatch batch : batches) {
+                batch.appendedAt(offset, head);
+                end(batch, new Outcome.Appended(head, added));
+                offset += batch.content().recordCount();
+                added = 0;
+            }
+        }
+    }
+}

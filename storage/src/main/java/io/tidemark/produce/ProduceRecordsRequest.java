@@ -1,0 +1,73 @@
+package io.tidemark.produce;
+
+import io.tidemark.record.CommitDeadline;
+import io.tidemark.record.NewRecord;
+import io.tidemark.record.ProducerIdAndSequence;
+import io.tidemark.topic.TopicName;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Single records to append to one topic. The records of each partition become one batch, in the order of the request.
+ *
+ * @param producer the producer id, epoch and sequence number of an idempotent request. All records of the request must
+ *     go to one partition. A repeated request must use the same partition.
+ * @param transactionalId the transactional id of the producer, if the records belong to a transaction. If it is set,
+ *     {@code producer} must also be set.
+ * @param idempotencyKey if a request with the same key was appended during the last 24 hours, its records are not
+ *     appended again. If it is set, {@code producer} must be empty.
+ * @param deadline after this time, the request starts no new work. If the request is rejected for this reason, nothing
+ *     was appended.
+ */
+public record ProduceRecordsRequest(
+        TopicName topic,
+        List<Entry> records,
+        Optional<ProducerIdAndSequence> producer,
+        Optional<String> transactionalId,
+        Optional<String> idempotencyKey,
+        CommitDeadline deadline) {
+
+    /**
+     * A record and its partition.
+     *
+     * @param partition if empty, the partition is chosen as in Kafka: by the hash of the key. All records of the
+     *     request without a key go to the same partition.
+     */
+    public record Entry(Optional<Integer> partition, NewRecord record) {}
+
+    public ProduceRecordsRequest {
+        records = List.copyOf(records);
+        if (transactionalId.isPresent() && producer.isEmpty()) {
+            throw new IllegalArgumentException("a transactional request needs a producer");
+        }
+        if (idempotencyKey.isPresent() && producer.isPresent()) {
+            throw new IllegalArgumentException("a request has an idempotency key or a producer, not both");
+        }
+    }
+
+    /** Creates a request without deadline and idempotency key. */
+    public ProduceRecordsRequest(
+            TopicName topic,
+            List<Entry> records,
+            Optional<ProducerIdAndSequence> producer,
+            Optional<String> transactionalId) {
+        this(topic, records, producer, transactionalId, Optional.empty(), CommitDeadline.NONE);
+    }
+
+    /** Returns the same request with this deadline. */
+    public ProduceRecordsRequest within(CommitDeadline other) {
+        return new ProduceRecordsRequest(topic, records, producer, transactionalId, idempotencyKey, other);
+    }
+
+    /** Returns the same request with this idempotency key. */
+    public ProduceRecordsRequest withIdempotencyKey(Optional<String> key) {
+        return new ProduceRecordsRequest(topic, records, producer, transactionalId, key, deadline);
+    }
+
+    /** Returns whether a record has neither a partition nor a key. */
+    boolean leavesPartitionOpen() {
+        return records.stream()
+                .anyMatch(entry ->
+                        entry.partition().isEmpty() && entry.record().key().isEmpty());
+    }
+}

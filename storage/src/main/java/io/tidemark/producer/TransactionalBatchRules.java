@@ -1,0 +1,55 @@
+package io.tidemark.producer;
+
+import io.tidemark.record.KafkaError;
+import io.tidemark.record.KafkaErrorDetails;
+import io.tidemark.record.ProducerIdAndSequence;
+import java.util.Optional;
+
+/**
+ * Applies {@link SequenceRules} to a batch. Also rejects the batch if it does not belong to the producer's open
+ * transaction in the partition. The producer epoch of the batch shows to which transaction it belongs. Does no I/O.
+ *
+ * <p>Kafka's implementation is {@code ProducerAppendInfo.appendDataBatch}.
+ */
+public final class TransactionalBatchRules {
+    private TransactionalBatchRules() {}
+
+    /**
+     * Decides about a batch.
+     *
+     * @param known the state of the producer in the partition; empty if the partition does not know the producer
+     * @param open producer id and epoch of the producer's open transaction in the partition; empty if none is open
+     */
+    public static SequenceRules.Verdict decide(
+            Optional<ProducerState> known,
+            ProducerIdAndSequence stamp,
+            int recordCount,
+            boolean transactional,
+            Optional<ProducerEpoch> open) {
+        SequenceRules.Verdict verdict = SequenceRules.decide(known, stamp, recordCount);
+        if (!(verdict instanceof SequenceRules.Verdict.Next) || open.isEmpty()) {
+            return verdict;
+        }
+        if (!transactional) {
+            return refused(
+                    KafkaError.INVALID_TXN_STATE,
+                    "Producer " + stamp.producerId() + " has an open transaction in this partition. Until it ends,"
+                            + " all batches of this producer must belong to it.");
+        }
+        return open.get().equals(producerEpoch(stamp))
+                ? verdict
+                : refused(
+                        KafkaError.CONCURRENT_TRANSACTIONS,
+                        "The transaction of epoch " + open.get().epoch() + " of producer " + stamp.producerId()
+                                + " has not ended in this partition yet. Send the batch again.");
+    }
+
+    /** Returns the producer id and epoch of a batch, without its sequence number. */
+    public static ProducerEpoch producerEpoch(ProducerIdAndSequence stamp) {
+        return new ProducerEpoch(stamp.producerId(), stamp.producerEpoch());
+    }
+
+    private static SequenceRules.Verdict refused(KafkaError error, String message) {
+        return new SequenceRules.Verdict.Refused(new KafkaErrorDetails(error, message));
+    }
+}

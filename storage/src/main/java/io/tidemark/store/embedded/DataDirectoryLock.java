@@ -1,0 +1,105 @@
+package io.tidemark.store.embedded;
+
+import io.tidemark.store.embedded.files.DirectorySync;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Locks the directory in which a store keeps its data, so that no other store can use it. The operating system releases
+ * the lock when the process ends, even after a crash.
+ */
+final class DataDirectoryLock implements AutoCloseable {
+    private static final String LOCK_FILE = "lock";
+
+    /**
+     * The data directories that this process has locked. It must not open the lock file of such a directory again: on
+     * Linux and macOS, closing the second file would release the lock.
+     */
+    private static final Set<Path> OPEN = ConcurrentHashMap.newKeySet();
+
+    private final Path path;
+    private final FileChannel lockFile;
+
+    private DataDirectoryLock(Path path, FileChannel lockFile) {
+        this.path = path;
+        this.lockFile = lockFile;
+    }
+
+    /**
+     * Locks a data directory, so that no other store can use it. Creates the directory if it does not exist.
+     *
+     * @throws DataDirectoryException if another store uses the directory, or if the process cannot write to it
+     */
+    static DataDirectoryLock lock(Path directory) {
+        Path path = create(directory);
+        if (!OPEN.add(path)) {
+            throw new DataDirectoryException("data directory " + path + " is already open in this process");
+        }
+        try {
+            return new DataDirectoryLock(path, openLockFile(path));
+        } catch (RuntimeException e) {
+            OPEN.remove(path);
+            throw e;
+        }
+    }
+
+    Path path() {
+        return path;
+    }
+
+    @Override
+    public void close() {
+        try {
+            lockFile.close();
+        } catch (IOException e) {
+            throw new DataDirectoryException("cannot unlock data directory " + path, e);
+        } finally {
+            OPEN.remove(path);
+        }
+    }
+
+    private static Path create(Path directory) {
+        try {
+            DirectorySync.createDirectories(directory);
+            return directory.toRealPath();
+        } catch (FileAlreadyExistsException e) {
+            throw new DataDirectoryException(e.getFile() + " is a file, not a directory", e);
+        } catch (IOException e) {
+            throw new DataDirectoryException("cannot create data directory " + directory + ": " + e, e);
+        }
+    }
+
+    private static FileChannel openLockFile(Path path) {
+        if (!Files.isWritable(path)) {
+            throw new DataDirectoryException("data directory " + path + " is not writable");
+        }
+        try {
+            FileChannel channel =
+                    FileChannel.open(path.resolve(LOCK_FILE), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            if (tryLock(channel)) {
+                return channel;
+            }
+            channel.close();
+        } catch (IOException e) {
+            throw new DataDirectoryException("cannot lock data directory " + path + ": " + e, e);
+        }
+        throw new DataDirectoryException("data directory " + path + " is in use by another process: stop it first");
+    }
+
+    private static boolean tryLock(FileChannel channel) throws IOException {
+        try {
+            FileLock lock = channel.tryLock();
+            return lock != null && lock.isValid();
+        } catch (OverlappingFileLockException e) {
+            return false;
+        }
+    }
+}

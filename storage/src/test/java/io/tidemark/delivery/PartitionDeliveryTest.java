@@ -1,0 +1,330 @@
+package io.tidemark.delivery;
+
+import static io.tidemark.delivery.DeliveryEnvironment.NAME;
+import static io.tidemark.delivery.DeliveryEnvironment.TOPIC;
+import static io.tidemark.delivery.DeliveryEnvironment.failed;
+import static io.tidemark.simulation.TestEnvironment.value;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.delivery.SubscriberInvoker.Answer;
+import io.tidemark.layout.SubscriptionCursor.State;
+import io.tidemark.record.BatchWriter;
+import io.tidemark.record.Bytes;
+import io.tidemark.record.CompressionCodec;
+import io.tidemark.record.NewRecord;
+import io.tidemark.record.RecordHeader;
+import io.tidemark.record.StoredRecord;
+import io.tidemark.simulation.TopicEnvironment;
+import io.tidemark.simulation.TransactionWritingProcess;
+import io.tidemark.topic.TopicConfigChange;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Tests what the function of a subscription gets, and what happens if it fails. */
+final class PartitionDeliveryTest {
+    private final DeliveryEnvironment env = new DeliveryEnvironment(2);
+
+    @Test
+    void newRecordsReachTheFunctionInOrderAndInBatches() {
+        env.append(0, "old");
+        env.subscribe();
+        env.deliver();
+        env.append(0, "a", "b");
+        env.append(1, "other partition");
+        env.deliver();
+        env.append(0, IntStream.range(0, 10).mapToObj(Integer::toString).toArray(String[]::new));
+        env.deliver();
+
+        assertThat(env.calls)
+                .containsExactly(
+                        List.of("old"),
+                        List.of("a", "b"),
+                        List.of("other partition"),
+                        List.of("0", "1", "2", "3", "4", "5", "6", "7"),
+                        List.of("8", "9"));
+        assertThat(env.progress(0).lag()).isZero();
+        assertThat(env.progress(0).cursor().next()).isEqualTo(13);
+    }
+
+    @Test
+    void recordsOfAbortedOrOpenTransactionsAreNotDelivered() {
+        env.subscribe();
+        TransactionWritingProcess writer = new TransactionWritingProcess(env.log);
+        writer.write(0, TransactionWritingProcess.transaction(7, 0), 0);
+        writer.abort(0, TransactionWritingProcess.transaction(7, 0));
+        env.append(0, "between");
+        writer.write(0, TransactionWritingProcess.transaction(8, 0), 0);
+        env.append(0, "behind an open transaction");
+        env.deliver();
+
+        assertThat(env.calls).containsExactly(List.of("between"));
+
+        writer.commit(0, TransactionWritingProcess.transaction(8, 0));
+        env.deliver();
+
+        assertThat(env.calls).hasSize(2);
+        assertThat(env.calls.get(1)).hasSize(2).contains("behind an open transaction");
+        assertThat(env.progress(0).cursor().next()).isEqualTo(env.log.head(0).lastStableOffset());
+    }
+
+    @Test
+    void badRecordIsIsolatedAndBecomesADeadLetterAfterFiveTries() {
+        env.subscribe();
+        env.failFor("bad");
+        env.append(0, "a", "b", "c", "bad", "e", "f");
+        env.deliver();
+
+        assertThat(env.calls)
+                .containsExactly(
+                        List.of("a", "b", "c", "bad", "e", "f"),
+                        List.of("a", "b", "c"),
+                        List.of("bad", "e", "f"),
+                        List.of("bad", "e"),
+                        List.of("bad"),
+                        List.of("bad"),
+                        List.of("bad"));
+        assertThat(env.progress(0).cursor().attempts().tries()).isEqualTo(3);
+        assertThat(env.progress(0).cursor().attempts().lastError()).isEqualTo("no such account");
+        assertThat(env.deadLetters()).isEmpty();
+
+        env.passes(Duration.ofMinutes(5));
+
+        assertThat(env.calls.subList(7, env.calls.size()))
+                .containsExactly(List.of("bad"), List.of("bad"), List.of("e"), List.of("f"));
+        assertThat(pauses(env.times.subList(4, 9)))
+                .satisfiesExactly(
+                        first -> assertThat(first).isEqualTo(Duration.ofSeconds(1)),
+                        second -> assertThat(second).isEqualTo(Duration.ofSeconds(2)),
+                        third -> assertThat(third).isBetween(Duration.ofMinutes(1), Duration.ofMinutes(2)),
+                        fourth -> assertThat(fourth).isBetween(Duration.ofMinutes(2), Duration.ofMinutes(3)));
+        assertThat(env.deadLetters()).singleElement().satisfies(letter -> {
+            assertThat(letter.value()).contains(Bytes.utf8("bad"));
+            assertThat(headers(letter))
+                    .containsExactly(
+                            "tidemark-topic=orders",
+                            "tidemark-partition=0",
+                            "tidemark-offset=3",
+                            "tidemark-error=no such account");
+        });
+        assertThat(env.progress(0).cursor().totals().deadLetters()).isEqualTo(1);
+        assertThat(env.progress(0).lag()).isZero();
+    }
+
+    @Test
+    void failedCallOfASlowFunctionIsRepeatedWithinTwoMinutes() {
+        env.subscribe();
+        env.answer(values -> {
+            env.log.passes(Duration.ofMinutes(3));
+            // The periodic check runs during the function call. The delivery still holds its lease, so the next check
+            // is due when the lease ends.
+            env.process.subscriptions().wakeDue(lost -> {});
+            return failed();
+        });
+        env.append(0, "bad");
+        env.deliver();
+        assertThat(env.calls).hasSize(3);
+
+        env.passes(Duration.ofMinutes(2));
+
+        assertThat(env.calls).hasSize(4);
+    }
+
+    @Test
+    void recordThatTheFunctionReportsAsBadIsSentAgainAlone() {
+        env.subscribe();
+        env.answer(values -> values.contains("bad")
+                ? new Answer.Failed(Optional.of(values.indexOf("bad")), "no such account")
+                : new Answer.Handled());
+        env.append(0, "a", "b", "bad", "d");
+        env.deliver();
+
+        assertThat(env.calls).containsExactly(List.of("a", "b", "bad", "d"), List.of("bad"), List.of("bad"));
+    }
+
+    @Test
+    void badRecordIsSentAgainEvery15MinutesIfDeadLettersAreOff() {
+        value(env.process.subscriptions().put(DeliveryEnvironment.request(Optional.of(false)), 1_000));
+        env.failFor("bad");
+        env.append(0, "bad", "b");
+        env.append(1, "other partition");
+        env.deliver();
+        env.passes(Duration.ofMinutes(6));
+        int tries = env.calls.size();
+
+        assertThat(env.status().state()).isEqualTo(State.WAITING);
+        assertThat(env.progress(1).lag()).isZero();
+        env.passes(Duration.ofMinutes(60));
+        assertThat(env.calls).hasSizeBetween(tries + 3, tries + 4);
+
+        env.answer(values -> new Answer.Handled());
+        env.passes(Duration.ofMinutes(16));
+        assertThat(env.status().state()).isEqualTo(State.ACTIVE);
+        assertThat(env.progress(0).lag()).isZero();
+    }
+
+    @Test
+    void deliveryWaitsAfterTenDeadLettersIfTheFunctionFailsForAllRecords() {
+        env.subscribe();
+        env.answer(values -> failed());
+        env.append(0, IntStream.range(0, 30).mapToObj(Integer::toString).toArray(String[]::new));
+        env.deliver();
+        env.passes(Duration.ofHours(2));
+
+        assertThat(env.deadLetters()).hasSize(10);
+        assertThat(env.status().state()).isEqualTo(State.WAITING);
+        assertThat(env.progress(0).lag()).isEqualTo(20);
+
+        env.answer(values -> new Answer.Handled());
+        value(env.process.subscriptions().resume(TOPIC, NAME));
+        env.deliver();
+
+        assertThat(env.progress(0).lag()).isZero();
+        assertThat(env.deadLetters()).hasSize(10);
+    }
+
+    @Test
+    void callsThatDoNotReachTheFunctionDoNotCountAsTries() {
+        env.subscribe();
+        env.answer(values -> new Answer.Unavailable("throttled", false));
+        env.append(0, "a", "b");
+        env.deliver();
+        env.passes(Duration.ofHours(1));
+
+        assertThat(env.calls).hasSizeBetween(6, 12).allMatch(List.of("a", "b")::equals);
+        assertThat(env.progress(0).cursor().attempts().tries()).isZero();
+        assertThat(env.progress(0).cursor().attempts().lastError()).isEqualTo("throttled");
+
+        env.answer(values -> new Answer.Handled());
+        env.passes(Duration.ofMinutes(16));
+        assertThat(env.progress(0).lag()).isZero();
+        assertThat(env.deadLetters()).isEmpty();
+    }
+
+    @Test
+    void functionIsNotCalledForFiveMinutesIfItsPreviousCallMayStillRun() {
+        env.subscribe();
+        env.answer(values -> new Answer.Unavailable("connection lost", true));
+        env.append(0, "a");
+        env.deliver();
+        env.passes(Duration.ofMinutes(7));
+
+        assertThat(pauses(env.times)).isNotEmpty().allMatch(pause -> pause.compareTo(Duration.ofMinutes(5)) >= 0);
+    }
+
+    @Test
+    void deliveryRunsWithinTwoMinutesIfItsStartRequestIsLost() {
+        env.subscribe();
+        env.append(0, "a");
+        env.loseStarts();
+
+        env.passes(Duration.ofMinutes(2));
+
+        assertThat(env.calls).containsExactly(List.of("a"));
+    }
+
+    @Test
+    void oversizedRecordBecomesADeadLetterWithoutCallingTheFunction() {
+        env.subscribe();
+        env.append(0, "a");
+        appendLargeRecord();
+        env.append(0, "c");
+        env.deliver();
+
+        assertThat(env.calls).containsExactly(List.of("a"), List.of("c"));
+        assertThat(env.deadLetters()).singleElement().satisfies(letter -> {
+            assertThat(letter.value().orElseThrow().size()).isEqualTo(5_000_000);
+            assertThat(headers(letter))
+                    .contains("h=1", "tidemark-error=the record at offset 1 is too large for an event");
+        });
+    }
+
+    @Test
+    void oversizedRecordAfterTenDeadLettersDoesNotBlockDelivery() {
+        env.subscribe();
+        env.answer(values -> DeliveryEnvironment.failed());
+        env.append(0, "1", "2", "3", "4", "5", "6", "7", "8", "9", "10");
+        env.passes(Duration.ofHours(2));
+        assertThat(env.deadLetters()).hasSize(10);
+
+        env.answer(values -> new Answer.Handled());
+        env.calls.clear();
+        appendLargeRecord();
+        env.append(0, "c");
+        env.deliver();
+
+        assertThat(env.calls).containsExactly(List.of("c"));
+    }
+
+    private void appendLargeRecord() {
+        value(env.process
+                .topics()
+                .alterConfigs(TOPIC, List.of(TopicConfigChange.set("max.message.bytes", "20000000"))));
+        NewRecord large = new NewRecord(
+                1,
+                Optional.empty(),
+                Optional.of(Bytes.wrap(new byte[5_000_000])),
+                List.of(new RecordHeader("h", Optional.of(Bytes.utf8("1")))));
+        Bytes batch = BatchWriter.write(List.of(large), CompressionCodec.GZIP, Optional.empty(), false);
+        value(TopicEnvironment.produce(env.log.process(), 0, batch));
+    }
+
+    @Test
+    void recordsThatWereDeletedBeforeTheirDeliveryAreSkippedAndCounted() {
+        env.subscribe();
+        value(env.process.subscriptions().pause(TOPIC, NAME));
+        env.append(0, "a", "b", "c");
+        env.log.deleteBefore(TopicEnvironment.partition(0), 2);
+        value(env.process.subscriptions().resume(TOPIC, NAME));
+        env.deliver();
+
+        assertThat(env.calls).containsExactly(List.of("c"));
+        assertThat(env.progress(0).cursor().totals().skipped()).isEqualTo(2);
+    }
+
+    @Test
+    void redriveSendsEachDeadLetterOnceWithItsOriginalOffset() {
+        env.subscribe();
+        env.failFor("bad");
+        env.append(1, "a", "bad");
+        env.deliver();
+        env.passes(Duration.ofMinutes(6));
+        assertThat(env.deadLetters()).hasSize(1);
+
+        value(env.process.subscriptions().redrive(TOPIC, NAME));
+        env.deliver();
+        env.passes(Duration.ofMinutes(6));
+        assertThat(env.deadLetters()).as("the record has failed again").hasSize(2);
+        assertThat(headers(env.deadLetters().get(1)))
+                .isEqualTo(headers(env.deadLetters().get(0)));
+
+        env.answer(values -> new Answer.Handled());
+        env.calls.clear();
+        env.passes(Duration.ofMinutes(60));
+        assertThat(env.calls).as("nobody has asked for another redrive").isEmpty();
+        value(env.process.subscriptions().redrive(TOPIC, NAME));
+        env.deliver();
+        value(env.process.subscriptions().redrive(TOPIC, NAME));
+        env.deliver();
+        assertThat(env.calls).containsExactly(List.of("bad"));
+    }
+
+    private static List<Duration> pauses(List<Instant> times) {
+        List<Duration> pauses = new ArrayList<>();
+        for (int i = 1; i < times.size(); i++) {
+            pauses.add(Duration.between(times.get(i - 1), times.get(i)));
+        }
+        return pauses;
+    }
+
+    private static List<String> headers(StoredRecord letter) {
+        return letter.headers().stream()
+                .map(header ->
+                        header.name() + "=" + header.value().orElseThrow().utf8())
+                .toList();
+    }
+}

@@ -1,8 +1,0 @@
-package io.tidemark.log;
-
-/** Part of the log in which a test stores its batches: the tail, a page or a segment. */
-enum BatchLogPart {
-    TAIL,
-    PAGE,
-    SEGMENT
-}

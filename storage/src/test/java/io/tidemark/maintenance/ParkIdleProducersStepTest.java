@@ -1,0 +1,295 @@
+package io.tidemark.maintenance;
+
+import static io.tidemark.simulation.RawBatchBuilder.idempotent;
+import static io.tidemark.simulation.RawBatchBuilder.stamp;
+import static io.tidemark.simulation.RawBatchBuilder.transactional;
+import static io.tidemark.simulation.TestEnvironment.produce;
+import static io.tidemark.simulation.TestEnvironment.value;
+import static io.tidemark.simulation.TransactionWritingProcess.numbered;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.concurrent.LruCache;
+import io.tidemark.layout.OpenTransactions;
+import io.tidemark.layout.ParkedProducerItem;
+import io.tidemark.layout.PartitionHead;
+import io.tidemark.layout.ProducerStateCodec;
+import io.tidemark.partition.ParkedProducerStore;
+import io.tidemark.partition.PartitionFinder;
+import io.tidemark.partition.PartitionHeadStore;
+import io.tidemark.partition.TailWriter;
+import io.tidemark.partition.TopicCache;
+import io.tidemark.produce.Append;
+import io.tidemark.produce.BatchAppendResult;
+import io.tidemark.produce.PartitionBatch;
+import io.tidemark.produce.ProduceRequest;
+import io.tidemark.producer.IdempotencyKey;
+import io.tidemark.producer.ProducerEpoch;
+import io.tidemark.producer.ProducerState;
+import io.tidemark.producer.ProducerState.Batch;
+import io.tidemark.record.Bytes;
+import io.tidemark.record.KafkaError;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.simulation.FaultInjector;
+import io.tidemark.simulation.ManualClock;
+import io.tidemark.simulation.StoreCall;
+import io.tidemark.simulation.StoreCall.Kind;
+import io.tidemark.simulation.TransactionWritingProcess;
+import io.tidemark.store.ConditionalWriteResult;
+import io.tidemark.store.ItemQueryResult;
+import io.tidemark.store.ItemStore;
+import io.tidemark.store.ItemUpdate;
+import io.tidemark.store.ItemValue;
+import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.topic.TopicPartition;
+import io.tidemark.transaction.TransactionMarkerWriter;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Tests the maintenance step that parks idle producers: it moves them from the partition head into items of their own.
+ */
+final class ParkIdleProducersStepTest {
+    private final OnePartitionEnvironment heads = new OnePartitionEnvironment(61);
+    private final ParkIdleProducersStep step = step(heads.items());
+    private final TopicPartition partition = new TopicPartition(heads.topic.name(), 0);
+
+    private ParkIdleProducersStep step(ItemStore items) {
+        RuntimeEnvironment environment = new RuntimeEnvironment(
+                new ManualClock(heads.now().toEpochMilli()), new Random(1), pause -> {}, Runnable::run);
+        return new ParkIdleProducersStep(items, environment, new LruCache<>(10));
+    }
+
+    @Test
+    void idleProducersAreMovedOutOfTheHeadUntilEightAreLeft() {
+        for (int id = 0; id < 12; id++) {
+            setProducer(id, heads.now().minus(Duration.ofMinutes(20 - id)));
+        }
+
+        heads.runAll(step);
+
+        assertThat(heads.head().producers().keySet()).containsExactlyInAnyOrder(4L, 5L, 6L, 7L, 8L, 9L, 10L, 11L);
+        assertThat(parked()).containsExactly(0L, 1L, 2L, 3L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {63, 64, 65, 66, 200})
+    void activeProducersAreMovedOutOfTheHeadUntilSixtyFourAreLeft(int count) {
+        for (int id = 0; id < count; id++) {
+            setProducer(id, heads.now());
+        }
+
+        MaintenanceStepResult outcome = heads.runAll(step);
+
+        int left = Math.min(count, 64);
+        assertThat(heads.head().producers().keySet())
+                .containsExactlyInAnyOrderElementsOf(
+                        LongStream.range(count - left, count).boxed().toList());
+        assertThat(outcome)
+                .as("the step runs again when the producers may be idle")
+                .isEqualTo(MaintenanceStepResult.idleUntil(heads.now().plus(ParkedProducerStore.IDLE_TIME)));
+    }
+
+    @Test
+    void stateOfIdempotencyKeyIsMovedOutOfTheHeadEvenIfJustUsed() {
+        long producerId =
+                IdempotencyKey.stamp(heads.partition.topic(), "payment 9").producerId();
+        setProducer(producerId, heads.now());
+        setProducer(5, heads.now());
+
+        heads.runAll(step);
+
+        assertThat(heads.head().producers()).containsOnlyKeys(5L);
+        assertThat(parked()).containsExactly(producerId);
+    }
+
+    @Test
+    void producerThatAppendsDuringMaintenanceStaysInTheHead() {
+        for (int id = 0; id < 9; id++) {
+            setProducer(id, heads.now().minus(Duration.ofMinutes(20 - id)));
+        }
+        FaultInjector appends =
+                new FaultInjector().beforeFirst(StoreCall::isHeadUpdate, () -> setProducer(0, heads.now()));
+
+        step(heads.items(appends))
+                .run(new MaintenanceStepInput(heads.topic, heads.partition, heads.head(), heads.now(), Instant.MAX));
+
+        assertThat(appends.triggered()).isTrue();
+        assertThat(heads.head().producers()).hasSize(9);
+    }
+
+    @Test
+    void producerWithAnOpenTransactionStaysInTheHead() {
+        for (int id = 0; id < 12; id++) {
+            setProducer(id, heads.now().minus(Duration.ofMinutes(20 - id)));
+        }
+        heads.update(ItemUpdate.builder()
+                .set(PartitionHead.openTransaction(numbered(new ProducerEpoch(1, (short) 3))), ItemValue.of(0)));
+
+        heads.runAll(step);
+
+        assertThat(heads.head().producers()).hasSize(8).containsKey(1L);
+    }
+
+    @Test
+    void producerStateIsDeletedOneDayAfterLeavingTheHead() {
+        parkAll(idempotent(stamp(5, 0, 0), "a", 1));
+        Instant parkedAt = heads.now();
+        heads.passes(ParkIdleProducersStep.EXPIRATION.minusHours(2));
+        assertThat(heads.runAll(step))
+                .isEqualTo(MaintenanceStepResult.idleUntil(parkedAt.plus(ParkIdleProducersStep.EXPIRATION)));
+        assertThat(parked()).containsExactly(5L);
+
+        heads.passes(Duration.ofHours(2));
+        assertThat(heads.runAll(step)).isEqualTo(MaintenanceStepResult.idle());
+
+        assertThat(parked()).isEmpty();
+    }
+
+    @Test
+    void expiredProducerStateIsKeptIfUpdatedJustBeforeDeletion() {
+        parkAll(idempotent(stamp(5, 0, 0), "a", 1));
+        heads.passes(ParkIdleProducersStep.EXPIRATION);
+        FaultInjector deletion = new FaultInjector()
+                .beforeFirst(call -> call.kind() == Kind.DELETE, () -> parkAll(idempotent(stamp(5, 0, 1), "b", 2)));
+
+        heads.runAll(step(heads.items(deletion)));
+
+        assertThat(deletion.triggered()).isTrue();
+        assertThat(parked()).containsExactly(5L);
+    }
+
+    @Test
+    void producerContinuesItsSequenceAfterItsStateLeftTheHead() {
+        Bytes first = idempotent(stamp(5, 0, 0), "a", 1, 2);
+        parkAll(first);
+
+        assertThat(value(produce(heads.process(), partition, first)).baseOffset())
+                .isZero();
+        assertThat(produce(heads.process(), partition, idempotent(stamp(5, 0, 7), "gap", 3)))
+                .isInstanceOfSatisfying(
+                        ResultOrError.Failure.class,
+                        refused -> assertThat(refused.details().error())
+                                .isEqualTo(KafkaError.OUT_OF_ORDER_SEQUENCE_NUMBER));
+        assertThat(value(produce(heads.process(), partition, idempotent(stamp(5, 0, 2), "b", 3)))
+                        .baseOffset())
+                .isEqualTo(2);
+        assertThat(heads.head().producers()).containsOnlyKeys(5L);
+    }
+
+    @Test
+    void producerMovedOutOfTheHeadTwiceKeepsItsLatestSequence() {
+        parkAll(idempotent(stamp(5, 0, 0), "a", 1));
+        parkAll(idempotent(stamp(5, 0, 1), "b", 2));
+
+        assertThat(value(produce(heads.process(), partition, idempotent(stamp(5, 0, 2), "c", 3)))
+                        .baseOffset())
+                .isEqualTo(2);
+    }
+
+    /** An append is retried. Its first attempt reaches the store after the producer's state has left the head. */
+    @Test
+    void delayedDuplicateAppendIsRejectedAfterProducerStateLeftTheHead() {
+        AppendLosingItemStore losing = new AppendLosingItemStore(heads.items());
+        assertThat(append(losing, idempotent(stamp(5, 3, 0), "a", 7))).isInstanceOf(ResultOrError.Success.class);
+        parkAll();
+
+        assertLateUpdatesAreRejected(losing, 1);
+    }
+
+    /**
+     * The first append of a transaction reaches the store late. By then, the transaction has ended, and the producer's
+     * state has left the head.
+     */
+    @Test
+    void delayedAppendIsRejectedAfterItsTransactionHasEnded() {
+        AppendLosingItemStore losing = new AppendLosingItemStore(heads.items());
+        losing.loseAllAppends();
+        assertThat(append(losing, transactional(stamp(5, 3, 0), "a", 7))).isInstanceOf(ResultOrError.Failure.class);
+        new TransactionMarkerWriter(
+                        new TopicCache(heads.items(), heads.environment().clock()),
+                        new TailWriter(new PartitionHeadStore(heads.items()), heads.environment()),
+                        heads.environment())
+                .end(heads.topic.name(), heads.partition, numbered(new ProducerEpoch(5, (short) 3)), true, true);
+        parkAll();
+
+        assertLateUpdatesAreRejected(losing, 0);
+    }
+
+    private ResultOrError<BatchAppendResult> append(AppendLosingItemStore items, Bytes batch) {
+        return new Append(
+                        heads.objects(),
+                        new PartitionFinder(
+                                new TopicCache(items, heads.environment().clock())),
+                        new TailWriter(new PartitionHeadStore(items), heads.environment()),
+                        TransactionWritingProcess.ALLOW_ALL,
+                        heads.environment())
+                .produce(new ProduceRequest(Optional.of("t"), List.of(new PartitionBatch(partition, batch))))
+                .get(0);
+    }
+
+    /**
+     * Appends these batches, and waits until all producers in the head are idle. Then adds eight active producers, so
+     * that maintenance moves all idle ones out of the head.
+     */
+    private void parkAll(Bytes... batches) {
+        for (Bytes batch : batches) {
+            value(produce(heads.process(), partition, batch));
+        }
+        heads.maintain();
+        heads.passes(Duration.ofMinutes(20));
+        heads.maintain();
+        PartitionHead head = heads.head();
+        assertThat(head.tail()).isEmpty();
+        ItemUpdate.Builder others = ItemUpdate.builder();
+        for (int id = 100; id < 108; id++) {
+            others.set(PartitionHead.producer(id), ItemValue.of(ProducerStateCodec.pack(state(heads.now()))))
+                    .set(PartitionHead.producerOffset(id), ItemValue.of(0));
+        }
+        heads.update(others);
+        heads.runAll(step);
+        assertThat(heads.head().producers().keySet()).allMatch(id -> id >= 100);
+        ItemUpdate.Builder removal = ItemUpdate.builder();
+        for (int id = 100; id < 108; id++) {
+            removal.remove(PartitionHead.producer(id)).remove(PartitionHead.producerOffset(id));
+        }
+        heads.update(removal);
+    }
+
+    private void assertLateUpdatesAreRejected(AppendLosingItemStore losing, long high) {
+        assertThat(losing.lost).isNotEmpty();
+        for (ItemUpdate late : losing.lost) {
+            assertThat(heads.items().update(PartitionHead.key(heads.partition), late))
+                    .isInstanceOf(ConditionalWriteResult.ConditionFailed.class);
+        }
+        assertThat(heads.head().offsets().high()).isEqualTo(high);
+        assertThat(heads.head().transactions()).isEqualTo(OpenTransactions.NONE);
+    }
+
+    private void setProducer(long producerId, Instant lastAppend) {
+        heads.update(ItemUpdate.builder()
+                .set(PartitionHead.producer(producerId), ItemValue.of(ProducerStateCodec.pack(state(lastAppend))))
+                .set(PartitionHead.producerOffset(producerId), ItemValue.of(0)));
+    }
+
+    private static ProducerState state(Instant lastAppend) {
+        return new ProducerState((short) 3, 7, ProducerState.minuteOf(lastAppend), List.of(new Batch(7, 0)));
+    }
+
+    /** Returns the ids of the producers whose state was moved from the head into a separate item. */
+    private List<Long> parked() {
+        return heads.items().query(ParkedProducerItem.range(heads.partition, 1_000)).entries().stream()
+                .map(ParkIdleProducersStepTest::producerId)
+                .toList();
+    }
+
+    private static long producerId(ItemQueryResult.Entry entry) {
+        return ParkedProducerItem.decode(entry.key(), entry.item()).producerId();
+    }
+}

@@ -1,0 +1,167 @@
+package io.tidemark.partition;
+
+import static io.tidemark.simulation.RawBatchBuilder.idempotent;
+import static io.tidemark.simulation.RawBatchBuilder.stamp;
+import static io.tidemark.simulation.RawBatchBuilder.transactional;
+import static io.tidemark.simulation.TopicEnvironment.produce;
+import static io.tidemark.simulation.TopicEnvironment.value;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.Tidemark;
+import io.tidemark.layout.OpenTransactions;
+import io.tidemark.layout.PartitionHead;
+import io.tidemark.maintenance.MaintenanceRequest;
+import io.tidemark.maintenance.MaintenanceStepName;
+import io.tidemark.produce.BatchAppendResult;
+import io.tidemark.produce.PartitionBatch;
+import io.tidemark.produce.ProduceRequest;
+import io.tidemark.producer.ProducerEpoch;
+import io.tidemark.record.Bytes;
+import io.tidemark.record.KafkaError;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.simulation.FaultInjector;
+import io.tidemark.simulation.StoreCall;
+import io.tidemark.simulation.StoreCall.Kind;
+import io.tidemark.simulation.StoreInterceptor;
+import io.tidemark.simulation.TopicEnvironment;
+import io.tidemark.store.ItemUpdate;
+import io.tidemark.store.ItemValue;
+import io.tidemark.topic.PartitionId;
+import io.tidemark.transaction.EndTransactionRequest;
+import io.tidemark.transaction.InitProducerRequest;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Tests {@link ParkedProducerStore}, which moves idle producers from the head into items of their own. Meanwhile, another
+ * process also parks the producers, or appends their batches.
+ */
+final class ParkedProducerStoreTest {
+    private final TopicEnvironment env = TopicEnvironment.inMemory(1);
+    private final PartitionId partition = env.topic().partition(0);
+
+    @Test
+    void manyIdleProducersAreMovedOutOfTheHeadInSeveralUpdates() {
+        int count = ParkedProducerStore.MAX_AT_ONCE * 2 + 1;
+        for (int id = 0; id < count; id++) {
+            value(produce(env.process(), 0, idempotent(stamp(id, 0, 0), "a", 1)));
+        }
+        assertThat(env.head(0).producers()).hasSize(count);
+
+        parkAll(StoreInterceptor.NONE);
+
+        assertThat(env.head(0).producers()).isEmpty();
+    }
+
+    @Test
+    void parkingAProducerDoesNotOverwriteNewerStateFromAnotherProcess() {
+        append(0);
+        FaultInjector slow = new FaultInjector().beforeFirst(call -> call.kind() == Kind.PUT, () -> {
+            append(1);
+            parkAll(StoreInterceptor.NONE);
+        });
+
+        parkAll(slow);
+
+        assertThat(slow.triggered()).isTrue();
+        assertThat(append(2)).isEqualTo(2);
+    }
+
+    @Test
+    void parkingAProducerAgainDoesNotOverwriteAConcurrentStateChange() {
+        append(0);
+        parkAll(StoreInterceptor.NONE);
+        append(1);
+        FaultInjector slow = new FaultInjector();
+        slow.beforeFirst(call -> slow.count(Kind.PUT) == 2, () -> {
+            append(2);
+            parkAll(StoreInterceptor.NONE);
+        });
+
+        parkAll(slow);
+
+        assertThat(slow.triggered()).isTrue();
+        assertThat(append(3)).isEqualTo(3);
+    }
+
+    @Test
+    void parkingAProducerKeepsHigherParkedOffsetSetByAnotherProcess() {
+        append(0);
+        ItemUpdate raise = ItemUpdate.builder()
+                .set(PartitionHead.PARKED, ItemValue.of(100))
+                .build();
+        FaultInjector slow = new FaultInjector()
+                .beforeFirst(StoreCall::isHeadUpdate, () -> env.items().update(PartitionHead.key(partition), raise));
+
+        parkAll(slow);
+
+        assertThat(env.head(0).guards().parked()).isEqualTo(100);
+    }
+
+    /** Another process appends the same batch first, and then parks the producer. */
+    @Test
+    void repeatedBatchOfAParkedProducerIsADuplicate() {
+        Bytes batch = idempotent(stamp(5, 0, 0), "a", 1);
+        FaultInjector slow = new FaultInjector().beforeFirst(StoreCall::isHeadUpdate, () -> {
+            value(produce(env.process(), 0, batch));
+            parkAll(StoreInterceptor.NONE);
+        });
+
+        assertThat(value(produce(env.process(slow), 0, batch)).baseOffset()).isZero();
+
+        assertThat(env.head(0).offsets().high()).isEqualTo(1);
+    }
+
+    /** Another process appends the same batch first, ends the transaction, and parks the producer. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void slowAppendDoesNotReopenTheTransactionOfAParkedProducer(boolean parkedStateIsDeleted) {
+        ProducerEpoch producer =
+                value(env.process().initProducer(InitProducerRequest.begin(Optional.of("t"), Duration.ofMinutes(1))));
+        ProduceRequest request = new ProduceRequest(
+                Optional.of("t"),
+                List.of(new PartitionBatch(
+                        TopicEnvironment.partition(0),
+                        transactional(stamp(producer.producerId(), producer.epoch(), 0), "a", 1))));
+        FaultInjector slow = new FaultInjector().beforeFirst(StoreCall::isHeadUpdate, () -> {
+            Tidemark other = env.process();
+            value(other.produce(request).get(0));
+            value(other.endTransaction(new EndTransactionRequest("t", producer.producerId(), producer.epoch(), true)));
+            parkAll(StoreInterceptor.NONE);
+            if (parkedStateIsDeleted) {
+                env.passes(Duration.ofDays(1).plusMinutes(1));
+                env.maintain(
+                        StoreInterceptor.NONE,
+                        new MaintenanceRequest(
+                                Duration.ofMinutes(5),
+                                Set.of(MaintenanceStepName.PARK_PRODUCERS),
+                                Set.of(TopicEnvironment.TOPIC)));
+            }
+        });
+
+        ResultOrError<BatchAppendResult> answer =
+                env.process(slow).produce(request).get(0);
+
+        assertThat(answer)
+                .isInstanceOfSatisfying(
+                        ResultOrError.Failure.class,
+                        refused -> assertThat(refused.details().error()).isEqualTo(KafkaError.INVALID_PRODUCER_EPOCH));
+        assertThat(env.head(0).transactions()).isEqualTo(OpenTransactions.NONE);
+    }
+
+    /** Appends a batch with this sequence number, and returns its offset. */
+    private long append(int sequence) {
+        return value(produce(env.process(), 0, idempotent(stamp(5, 0, sequence), "b" + sequence, 1)))
+                .baseOffset();
+    }
+
+    private void parkAll(StoreInterceptor interceptor) {
+        PartitionHeadStore heads = new PartitionHeadStore(env.items(interceptor));
+        new ParkedProducerStore(heads, Runnable::run, 0).parkAll(partition, env.head(0), env.now());
+    }
+}

@@ -1,0 +1,67 @@
+package io.tidemark.simulation.delivery;
+
+import io.tidemark.simulation.ManualClock;
+import io.tidemark.simulation.run.SimulatedProcess;
+import io.tidemark.store.StoreUnavailableException;
+import io.tidemark.topic.PartitionId;
+import io.tidemark.topic.SubscribedPartition;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.function.Supplier;
+
+/**
+ * Reads the table's change stream, runs the periodic check for lost deliveries, and moves the clock. The clock can jump
+ * by more than the length of a lease, even while a function runs. So leases can end early. Used by one thread.
+ */
+record DeliveryStarterActor(
+        SimulatedProcess process,
+        ManualClock clock,
+        List<PartitionId> stream,
+        List<SubscribedPartition> starts,
+        Random random)
+        implements Runnable {
+    private static final int STEPS = 80;
+
+    @Override
+    public void run() {
+        for (int i = 0; i < STEPS; i++) {
+            switch (random.nextInt(4)) {
+                case 0 -> {
+                    clock.advance(Duration.ofSeconds(random.nextInt(10) == 0 ? 400 : random.nextInt(60)));
+                    attempt(() -> process.ask(log -> {
+                        log.subscriptions().wakeDue(starts::add);
+                        return true;
+                    }));
+                }
+                default -> readStream();
+            }
+        }
+    }
+
+    private void readStream() {
+        List<PartitionId> changed = List.copyOf(stream);
+        if (changed.isEmpty()) {
+            process.idle();
+            return;
+        }
+        boolean done = attempt(() -> process.ask(log -> {
+            log.subscriptions().wake(List.copyOf(new HashSet<>(changed)), starts::add);
+            return true;
+        }));
+        if (done) {
+            // Removes only the handled changes, because other actors may have added new ones meanwhile.
+            stream.subList(0, changed.size()).clear();
+        }
+    }
+
+    private static boolean attempt(Supplier<Optional<Boolean>> call) {
+        try {
+            return call.get().isPresent();
+        } catch (StoreUnavailableException e) {
+            return false;
+        }
+    }
+}
