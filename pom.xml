@@ -24,14 +24,15 @@
 
   <properties>
     <argLine/>
-    <integration.test.processes>2</integration.test.processes>
     <!-- -Djacoco.skip=false writes coverage reports. -->
     <jacoco.skip>true</jacoco.skip>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <!-- Tests run for a short time, so a full compilation of their code costs more than it saves. -->
-    <test.jvm>-Xmx1g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED</test.jvm>
+    <!-- Most tests run for a short time, so a full compilation of their code costs more than it saves. -->
+    <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+    <!-- Large memory pages make the tests faster. Only Linux has this option. -->
+    <test.jvm>-Xmx1g -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages --enable-native-access=ALL-UNNAMED</test.jvm>
     <version.archunit>1.5.0</version.archunit>
     <version.assertj>3.27.7</version.assertj>
     <version.aws-sdk>2.57.8</version.aws-sdk>
@@ -410,7 +411,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.5</version>
           <configuration>
-            <argLine>@{argLine} ${test.jvm}</argLine>
+            <argLine>@{argLine} ${test.jvm} ${test.jit}</argLine>
             <forkCount>2</forkCount>
             <systemPropertyVariables>
               <java.util.logging.config.file>${maven.multiModuleProjectDirectory}/.mvn/test-logging.properties</java.util.logging.config.file>
@@ -517,8 +518,8 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <version>3.5.5</version>
         <configuration>
-          <argLine>@{argLine} ${test.jvm}</argLine>
-          <forkCount>${integration.test.processes}</forkCount>
+          <argLine>@{argLine} ${test.jvm} ${test.jit}</argLine>
+          <forkCount>2</forkCount>
           <systemPropertyVariables>
             <java.util.logging.config.file>${maven.multiModuleProjectDirectory}/.mvn/test-logging.properties</java.util.logging.config.file>
           </systemPropertyVariables>

@@ -12,11 +12,6 @@
   <name>Tidemark server</name>
   <description>The long-running server: the functions behind HTTP, and Kafka's protocol.</description>
 
-  <properties>
-    <!-- These tests mostly wait for servers and clients. -->
-    <integration.test.processes>3</integration.test.processes>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>com.google.re2j</groupId>
@@ -274,6 +269,15 @@
             </configuration>
           </execution>
         </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <!-- These tests often wait for servers and clients. Those in the package kafka wait most, so they start first. -->
+          <forkCount>4</forkCount>
+          <runOrder>reversealphabetical</runOrder>
+        </configuration>
       </plugin>
     </plugins>
   </build>
