@@ -1,5 +1,6 @@
 package io.tidemark;
 
+import io.tidemark.store.SeededTestRunner;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.embedded.EmbeddedStore;
@@ -24,6 +25,6 @@ final class ConcurrentProducersAndReadersInMemoryTest extends ConcurrentProducer
 
     @Override
     protected int appendsPerProducer() {
-        return 313;
+        return SeededTestRunner.THOROUGH ? 313 : 80;
     }
 }

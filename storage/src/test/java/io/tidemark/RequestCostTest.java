@@ -1,5 +1,6 @@
 package io.tidemark;
 
+import io.tidemark.store.SeededTestRunner;
 import static io.tidemark.simulation.RawBatchBuilder.idempotent;
 import static io.tidemark.simulation.RawBatchBuilder.plain;
 import static io.tidemark.simulation.RawBatchBuilder.stamp;
@@ -38,7 +39,7 @@ import org.junit.jupiter.api.Test;
 
 /** Checks how many requests, bytes and write units each operation needs. These numbers must not grow with the log. */
 final class RequestCostTest {
-    private static final List<Integer> LENGTHS = List.of(10, 1_000, 100_000);
+    private static final List<Integer> LENGTHS = List.of(10, 1_000, SeededTestRunner.THOROUGH ? 100_000 : 10_000);
     private static final int APPENDS_PER_AVERAGE = 320;
 
     private final StoreMeter meter = new StoreMeter();

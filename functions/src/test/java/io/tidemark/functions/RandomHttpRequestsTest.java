@@ -1,5 +1,6 @@
 package io.tidemark.functions;
 
+import io.tidemark.store.SeededTestRunner;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.functions.InMemoryApiClient.HttpAnswer;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Test;
  * {@code -Dtidemark.thorough=true}, which sends more requests.
  */
 class RandomHttpRequestsTest {
-    private static final int REQUESTS = Boolean.getBoolean("tidemark.thorough") ? 20_000 : 5_000;
+    private static final int REQUESTS = SeededTestRunner.THOROUGH ? 20_000 : 5_000;
 
     @Test
     void randomRequestsNeverCauseServerErrors() {

@@ -1,5 +1,6 @@
 package io.tidemark.server;
 
+import io.tidemark.store.SeededTestRunner;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.server.kafka.TopicCopier;
@@ -27,7 +28,7 @@ final class GroupDuringServerRestartIT {
         if (Boolean.getBoolean("tidemark.endurance")) {
             return 20;
         }
-        return Boolean.getBoolean("tidemark.thorough") ? 2 : 1;
+        return SeededTestRunner.THOROUGH ? 2 : 1;
     }
 
     @ParameterizedTest

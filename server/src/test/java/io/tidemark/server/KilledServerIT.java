@@ -1,5 +1,6 @@
 package io.tidemark.server;
 
+import io.tidemark.store.SeededTestRunner;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class KilledServerIT {
-    private static final int ROUNDS = Boolean.getBoolean("tidemark.thorough") ? 20 : 3;
+    private static final int ROUNDS = SeededTestRunner.THOROUGH ? 20 : 2;
     private static final int PRODUCERS = 64;
     private static final int ACKNOWLEDGED_BEFORE_KILL = 500;
 

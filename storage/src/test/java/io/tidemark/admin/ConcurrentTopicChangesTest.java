@@ -1,5 +1,6 @@
 package io.tidemark.admin;
 
+import io.tidemark.store.SeededTestRunner;
 import static io.tidemark.admin.TopicAdminEnvironment.given;
 import static io.tidemark.admin.TopicAdminEnvironment.request;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Test;
  * with this name may exist.
  */
 final class ConcurrentTopicChangesTest {
-    private static final int SCHEDULES = Boolean.getBoolean("tidemark.thorough") ? 400 : 100;
+    private static final int SCHEDULES = SeededTestRunner.THOROUGH ? 400 : 100;
     private static final int STOP_ONE_IN = 40;
     private static final TopicName NAME = new TopicName("a.b");
 

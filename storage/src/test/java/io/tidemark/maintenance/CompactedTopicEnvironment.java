@@ -202,8 +202,9 @@ final class CompactedTopicEnvironment extends SweepEnvironment {
     List<StoredRecord> fetchAll(long from, int sizeBytes) {
         List<StoredRecord> records = new ArrayList<>();
         long high = offsets().high();
+        Tidemark reader = process();
         for (long next = from; next < high; ) {
-            FetchedBatches fetched = fetch(next, sizeBytes);
+            FetchedBatches fetched = (FetchedBatches) fetch(reader, ORDERS, next, sizeBytes, IsolationLevel.READ_UNCOMMITTED);
             assertThat(fetched.nextOffset()).as("next offset after %d", next).isGreaterThan(next);
             for (StoredBatch batch : fetched.batches()) {
                 assertThat(batch.lastOffset()).isGreaterThanOrEqualTo(next);
@@ -307,10 +308,11 @@ final class CompactedTopicEnvironment extends SweepEnvironment {
                             .filter(record -> record.offset() >= first)
                             .toList());
         }
+        Tidemark reader = process();
         sent.stream()
                 .map(StoredRecord::timestampMs)
                 .distinct()
-                .forEach(asked -> assertThat(offsetAt(asked))
+                .forEach(asked -> assertThat(offsetAt(reader, asked))
                         .as(where + ", timestamp " + asked)
                         .isEqualTo(firstAtOrAfter(existing, asked)));
         assertThat(offsetAt(MAX_TIMESTAMP))

@@ -13,7 +13,7 @@ class RandomRequestsMatchKafkaIT {
     void randomRequestsReturnTheSameAnswersAsKafkaAndModel() throws InterruptedException {
         try (KafkaLog broker = new KafkaLog(KafkaBroker.running().connect())) {
             SeededTestRunner.forEach(
-                    20, 300, seed -> new RandomRequestsCheck(seed, TestStores.inMemory(), Optional.of(broker)).run());
+                    10, 300, seed -> new RandomRequestsCheck(seed, TestStores.inMemory(), Optional.of(broker)).run());
         }
     }
 }

@@ -10,11 +10,14 @@ package io.tidemark.store;
  * </ul>
  */
 public final class SeededTestRunner {
+    /** Whether the tests run at their full size, as in CI. */
+    public static final boolean THOROUGH = Boolean.getBoolean("tidemark.thorough");
+
     /**
      * Loop increment for tests that make each store call fail in turn. They try every call in CI, and every third call
      * on a developer's machine.
      */
-    public static final int CALL_STEP = Boolean.getBoolean("tidemark.thorough") ? 1 : 3;
+    public static final int CALL_STEP = THOROUGH ? 1 : 3;
 
     private SeededTestRunner() {}
 
@@ -36,7 +39,7 @@ public final class SeededTestRunner {
             test.run(chosen);
             return;
         }
-        int seeds = Integer.getInteger("tidemark.seeds", Boolean.getBoolean("tidemark.thorough") ? thorough : quick);
+        int seeds = Integer.getInteger("tidemark.seeds", THOROUGH ? thorough : quick);
         long first = Long.getLong("tidemark.firstSeed", 1);
         for (long seed = first; seed < first + seeds; seed++) {
             run(seed, test);

@@ -1,5 +1,7 @@
 package io.tidemark.transaction;
 
+import io.tidemark.producer.ProducerState;
+import io.tidemark.store.SeededTestRunner;
 import static io.tidemark.simulation.TopicEnvironment.value;
 import static io.tidemark.transaction.TestTransactionalProducer.error;
 import static io.tidemark.transaction.TestTransactionalProducer.visible;
@@ -173,8 +175,10 @@ final class OlderClientTest {
 
     /** An epoch has 16 bits, so a new epoch for each of these transactions would need a new producer id. */
     @Test
-    void fortyThousandTransactionsUseOnlyOneEpoch() {
-        for (int i = 0; i < 40_000; i++) {
+    void manyTransactionsUseOnlyOneEpoch() {
+        // 40,000 is more than the largest epoch
+        int transactions = SeededTestRunner.THOROUGH ? 40_000 : 1_000;
+        for (int i = 0; i < transactions; i++) {
             client.sendIn(0, "a");
             value(client.end(true));
         }
@@ -183,8 +187,9 @@ final class OlderClientTest {
         client.sendIn(0, "b");
         value(client.end(true));
 
-        assertThat(env.head(0).offsets().high()).isEqualTo(80_004);
-        assertThat(client.visibleFrom(80_000)).containsExactly("b.0");
+        assertThat(env.head(0).offsets().high()).isEqualTo(2L * transactions + 4);
+        assertThat(env.head(0).producers().values()).extracting(ProducerState::epoch).containsExactly((short) 0);
+        assertThat(client.visibleFrom(2L * transactions)).containsExactly("b.0");
     }
 
     /** Process that stops at its first update of a partition head. The update can take effect later. */

@@ -1,5 +1,6 @@
 package io.tidemark.server.kafka;
 
+import io.tidemark.store.SeededTestRunner;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.server.kafka.network.NetworkLimits;
@@ -148,6 +149,7 @@ final class StoreCallsIT {
 
     @Test
     void serverPollsAllPartitionsOfIdleConsumerInOneBatchRead() throws Exception {
+        int idleSeconds = SeededTestRunner.THOROUGH ? 20 : 5;
         CallCounter calls = new CallCounter();
         try (TestServer server = new TestServer(NetworkLimits.DEFAULT, calls);
                 Admin admin = server.admin();
@@ -163,10 +165,11 @@ final class StoreCallsIT {
             assertThat(consumer.poll(Duration.ofSeconds(2))).isEmpty();
             calls.calls.clear();
 
-            assertThat(consumer.poll(Duration.ofSeconds(20))).isEmpty();
+            assertThat(consumer.poll(Duration.ofSeconds(idleSeconds))).isEmpty();
         }
         // The server reads the offsets 4 times a second for 8 seconds, and then once a second.
-        assertThat(calls.count(Kind.GET_ALL)).isBetween(12, 48);
+        int expected = idleSeconds + 3 * Math.min(idleSeconds, 8);
+        assertThat(calls.count(Kind.GET_ALL)).isBetween(expected / 4 + 1, expected + 4);
         assertThat(calls.count(Kind.GET)).isLessThan(10);
     }
 }

@@ -1,5 +1,6 @@
 package io.tidemark.store.aws;
 
+import io.tidemark.store.SeededTestRunner;
 import static io.tidemark.store.aws.LossyAwsConnection.assertUnavailable;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -130,7 +131,7 @@ class S3FaultsIT {
 
     /** The upload of large parts takes a second for each fault, so only CI tries them all. */
     static Stream<AwsConnectionFault> faultsOfLargeUploads() {
-        return Boolean.getBoolean("tidemark.thorough")
+        return SeededTestRunner.THOROUGH
                 ? quickFaults()
                 : Stream.of(AwsConnectionFault.DROPPED_REPLY, AwsConnectionFault.ERROR_503);
     }

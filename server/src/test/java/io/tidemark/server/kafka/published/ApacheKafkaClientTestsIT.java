@@ -1,5 +1,6 @@
 package io.tidemark.server.kafka.published;
 
+import io.tidemark.store.SeededTestRunner;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.platform.engine.DiscoverySelector;
@@ -10,7 +11,7 @@ final class ApacheKafkaClientTestsIT extends ApacheKafkaTestRunner {
         Stream<List<DiscoverySelector>> always = classes(
                 "org.apache.kafka.clients.producer.ProducerIntegrationTest",
                 "org.apache.kafka.tools.consumer.group.DeleteConsumerGroupsTest");
-        if (!Boolean.getBoolean("tidemark.thorough")) {
+        if (!SeededTestRunner.THOROUGH) {
             return always;
         }
         Stream<List<DiscoverySelector>> others = classes(

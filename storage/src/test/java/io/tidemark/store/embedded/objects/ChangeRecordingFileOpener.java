@@ -111,8 +111,8 @@ final class ChangeRecordingFileOpener implements PackedObjects.FileOpener {
 
         @Override
         public void sync() throws IOException {
+            // The tests simulate a power loss from the recorded events, so they need no real sync.
             record(new Event.Synced(name));
-            super.sync();
         }
     }
 }

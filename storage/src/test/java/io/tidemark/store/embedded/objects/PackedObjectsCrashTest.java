@@ -171,7 +171,7 @@ class PackedObjectsCrashTest {
     /** Opens a store, deletes some objects, and returns all others. */
     private static Map<String, Bytes> reopen(Path crashed, List<String> deleted) throws IOException {
         Map<String, Bytes> found = new HashMap<>();
-        try (PackedObjects store = PackedObjects.open(crashed, UninterruptibleFile::new, SMALL_FILES)) {
+        try (PackedObjects store = PackedObjects.open(crashed, new ChangeRecordingFileOpener(), SMALL_FILES)) {
             store.delete(deleted);
             for (StoredObject object : store.list("", "", CALLS)) {
                 found.put(
