@@ -76,7 +76,7 @@ public final class Tidemark {
     private final MultiPartitionFetch multiPartitionFetch;
     private final DescribePartitions descriptions;
     private final DeleteRecords deleteRecords;
-    private final InternalTopicWriter leaderLog;
+    private final InternalTopicWriter internalTopicWriter;
     private final ServerRegistry servers;
     private final SubscriptionService subscriptions;
     private final Maintenance maintenance;
@@ -111,7 +111,7 @@ public final class Tidemark {
         this.multiPartitionFetch = new MultiPartitionFetch(prefetcher, descriptions, environment.executor());
         this.deleteRecords = new DeleteRecords(partitions, tails, environment.executor());
         this.servers = new ServerRegistry(items);
-        this.leaderLog = new InternalTopicWriter(partitions, heads, append, transactions::addPartitions);
+        this.internalTopicWriter = new InternalTopicWriter(partitions, heads, append, transactions::addPartitions);
         this.subscriptions = new SubscriptionService(
                 items,
                 new SubscriptionService.LogAccess(
@@ -272,8 +272,8 @@ public final class Tidemark {
     }
 
     /** Returns the object that writes to internal topics. Clients cannot write to these topics. */
-    public InternalTopicWriter leaderLog() {
-        return leaderLog;
+    public InternalTopicWriter internalTopicWriter() {
+        return internalTopicWriter;
     }
 
     /**

@@ -42,7 +42,7 @@ final class LocalSubscriptionDelivery implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LocalSubscriptionDelivery.class);
 
     private final boolean isActive;
-    private final HttpSubscriberInvoker target =
+    private final HttpSubscriberInvoker invoker =
             new HttpSubscriberInvoker(LocalFunctions.CLUSTER_ID, SubscriberInvoker.CALL_TIMEOUT);
     private final ExecutorService threads = Executors.newCachedThreadPool(task -> {
         Thread thread = new Thread(task, "tidemark-delivery");
@@ -67,7 +67,7 @@ final class LocalSubscriptionDelivery implements AutoCloseable {
 
     DeliveryAccess access() {
         return isActive
-                ? new DeliveryAccess(DeliveryAccess::refuseUnlessUrl, MAX_PARTITIONS, target, this::deliver)
+                ? new DeliveryAccess(DeliveryAccess::refuseUnlessUrl, MAX_PARTITIONS, invoker, this::deliver)
                 : DeliveryAccess.NONE;
     }
 
@@ -95,7 +95,7 @@ final class LocalSubscriptionDelivery implements AutoCloseable {
 
     private void deliver(SubscribedPartition partition) {
         CommitDeadline deadline = CommitDeadline.whileWanted(() -> !threads.isShutdown());
-        run(() -> subscriptions.orElseThrow().deliver(partition, target, deadline));
+        run(() -> subscriptions.orElseThrow().deliver(partition, invoker, deadline));
     }
 
     private void run(Runnable task) {
@@ -117,7 +117,7 @@ final class LocalSubscriptionDelivery implements AutoCloseable {
     public void close() {
         schedule.ifPresent(FunctionSchedule::close);
         threads.shutdown();
-        target.close();
+        invoker.close();
         try {
             if (!threads.awaitTermination(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
                 LOG.warn("some deliveries did not end in time");

@@ -38,24 +38,24 @@ final class FrozenServerIT {
         try (FaultProxy proxy = new FaultProxy(stores.endpoint().orElseThrow());
                 ServerProcess first = start(stores, proxy, firstPort);
                 ServerProcess second = start(stores, proxy, secondPort);
-                TopicCopyChecker observer = new TopicCopyChecker(addresses);
+                TopicCopyChecker checker = new TopicCopyChecker(addresses);
                 TopicCopier one = TopicCopier.start(addresses, protocol, 0);
                 TopicCopier other = TopicCopier.start(addresses, protocol, 1)) {
             List<TopicCopier> copiers = List.of(one, other);
             for (int round = 0; round < ROUNDS; round++) {
-                observer.awaitCopies(200, copiers);
-                boolean isFirst = observer.coordinatorPort().orElseThrow() == firstPort;
+                checker.awaitCopies(200, copiers);
+                boolean isFirst = checker.coordinatorPort().orElseThrow() == firstPort;
                 ServerProcess coordinator = isFirst ? first : second;
                 int otherPort = isFirst ? secondPort : firstPort;
                 coordinator.signal("STOP");
                 Thread.sleep(FREEZE.toMillis());
-                OptionalInt unused = ConditionWaiter.until(
-                        observer::coordinatorPort, port -> port.equals(OptionalInt.of(otherPort)));
+                OptionalInt unused =
+                        ConditionWaiter.until(checker::coordinatorPort, port -> port.equals(OptionalInt.of(otherPort)));
                 coordinator.signal("CONT");
                 proxy.reset();
             }
-            observer.awaitCopies(200, copiers);
-            int copied = observer.finish(copiers);
+            checker.awaitCopies(200, copiers);
+            int copied = checker.finish(copiers);
 
             assertThat(copied).isGreaterThan(200);
         }

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /**
- * The only server is stopped and killed while a group copies a topic with transactions. This happens more
+ * Stops and kills the only server while a group copies a topic with transactions. This happens more
  * often with {@code -Dtidemark.thorough=true}, and even more with {@code -Dtidemark.endurance=true}.
  */
 final class GroupDuringServerRestartIT {
@@ -37,14 +37,14 @@ final class GroupDuringServerRestartIT {
         int port = ServerProcess.freePort();
         String address = "127.0.0.1:" + port;
         ServerProcess server = start(port);
-        try (TopicCopyChecker observer = new TopicCopyChecker(address);
+        try (TopicCopyChecker checker = new TopicCopyChecker(address);
                 TopicCopier first = TopicCopier.start(address, protocol, 0);
                 TopicCopier second = TopicCopier.start(address, protocol, 1)) {
             List<TopicCopier> copiers = List.of(first, second);
             ConditionWaiter.holds(
                     "each copier reads half of the partitions",
                     () -> first.assignedPartitions() == 2 && second.assignedPartitions() == 2);
-            observer.awaitCopies(300, copiers);
+            checker.awaitCopies(300, copiers);
             int generation = first.generation();
             for (int round = 0; round < ROUNDS; round++) {
                 if (round % 2 == 0) {
@@ -55,9 +55,9 @@ final class GroupDuringServerRestartIT {
                 }
                 server.close();
                 server = start(port);
-                observer.awaitCopies(300, copiers);
+                checker.awaitCopies(300, copiers);
             }
-            int copied = observer.finish(copiers);
+            int copied = checker.finish(copiers);
 
             assertThat(copied).isGreaterThan(600);
             assertThat(first.generation()).as("no rebalance").isEqualTo(generation);

@@ -29,7 +29,7 @@ public final class TopicAdmin {
     private final TopicDeletion deletion;
     private final TopicConfigAlteration alteration;
     private final PartitionCountIncrease growth;
-    private final TopicByIdFinder ids;
+    private final TopicByIdFinder byIdFinder;
     private final TopicCache cache;
 
     /**
@@ -42,7 +42,7 @@ public final class TopicAdmin {
         this.deletion = new TopicDeletion(items, environment);
         this.alteration = new TopicConfigAlteration(items, environment);
         this.growth = new PartitionCountIncrease(items, environment);
-        this.ids = new TopicByIdFinder(store, cache, environment.clock());
+        this.byIdFinder = new TopicByIdFinder(store, cache, environment.clock());
         this.cache = cache;
     }
 
@@ -76,7 +76,7 @@ public final class TopicAdmin {
         if (answer instanceof ResultOrError.Success<Topic> created) {
             // the cache may still contain an older topic with this name, which another process has deleted
             cache.forget(created.value().name());
-            ids.add(created.value());
+            byIdFinder.add(created.value());
         }
         return answer;
     }
@@ -124,7 +124,7 @@ public final class TopicAdmin {
 
     /** Deletes the topic with this id, and returns it. Returns UNKNOWN_TOPIC_ID if no topic has this id. */
     public ResultOrError<Topic> delete(TopicId id) {
-        return ids.find(id).then(found -> {
+        return byIdFinder.find(id).then(found -> {
             ResultOrError<Topic> answer = changeable(found.name()).then(name -> deletion.delete(name, id));
             cache.forget(found.name());
             return answer;
@@ -135,7 +135,7 @@ public final class TopicAdmin {
     public ResultOrError<Topic> describe(TopicName name) {
         ResultOrError<Topic> answer = store.findLive(name).map(TopicItem::topic);
         // remember the id, because clients first ask for the topic by name, and then use its id
-        answer.map(ids::add);
+        answer.map(byIdFinder::add);
         return answer;
     }
 
@@ -144,7 +144,7 @@ public final class TopicAdmin {
      * the cache. So the configs can be up to {@link TopicCache#MAX_AGE} old.
      */
     public ResultOrError<Topic> find(TopicId id) {
-        return ids.find(id);
+        return byIdFinder.find(id);
     }
 
     /**
@@ -163,7 +163,7 @@ public final class TopicAdmin {
      */
     public TopicListPage list(Optional<String> after) {
         TopicListPage page = store.page(after);
-        page.topics().forEach(ids::add);
+        page.topics().forEach(byIdFinder::add);
         return page;
     }
 

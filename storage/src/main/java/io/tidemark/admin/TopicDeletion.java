@@ -105,8 +105,8 @@ final class TopicDeletion {
     }
 
     /**
-     * Deletes heads whose partition number is above the partition count. A crash during {@link PartitionCountIncrease} can
-     * leave such heads behind.
+     * Deletes heads whose partition number is above the partition count. A crash during {@link PartitionCountIncrease}
+     * can leave such heads behind.
      */
     private void removeHeadsOfInterruptedGrowth(Topic topic) {
         int next = topic.partitionCount();

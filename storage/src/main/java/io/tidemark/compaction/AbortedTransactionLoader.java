@@ -71,8 +71,8 @@ final class AbortedTransactionLoader {
     }
 
     /**
-     * Creates a {@link RemovableTransactionTracker}, which finds the batches of these aborted transactions. The compaction pass
-     * must give it each batch, in offset order.
+     * Creates a {@link RemovableTransactionTracker}, which finds the batches of these aborted transactions. The
+     * compaction pass must give it each batch, in offset order.
      *
      * @param openProducers ids of the producers whose transaction is open where the pass starts to read
      */

@@ -67,13 +67,13 @@ final class CompactionPass {
 
     CompactionOutcome run(UncompactedRange range, int mapSizeBytes) {
         Optional<CompactionCursor> cursor = readCursor();
-        CompactionPassOffsets start = CompactionPassOffsets.of(task, range, cursor);
-        Instant mapUntil = start.mapUntil(environment.clock().instant(), task.end());
-        AbortedTransactionLoader aborted = new AbortedTransactionLoader(items, task, start.mapTo());
+        CompactionPassOffsets passOffsets = CompactionPassOffsets.of(task, range, cursor);
+        Instant mapUntil = passOffsets.mapUntil(environment.clock().instant(), task.end());
+        AbortedTransactionLoader aborted = new AbortedTransactionLoader(items, task, passOffsets.mapTo());
         NewestOffsetByKey keys = new NewestOffsetByKey(range.from(), aborted.end(), mapSizeBytes);
         try {
             readKeys(keys, range.from(), aborted, mapUntil);
-            rewriteSegments(start, keys, aborted);
+            rewriteSegments(passOffsets, keys, aborted);
             boolean more = keys.end() < range.to() || range.blockedUntil().isPresent();
             return commit(keys, more, cursor);
         } catch (EndedEarly ended) {
@@ -113,11 +113,12 @@ final class CompactionPass {
      * run makes progress.
      */
     private void rewriteSegments(
-            CompactionPassOffsets start, NewestOffsetByKey keys, AbortedTransactionLoader aborted) {
-        RemovableTransactionTracker transactions = aborted.newTracker(start.openProducers());
+            CompactionPassOffsets passOffsets, NewestOffsetByKey keys, AbortedTransactionLoader aborted) {
+        RemovableTransactionTracker transactions = aborted.newTracker(passOffsets.openProducers());
         OutdatedRecordRemover filter = new OutdatedRecordRemover(
                 keys, transactions, task.now(), task.config().deleteRetention());
-        LogIterator<LogSegment> segments = LogIterator.ofSegments(items, task.partition(), start.next(), keys.end());
+        LogIterator<LogSegment> segments =
+                LogIterator.ofSegments(items, task.partition(), passOffsets.next(), keys.end());
         while (segments.hasNext()) {
             LogSegment segment = segments.next();
             try {

@@ -32,17 +32,18 @@ final class DeliveryReminderStore {
     }
 
     /** Stores a reminder that is due at this time, or less than a minute later. */
-    void put(DeliveryReminder note, Instant now) {
-        boolean isThere = written.get(note.partition()).filter(note::equals).isPresent()
-                && note.at().isAfter(now);
+    void put(DeliveryReminder reminder, Instant now) {
+        boolean isThere =
+                written.get(reminder.partition()).filter(reminder::equals).isPresent()
+                        && reminder.at().isAfter(now);
         if (!isThere) {
-            items.put(note.key(), note.encode(), List.of());
-            written.put(note.partition(), note);
+            items.put(reminder.key(), reminder.encode(), List.of());
+            written.put(reminder.partition(), reminder);
         }
     }
 
-    void delete(DeliveryReminder note) {
-        items.delete(note.key(), List.of());
+    void delete(DeliveryReminder reminder) {
+        items.delete(reminder.key(), List.of());
     }
 
     /** Returns the reminders that are due, the oldest first. */

@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts {@link PartitionDelivery} for partitions in which a subscription has undelivered records. Does not wait until the
- * records are delivered. Thread-safe.
+ * Starts {@link PartitionDelivery} for partitions in which a subscription has undelivered records. Does not wait until
+ * the records are delivered. Thread-safe.
  *
  * <p>A delivery run can be lost before it starts, or crash. So this class first stores a reminder. When the reminder is
  * due and there are still undelivered records, {@link #wakeDue} starts the run again.
@@ -35,17 +35,17 @@ final class DeliveryStarter {
     private static final Logger LOG = LoggerFactory.getLogger(DeliveryStarter.class);
 
     private final SubscriptionStore subscriptions;
-    private final DeliveryReminderStore notes;
+    private final DeliveryReminderStore reminders;
     private final PartitionHeadStore heads;
     private final RuntimeEnvironment environment;
 
     DeliveryStarter(
             SubscriptionStore subscriptions,
-            DeliveryReminderStore notes,
+            DeliveryReminderStore reminders,
             PartitionHeadStore heads,
             RuntimeEnvironment environment) {
         this.subscriptions = subscriptions;
-        this.notes = notes;
+        this.reminders = reminders;
         this.heads = heads;
         this.environment = environment;
     }
@@ -72,7 +72,7 @@ final class DeliveryStarter {
             // do not start delivery during a retry delay: a stored reminder starts it when the delay ends
             return;
         }
-        notes.putForStart(id, now);
+        reminders.putForStart(id, now);
         if (!isLeased) {
             start.accept(id);
         }
@@ -84,7 +84,7 @@ final class DeliveryStarter {
      */
     void wakeDue(Consumer<SubscribedPartition> start) {
         Instant now = environment.clock().instant();
-        ItemIterator due = notes.due(now);
+        ItemIterator due = reminders.due(now);
         while (due.hasNextPage()) {
             List<ItemKey> keys =
                     due.nextPage().stream().map(entry -> entry.key()).toList();
@@ -97,27 +97,27 @@ final class DeliveryStarter {
             handle(DeliveryReminder.decode(key), now, start);
             return true;
         } catch (StoreUnavailableException | UnreadableItemException e) {
-            LOG.warn("a delivery note stays due, note={} reason={}", key.sortKey(), e.toString());
+            LOG.warn("a delivery reminder stays due, reminder={} reason={}", key.sortKey(), e.toString());
             return false;
         }
     }
 
-    private void handle(DeliveryReminder note, Instant now, Consumer<SubscribedPartition> start) {
-        SubscribedPartition id = note.partition();
+    private void handle(DeliveryReminder reminder, Instant now, Consumer<SubscribedPartition> start) {
+        SubscribedPartition id = reminder.partition();
         Optional<SubscriptionCursor> cursor = subscriptions.cursor(id).filter(found -> found.state() != State.PAUSED);
         if (cursor.isPresent()) {
             Instant busyUntil = busyUntil(cursor.get());
             if (busyUntil.isAfter(now)) {
-                notes.put(DeliveryReminder.notBefore(busyUntil, id), now);
+                reminders.put(DeliveryReminder.notBefore(busyUntil, id), now);
             } else if (Optional.ofNullable(
                             heads.readAll(List.of(id.partition())).get(id.partition()))
                     .filter(head -> isBehind(cursor.get(), head))
                     .isPresent()) {
-                notes.putForStart(id, now);
+                reminders.putForStart(id, now);
                 start.accept(id);
             }
         }
-        notes.delete(note);
+        reminders.delete(reminder);
     }
 
     private static boolean isBehind(SubscriptionCursor cursor, PartitionHead head) {

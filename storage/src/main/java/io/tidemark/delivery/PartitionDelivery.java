@@ -42,7 +42,7 @@ final class PartitionDelivery {
 
     /**
      * Longest retry delay that a delivery run waits for while it keeps its lease. For a longer delay, the run stores a
-     * reminder ({@link DeliveryReminder}) and ends.
+     * {@link DeliveryReminder} and ends.
      */
     private static final Duration MAX_PAUSE = Duration.ofSeconds(5);
 
@@ -51,7 +51,7 @@ final class PartitionDelivery {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionDelivery.class);
 
     private final SubscriptionStore subscriptions;
-    private final DeliveryReminderStore notes;
+    private final DeliveryReminderStore reminders;
     private final DeadLetterTopics deadLetters;
     private final Reader reader;
     private final RuntimeEnvironment environment;
@@ -61,12 +61,12 @@ final class PartitionDelivery {
 
     PartitionDelivery(
             SubscriptionStore subscriptions,
-            DeliveryReminderStore notes,
+            DeliveryReminderStore reminders,
             DeadLetterTopics deadLetters,
             Reader reader,
             RuntimeEnvironment environment) {
         this.subscriptions = subscriptions;
-        this.notes = notes;
+        this.reminders = reminders;
         this.deadLetters = deadLetters;
         this.reader = reader;
         this.environment = environment;
@@ -77,7 +77,7 @@ final class PartitionDelivery {
      *
      * @param deadline after this time, the run does not call the function again
      */
-    void run(SubscribedPartition id, SubscriberInvoker target, CommitDeadline deadline) {
+    void run(SubscribedPartition id, SubscriberInvoker invoker, CommitDeadline deadline) {
         // Read the cursor first. A subscription is stored before its cursors, so a cursor without a subscription is an
         // orphan.
         Optional<SubscriptionCursor> cursor = subscriptions.cursor(id);
@@ -101,7 +101,7 @@ final class PartitionDelivery {
         }
         Optional<Found> partition = partition(subscription.get(), id);
         if (partition.isPresent()) {
-            new Run(id, subscription.get(), partition.get(), target, deadline).from(cursor);
+            new Run(id, subscription.get(), partition.get(), invoker, deadline).from(cursor);
         }
     }
 
@@ -120,7 +120,7 @@ final class PartitionDelivery {
         private final SubscribedPartition id;
         private final Subscription subscription;
         private final Found partition;
-        private final SubscriberInvoker target;
+        private final SubscriberInvoker invoker;
         private final CommitDeadline deadline;
         private final DeliveryRules rules;
         private final long holder = environment.random().nextLong();
@@ -130,12 +130,12 @@ final class PartitionDelivery {
                 SubscribedPartition id,
                 Subscription subscription,
                 Found partition,
-                SubscriberInvoker target,
+                SubscriberInvoker invoker,
                 CommitDeadline deadline) {
             this.id = id;
             this.subscription = subscription;
             this.partition = partition;
-            this.target = target;
+            this.invoker = invoker;
             this.deadline = deadline;
             this.rules = new DeliveryRules(subscription);
         }
@@ -163,7 +163,7 @@ final class PartitionDelivery {
                 return ended(cursor);
             }
             if (deadline.hasPassed(environment.clock())) {
-                notes.put(DeliveryReminder.notBefore(now, id), now);
+                reminders.put(DeliveryReminder.notBefore(now, id), now);
                 return ended(cursor);
             }
             if (notBefore.isAfter(now)) {
@@ -240,7 +240,7 @@ final class PartitionDelivery {
                 return store(
                         leased, next, rules.forTooLarge(leased, next.records().get(0), now()));
             }
-            Answer answer = target.call(subscription.settings().function(), next.records());
+            Answer answer = invoker.call(subscription.settings().function(), next.records());
             return store(leased, next, rules.afterCall(leased, next, answer, now()));
         }
 
@@ -270,7 +270,7 @@ final class PartitionDelivery {
             Instant notBefore = next.attempts().notBefore();
             boolean mustWait = notBefore.isAfter(now().plus(MAX_PAUSE));
             if (mustWait) {
-                notes.put(DeliveryReminder.notBefore(notBefore, id), now());
+                reminders.put(DeliveryReminder.notBefore(notBefore, id), now());
             }
             return replace(expected, next.with(hasMore && !mustWait ? newLease() : Optional.empty()));
         }

@@ -15,7 +15,7 @@ import java.util.Optional;
  * The next records of a subscription, for one call of its function.
  *
  * @param records empty if the offsets up to {@code end} have no committed records
- * @param end the offset after these records. PartitionDelivery continues there.
+ * @param end the offset after these records. Delivery continues there.
  * @param stable the offset at which delivery must stop for now, because later records are not committed yet
  * @param isTooLarge true if the only record is too large to send to the function
  */

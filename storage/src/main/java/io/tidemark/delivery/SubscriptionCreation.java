@@ -38,19 +38,19 @@ final class SubscriptionCreation {
 
     private final TopicAdmin topics;
     private final SubscriptionStore store;
-    private final SubscriptionStartFinder offsets;
+    private final SubscriptionStartFinder startFinder;
     private final DeadLetterTopics deadLetters;
     private final RuntimeEnvironment environment;
 
     SubscriptionCreation(
             TopicAdmin topics,
             SubscriptionStore store,
-            SubscriptionStartFinder offsets,
+            SubscriptionStartFinder startFinder,
             DeadLetterTopics deadLetters,
             RuntimeEnvironment environment) {
         this.topics = topics;
         this.store = store;
-        this.offsets = offsets;
+        this.startFinder = startFinder;
         this.deadLetters = deadLetters;
         this.environment = environment;
     }
@@ -166,7 +166,7 @@ final class SubscriptionCreation {
                     partition -> store.createCursor(
                             stored,
                             current.partition(partition),
-                            () -> offsets.find(
+                            () -> startFinder.find(
                                     current, partition, stored.settings().start())));
             wakeAll(current);
             return stored;

@@ -48,10 +48,10 @@ import java.util.stream.Stream;
 public final class SubscriptionService {
     private final TopicAdmin topics;
     private final SubscriptionStore store;
-    private final SubscriptionStartFinder offsets;
+    private final SubscriptionStartFinder startFinder;
     private final SubscriptionCreation creation;
     private final PartitionDelivery delivery;
-    private final DeliveryStarter waker;
+    private final DeliveryStarter starter;
     private final PartitionReader reader;
     private final RuntimeEnvironment environment;
 
@@ -70,15 +70,19 @@ public final class SubscriptionService {
             Function<ProduceRequest, List<ResultOrError<BatchAppendResult>>> produce) {}
 
     public SubscriptionService(ItemStore items, LogAccess log, RuntimeEnvironment environment) {
-        DeliveryReminderStore notes = new DeliveryReminderStore(items);
+        DeliveryReminderStore reminders = new DeliveryReminderStore(items);
         DeadLetterTopics deadLetters = new DeadLetterTopics(log.topics(), log.produce());
         this.topics = log.topics();
         this.store = new SubscriptionStore(items, environment);
-        this.offsets = new SubscriptionStartFinder(log.listOffsets());
-        this.creation = new SubscriptionCreation(topics, store, offsets, deadLetters, environment);
+        this.startFinder = new SubscriptionStartFinder(log.listOffsets());
+        this.creation = new SubscriptionCreation(topics, store, startFinder, deadLetters, environment);
         this.delivery = new PartitionDelivery(
-                store, notes, deadLetters, new PartitionDelivery.Reader(log.partitions(), log.fetch()), environment);
-        this.waker = new DeliveryStarter(store, notes, log.heads(), environment);
+                store,
+                reminders,
+                deadLetters,
+                new PartitionDelivery.Reader(log.partitions(), log.fetch()),
+                environment);
+        this.starter = new DeliveryStarter(store, reminders, log.heads(), environment);
         this.reader = log.reader();
         this.environment = environment;
     }
@@ -149,7 +153,7 @@ public final class SubscriptionService {
         return topics.describe(topic)
                 .then(found -> find(found, name).map(subscription -> {
                     creation.forEachPartition(found, partition -> {
-                        long offset = offsets.find(found, partition, timestampMs);
+                        long offset = startFinder.find(found, partition, timestampMs);
                         store.changeCursor(
                                 subscription,
                                 found.partition(partition),
@@ -172,8 +176,8 @@ public final class SubscriptionService {
                                 KafkaError.UNKNOWN_TOPIC_OR_PARTITION,
                                 "Topic " + topic + " has no partition " + partition + ".");
                     }
-                    long first = offsets.find(found, partition, Settings.EARLIEST);
-                    long end = offsets.find(found, partition, Settings.LATEST);
+                    long first = startFinder.find(found, partition, Settings.EARLIEST);
+                    long end = startFinder.find(found, partition, Settings.LATEST);
                     if (offset < first || offset > end) {
                         return ResultOrError.failure(
                                 KafkaError.OFFSET_OUT_OF_RANGE,
@@ -273,7 +277,7 @@ public final class SubscriptionService {
                 false,
                 existing.map(Subscription::stamp)
                         .orElseGet(() -> environment.random().nextLong()));
-        long end = offsets.find(letters, 0, Settings.LATEST);
+        long end = startFinder.find(letters, 0, Settings.LATEST);
         return creation.complete(existing, wanted, letters).map(redrive -> {
             store.changeCursor(
                     redrive, letters.partition(0), cursor -> cleared(cursor).endingAt(end));
@@ -288,7 +292,7 @@ public final class SubscriptionService {
      * @param start starts {@link #deliver} for a partition, and returns without waiting for it
      */
     public void wake(List<PartitionId> changed, Consumer<SubscribedPartition> start) {
-        waker.wake(changed, start);
+        starter.wake(changed, start);
     }
 
     /**
@@ -303,12 +307,12 @@ public final class SubscriptionService {
                         : Stream.<PartitionId>empty())
                 .distinct()
                 .toList();
-        waker.wake(partitions, start);
+        starter.wake(partitions, start);
     }
 
     /** Restarts deliveries that crashed, never started, or have finished their retry delay. Call this every minute. */
     public void wakeDue(Consumer<SubscribedPartition> start) {
-        waker.wakeDue(start);
+        starter.wakeDue(start);
     }
 
     /**
@@ -316,7 +320,7 @@ public final class SubscriptionService {
      *
      * @param deadline after this time, this method does not call the function again
      */
-    public void deliver(SubscribedPartition partition, SubscriberInvoker target, CommitDeadline deadline) {
-        delivery.run(partition, target, deadline);
+    public void deliver(SubscribedPartition partition, SubscriberInvoker invoker, CommitDeadline deadline) {
+        delivery.run(partition, invoker, deadline);
     }
 }

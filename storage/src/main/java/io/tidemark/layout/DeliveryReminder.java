@@ -59,7 +59,8 @@ public record DeliveryReminder(Instant at, SubscribedPartition partition) {
     public static DeliveryReminder decode(ItemKey key) {
         String[] parts = key.sortKey().split(SEPARATOR, PARTS);
         if (parts.length != PARTS) {
-            throw new UnreadableItemException("delivery note " + key.sortKey() + " has no time, partition and name");
+            throw new UnreadableItemException(
+                    "delivery reminder " + key.sortKey() + " has no time, partition and name");
         }
         return new DeliveryReminder(
                 Instant.ofEpochMilli(Long.parseLong(parts[0])),

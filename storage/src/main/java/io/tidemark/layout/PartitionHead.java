@@ -92,8 +92,8 @@ public record PartitionHead(
      *     committed, because maintenance may have deleted them as orphans.
      * @param turn a counter. Adding 1 rejects all appends that were planned with the old value. This is needed, for
      *     example, if the reply to an append was lost and the append may still arrive.
-     * @param parked an offset above the newest batch of every {@link ParkedProducerItem} of this partition; 0 if no idle
-     *     producer was ever moved out of the head
+     * @param parked an offset above the newest batch of every {@link ParkedProducerItem} of this partition; 0 if no
+     *     idle producer was ever moved out of the head
      * @param lead a text that identifies the leader: the only server that may append. Each new leader writes a text
      *     that was never used before. Empty for the topics of clients, which have no leader.
      */

@@ -96,7 +96,9 @@ public final class FetchPrefetcher {
         return Optional.of(new Prefetched(partition, answer));
     }
 
-    /** Answers a request like {@link Fetch#fetch(FetchRequest)}. Uses the prefetched batches if they are still valid. */
+    /**
+     * Answers a request like {@link Fetch#fetch(FetchRequest)}. Uses the prefetched batches if they are still valid.
+     */
     FetchResult fetch(FetchRequest request) {
         return PartitionErrorConverter.guard(
                 request.partition(),
@@ -116,7 +118,9 @@ public final class FetchPrefetcher {
         return prefetch.result().join();
     }
 
-    /** Returns the answer with the current offsets. Returns empty if the topic has changed or the records are deleted. */
+    /**
+     * Returns the answer with the current offsets. Returns empty if the topic has changed or the records are deleted.
+     */
     private Optional<FetchResult> withCurrentOffsets(FetchRequest request, Prefetched prefetched) {
         return find(request)
                 .filter(prefetched.partition()::equals)

@@ -38,7 +38,7 @@ final class ParkIdleProducersStep implements MaintenanceStep {
     private final ItemStore items;
     private final RuntimeEnvironment environment;
     private final LruCache<PartitionId, Instant> nextReads;
-    private final ParkedProducerStore parking;
+    private final ParkedProducerStore parkedProducers;
 
     /**
      * @param nextReads cache that says when to read the parked producers of each partition next. All maintenance runs
@@ -48,7 +48,7 @@ final class ParkIdleProducersStep implements MaintenanceStep {
         this.items = items;
         this.environment = environment;
         this.nextReads = nextReads;
-        this.parking = new ParkedProducerStore(new PartitionHeadStore(items), environment.executor());
+        this.parkedProducers = new ParkedProducerStore(new PartitionHeadStore(items), environment.executor());
     }
 
     @Override
@@ -59,7 +59,7 @@ final class ParkIdleProducersStep implements MaintenanceStep {
     @Override
     public MaintenanceStepResult run(MaintenanceStepInput job) {
         Optional<ConditionalWriteResult<PartitionHead>> parked =
-                parking.parkSome(job.partition(), job.head(), job.now());
+                parkedProducers.parkSome(job.partition(), job.head(), job.now());
         if (parked.isPresent()) {
             return parked.get() instanceof ConditionalWriteResult.Applied<PartitionHead> applied
                     ? new MaintenanceStepResult.Done(applied.item(), true)

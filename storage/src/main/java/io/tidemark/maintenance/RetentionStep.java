@@ -113,8 +113,8 @@ final class RetentionStep implements MaintenanceStep {
     }
 
     /**
-     * Last offset and size of a {@link SegmentOrPage}. A long log has many parts, so only these two values are kept in
-     * memory.
+     * Last offset and size of a {@link SegmentOrPage}. A long log has many of them, so only these two values are kept
+     * in memory.
      */
     private record PartSize(long lastOffset, long sizeBytes) {}
 

@@ -31,7 +31,7 @@ public final class TailWriter {
 
     private final PartitionHeadStore heads;
     private final TailSealer sealer;
-    private final ParkedProducerStore parking;
+    private final ParkedProducerStore parkedProducers;
     private final MaintenanceScheduler scheduler;
     private final RuntimeEnvironment environment;
     private final AtomicInteger longestTail = new AtomicInteger();
@@ -49,7 +49,7 @@ public final class TailWriter {
         this.sealsInBackground = sealsInBackground;
         this.heads = heads;
         this.sealer = new TailSealer(heads, environment.executor());
-        this.parking = new ParkedProducerStore(heads, environment.executor());
+        this.parkedProducers = new ParkedProducerStore(heads, environment.executor());
         this.scheduler = new MaintenanceScheduler(heads.items(), environment);
         this.environment = environment;
     }
@@ -58,8 +58,8 @@ public final class TailWriter {
         return heads;
     }
 
-    public ParkedProducerStore parking() {
-        return parking;
+    public ParkedProducerStore parkedProducers() {
+        return parkedProducers;
     }
 
     /** Returns the length of the longest tail that this process has seen since the last call of this method. */
@@ -143,7 +143,8 @@ public final class TailWriter {
     public void seal(PartitionId partition, PartitionHead head) {
         try {
             if (sealer.seal(partition, head) instanceof ConditionalWriteResult.Applied<PartitionHead> applied) {
-                parking.parkAll(partition, applied.item(), environment.clock().instant());
+                parkedProducers.parkAll(
+                        partition, applied.item(), environment.clock().instant());
             }
         } catch (StoreUnavailableException e) {
             LOG.warn("seal failed: the store did not answer, partition={} effect={}", partition, e.effect());

@@ -62,7 +62,7 @@ final class AppendStages {
     private final PartitionFinder partitions;
     private final TailWriter tails;
     private final PartitionHeadStore heads;
-    private final BatchGroupAppender groups;
+    private final BatchGroupAppender appender;
     private final TransactionPartitionAdder partitionAdder;
     private final RuntimeEnvironment environment;
 
@@ -84,7 +84,7 @@ final class AppendStages {
         this.partitions = partitions;
         this.tails = tails;
         this.heads = tails.heads();
-        this.groups = new BatchGroupAppender(tails, environment);
+        this.appender = new BatchGroupAppender(tails, environment);
         this.partitionAdder = partitionAdder;
         this.environment = environment;
         this.objects = new BatchObjectWriter(objects, heads, environment, this::appendTogether);
@@ -182,11 +182,11 @@ final class AppendStages {
             heads.read(batch.partition());
         } else if (decision == Need.PARKED_STATE) {
             long producerId = batch.content().producer().orElseThrow().producerId();
-            batch.setParkedState(head, tails.parking().read(batch.partition(), producerId));
+            batch.setParkedState(head, tails.parkedProducers().read(batch.partition(), producerId));
         } else if (decision == Need.NEW_OBJECT) {
             store(List.of(batch));
         } else {
-            PartitionHead parked = tails.parking()
+            PartitionHead parked = tails.parkedProducers()
                     .parkAll(batch.partition(), head, environment.clock().instant());
             if (parked.producers().size() >= AppendDecision.MAX_PRODUCERS) {
                 batch.answer(ResultOrError.failure(TOO_MANY_PRODUCERS));
@@ -242,7 +242,7 @@ final class AppendStages {
                 .toList();
         for (int from = 0; from < batches.size(); from += BatchGroupAppender.MAX_GROUP) {
             int to = Math.min(from + BatchGroupAppender.MAX_GROUP, batches.size());
-            groups.tryOnce(batches.subList(from, to)).forEach(this::handleWithoutRetry);
+            appender.tryOnce(batches.subList(from, to)).forEach(this::handleWithoutRetry);
         }
     }
 
@@ -269,7 +269,7 @@ final class AppendStages {
         }
         for (List<PendingBatch> left = batches; !left.isEmpty(); left = unanswered(left)) {
             if (left.size() > 1) {
-                Iterator<Supplier<Outcome>> outcomes = groups.append(left).iterator();
+                Iterator<Supplier<Outcome>> outcomes = appender.append(left).iterator();
                 left.forEach(batch -> handleWithoutRetry(batch, outcomes.next()));
             }
             unanswered(left).stream().findFirst().ifPresent(batch -> batch.guard(() -> commitAlone(batch)));
@@ -278,7 +278,7 @@ final class AppendStages {
 
     private void commitAlone(PendingBatch batch) {
         for (int i = 0; i < MAX_DECISIONS && batch.answer().isEmpty(); i++) {
-            Outcome outcome = groups.append(List.of(batch)).get(0).get();
+            Outcome outcome = appender.append(List.of(batch)).get(0).get();
             if (outcome == Outcome.NotConfirmed.DECIDE_AGAIN) {
                 decideAgain(batch);
             } else {

@@ -44,7 +44,7 @@ final class BatchGroupAppender {
 
     private final PartitionHeadStore heads;
     private final FullTailBackoff fullTail;
-    private final AppendOutcomeFinder lostAppend;
+    private final AppendOutcomeFinder outcomeFinder;
     private final RuntimeEnvironment environment;
 
     /**
@@ -57,7 +57,7 @@ final class BatchGroupAppender {
     BatchGroupAppender(TailWriter tails, RuntimeEnvironment environment) {
         this.heads = tails.heads();
         this.fullTail = new FullTailBackoff(tails, environment);
-        this.lostAppend = new AppendOutcomeFinder(heads, environment);
+        this.outcomeFinder = new AppendOutcomeFinder(heads, environment);
         this.environment = environment;
     }
 
@@ -239,7 +239,7 @@ final class BatchGroupAppender {
             boolean isLate = sent.stream().allMatch(batch -> batch.deadline().hasPassed(environment.clock()));
             AppendOutcomeFinder.Result result = isLate
                     ? new AppendOutcomeFinder.Result.Unclear()
-                    : lostAppend.find(
+                    : outcomeFinder.find(
                             partition,
                             sent.get(0).reference().orElseThrow(),
                             before.offsets().high());

@@ -38,8 +38,8 @@ final class FullTailBackoff {
     }
 
     /**
-     * Seals the tail, or waits a moment, so that another process can seal it. Then reads the head again. If this process
-     * is already sealing in the background, only waits for that seal.
+     * Seals the tail, or waits a moment, so that another process can seal it. Then reads the head again. If this
+     * process is already sealing in the background, only waits for that seal.
      *
      * @param tries how often the caller has done this before for the same batches
      */

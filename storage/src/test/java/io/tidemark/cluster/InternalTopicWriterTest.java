@@ -39,35 +39,36 @@ class InternalTopicWriterTest {
     void appendOfReplacedLeaderIsRejected() {
         Tidemark old = env.process();
         Tidemark young = env.process();
-        assertThat(value(old.leaderLog().lead(OFFSETS, Optional.empty(), "old")))
+        assertThat(value(old.internalTopicWriter().lead(OFFSETS, Optional.empty(), "old")))
                 .isZero();
         assertThat(value(append(old, "old", "a")).baseOffset()).isZero();
 
-        assertThat(value(young.leaderLog().lead(OFFSETS, Optional.of("old"), "young")))
+        assertThat(value(young.internalTopicWriter().lead(OFFSETS, Optional.of("old"), "young")))
                 .isEqualTo(1);
 
         assertThat(error(append(old, "old", "b"))).isEqualTo(KafkaError.FENCED_LEADER_EPOCH);
         assertThat(value(append(young, "young", "c")).baseOffset()).isEqualTo(1);
-        assertThat(old.leaderLog().leaders(topic)).containsExactly(Optional.of("young"));
+        assertThat(old.internalTopicWriter().leaders(topic)).containsExactly(Optional.of("young"));
     }
 
     @Test
     void onlyOneOfTwoServersBecomesLeader() {
-        value(env.process().leaderLog().lead(OFFSETS, Optional.empty(), "first"));
+        value(env.process().internalTopicWriter().lead(OFFSETS, Optional.empty(), "first"));
 
-        assertThat(error(env.process().leaderLog().lead(OFFSETS, Optional.empty(), "second")))
+        assertThat(error(env.process().internalTopicWriter().lead(OFFSETS, Optional.empty(), "second")))
                 .isEqualTo(KafkaError.FENCED_LEADER_EPOCH);
-        assertThat(env.process().leaderLog().leaders(topic)).containsExactly(Optional.of("first"));
+        assertThat(env.process().internalTopicWriter().leaders(topic)).containsExactly(Optional.of("first"));
     }
 
     @Test
     void transactionalBatchesOfTheLeaderNeedNoSequenceNumbers() {
         Tidemark process = env.process();
-        value(process.leaderLog().lead(OFFSETS, Optional.empty(), "leader"));
+        value(process.internalTopicWriter().lead(OFFSETS, Optional.empty(), "leader"));
         for (long transaction = 0; transaction < 2; transaction++) {
             ProducerEpoch producer =
                     value(process.initProducer(InitProducerRequest.begin(Optional.of(ID), Duration.ofMinutes(1))));
-            ProducerTransaction joined = value(process.leaderLog().addToTransaction(OFFSETS, ID, producer, true));
+            ProducerTransaction joined =
+                    value(process.internalTopicWriter().addToTransaction(OFFSETS, ID, producer, true));
             for (long i = 0; i < 3; i++) {
                 // each transaction has three batches and a marker
                 assertThat(value(append(process, producer, joined)).baseOffset())
@@ -87,10 +88,11 @@ class InternalTopicWriterTest {
             other.create(OFFSETS.topic(), 1);
             FaultInjector gate = new FaultInjector();
             Tidemark process = other.process(gate);
-            value(process.leaderLog().lead(OFFSETS, Optional.empty(), "leader"));
+            value(process.internalTopicWriter().lead(OFFSETS, Optional.empty(), "leader"));
             ProducerEpoch producer =
                     value(process.initProducer(InitProducerRequest.begin(Optional.of(ID), Duration.ofMinutes(1))));
-            ProducerTransaction joined = value(process.leaderLog().addToTransaction(OFFSETS, ID, producer, true));
+            ProducerTransaction joined =
+                    value(process.internalTopicWriter().addToTransaction(OFFSETS, ID, producer, true));
             gate.lose(StoreCall::isHeadUpdate, 1, loss);
 
             assertThat(value(append(process, producer, joined)).baseOffset()).isZero();
@@ -99,7 +101,7 @@ class InternalTopicWriterTest {
     }
 
     private static ResultOrError<BatchAppendResult> append(Tidemark process, String leader, String value) {
-        return process.leaderLog()
+        return process.internalTopicWriter()
                 .append(
                         new PartitionBatch(OFFSETS, plain(value, 1)),
                         Optional.empty(),
@@ -109,7 +111,7 @@ class InternalTopicWriterTest {
 
     private static ResultOrError<BatchAppendResult> append(
             Tidemark process, ProducerEpoch producer, ProducerTransaction transaction) {
-        return process.leaderLog()
+        return process.internalTopicWriter()
                 .append(
                         new PartitionBatch(
                                 OFFSETS, transactional(stamp(producer.producerId(), producer.epoch(), 0), "a", 1)),

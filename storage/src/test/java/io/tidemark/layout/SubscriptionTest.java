@@ -20,7 +20,9 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Tests the stored items of subscriptions: {@link Subscription}, {@link SubscriptionCursor}, {@link DeliveryReminder}. */
+/**
+ * Tests the stored items of subscriptions: {@link Subscription}, {@link SubscriptionCursor}, {@link DeliveryReminder}.
+ */
 final class SubscriptionTest {
     private static final TopicId TOPIC = TopicId.parse("0f8fad5b-d9cb-469f-a165-70867728950e");
     private static final SubscribedPartition PARTITION =
@@ -74,12 +76,12 @@ final class SubscriptionTest {
 
     @Test
     void deliveryReminderEqualsExampleFileAndIsRoundedUpToAFullMinute() {
-        StoredItemExample golden = StoredItemExample.read("delivery-note.txt");
-        DeliveryReminder note = DeliveryReminder.notBefore(Instant.ofEpochMilli(1_699_999_980_001L), PARTITION);
+        StoredItemExample golden = StoredItemExample.read("delivery-reminder.txt");
+        DeliveryReminder reminder = DeliveryReminder.notBefore(Instant.ofEpochMilli(1_699_999_980_001L), PARTITION);
 
-        assertThat(new StoredItemExample(note.key(), note.encode())).isEqualTo(golden);
-        assertThat(DeliveryReminder.decode(golden.key())).isEqualTo(note);
-        assertThat(DeliveryReminder.notBefore(note.at(), PARTITION)).isEqualTo(note);
+        assertThat(new StoredItemExample(reminder.key(), reminder.encode())).isEqualTo(golden);
+        assertThat(DeliveryReminder.decode(golden.key())).isEqualTo(reminder);
+        assertThat(DeliveryReminder.notBefore(reminder.at(), PARTITION)).isEqualTo(reminder);
         assertThatThrownBy(() -> DeliveryReminder.decode(new ItemKey("W", "1#2")))
                 .isInstanceOf(UnreadableItemException.class);
     }

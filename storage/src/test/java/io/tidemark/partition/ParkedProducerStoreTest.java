@@ -38,8 +38,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests {@link ParkedProducerStore}, which moves idle producers from the head into items of their own. Meanwhile, another
- * process also parks the producers, or appends their batches.
+ * Tests {@link ParkedProducerStore}, which moves idle producers from the head into items of their own. Meanwhile,
+ * another process also parks the producers, or appends their batches.
  */
 final class ParkedProducerStoreTest {
     private final TopicEnvironment env = TopicEnvironment.inMemory(1);

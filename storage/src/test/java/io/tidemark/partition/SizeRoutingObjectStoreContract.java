@@ -32,7 +32,7 @@ abstract class SizeRoutingObjectStoreContract extends ObjectStoreContract {
 
     private final Random random = new Random();
 
-    /** Returns the store in which the combined store keeps the large objects. */
+    /** Returns the store in which the routing store keeps the large objects. */
     protected abstract ObjectStore bucket();
 
     protected abstract ItemStore items();

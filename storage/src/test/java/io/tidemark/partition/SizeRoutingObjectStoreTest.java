@@ -71,9 +71,9 @@ class SizeRoutingObjectStoreTest extends SizeRoutingObjectStoreContract {
     }
 
     @Test
-    void combiningACombinedStoreReturnsTheSameStore() {
-        ObjectStore combined = objects();
-        assertThat(SizeRoutingObjectStore.of(combined, items(), PARALLEL)).isSameAs(combined);
+    void wrappingARoutingStoreAgainReturnsTheSameStore() {
+        ObjectStore routing = objects();
+        assertThat(SizeRoutingObjectStore.of(routing, items(), PARALLEL)).isSameAs(routing);
     }
 
     /** Item store that applies puts, but loses the first replies. */

@@ -50,11 +50,11 @@ public final class DeliverHandler implements RequestHandler<Map<String, Object>,
         });
     }
 
-    /** Returns a target that calls the subscription's function, and counts the sent records and the failed calls. */
+    /** Returns an invoker that calls the subscription's function, and counts the sent records and the failed calls. */
     private SubscriberInvoker counted(FunctionInvocation invocation) {
         return (function, records) -> {
             invocation.add(InvocationMetric.RECORDS, records.size());
-            Answer answer = service.delivery().target().call(function, records);
+            Answer answer = service.delivery().invoker().call(function, records);
             if (answer instanceof Answer.Failed) {
                 invocation.addError("FUNCTION_FAILED");
             } else if (answer instanceof Answer.Unavailable) {

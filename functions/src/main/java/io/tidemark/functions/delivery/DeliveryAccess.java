@@ -19,7 +19,7 @@ import java.util.function.Function;
 public record DeliveryAccess(
         Function<String, Optional<String>> refusal,
         int maxPartitions,
-        SubscriberInvoker target,
+        SubscriberInvoker invoker,
         Consumer<SubscribedPartition> start) {
     /** Access for a process that manages subscriptions, but never calls their functions. */
     public static final DeliveryAccess NONE = new DeliveryAccess(

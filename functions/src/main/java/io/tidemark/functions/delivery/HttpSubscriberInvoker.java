@@ -22,8 +22,8 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls functions that answer at a URL, as Lambda's runtime interface emulator does. The body of the request is the event,
- * and the body of the answer is the result of the function. Thread-safe.
+ * Calls functions that answer at a URL, as Lambda's runtime interface emulator does. The body of the request is the
+ * event, and the body of the answer is the result of the function. Thread-safe.
  */
 public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoCloseable {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);

@@ -22,8 +22,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The JSON of Lambda's trigger for Kafka: the event with the records, and the answer of the function. AWS describes both
- * in "Using Lambda with self-managed Apache Kafka".
+ * The JSON of Lambda's trigger for Kafka: the event with the records, and the answer of the function. AWS describes
+ * both in "Using Lambda with self-managed Apache Kafka".
  */
 final class KafkaTriggerJson {
     private static final ObjectMapper MAPPER = new ObjectMapper();

@@ -53,7 +53,7 @@ public final class LambdaSubscriberInvoker implements SubscriberInvoker, AutoClo
         Function<String, Optional<String>> refusal = DeliveryAccess.onlyListed(settings.allowed());
         if (!calls) {
             return new DeliveryAccess(
-                    refusal, settings.maxPartitions(), DeliveryAccess.NONE.target(), DeliveryAccess.NONE.start());
+                    refusal, settings.maxPartitions(), DeliveryAccess.NONE.invoker(), DeliveryAccess.NONE.start());
         }
         LambdaSubscriberInvoker lambda = new LambdaSubscriberInvoker(settings.clusterId());
         return new DeliveryAccess(

@@ -36,7 +36,7 @@ class HttpSubscriberInvokerIT {
             new StoredRecord(3, 1, Optional.empty(), Optional.of(Bytes.utf8("tea")), List.of())));
 
     private final CountDownLatch stopped = new CountDownLatch(1);
-    private final HttpSubscriberInvoker target = new HttpSubscriberInvoker("test", Duration.ofMillis(500));
+    private final HttpSubscriberInvoker invoker = new HttpSubscriberInvoker("test", Duration.ofMillis(500));
     private HttpServer server;
 
     @BeforeEach
@@ -50,7 +50,7 @@ class HttpSubscriberInvokerIT {
     void stop() {
         stopped.countDown();
         server.stop(0);
-        target.close();
+        invoker.close();
     }
 
     private String url() {
@@ -65,7 +65,7 @@ class HttpSubscriberInvokerIT {
             exchange.getResponseBody().write(bytes);
             exchange.close();
         });
-        return target.call(url(), RECORDS);
+        return invoker.call(url(), RECORDS);
     }
 
     @ParameterizedTest
@@ -108,7 +108,7 @@ class HttpSubscriberInvokerIT {
     }
 
     private void assertCallTimesOut() {
-        assertThat(target.call(url(), RECORDS))
+        assertThat(invoker.call(url(), RECORDS))
                 .isInstanceOfSatisfying(
                         Answer.Failed.class,
                         failed -> assertThat(failed.error()).startsWith("no answer within"));
@@ -117,20 +117,20 @@ class HttpSubscriberInvokerIT {
     @Test
     void functionThatClosesTheConnectionIsReportedAsFailed() {
         server.createContext("/", HttpExchange::close);
-        assertThat(target.call(url(), RECORDS)).isInstanceOf(Answer.Failed.class);
+        assertThat(invoker.call(url(), RECORDS)).isInstanceOf(Answer.Failed.class);
     }
 
     @Test
     void callToAStoppedServerIsReportedAsUnavailable() {
         String url = url();
         server.stop(0);
-        assertThat(target.call(url, RECORDS)).isInstanceOf(Answer.Unavailable.class);
+        assertThat(invoker.call(url, RECORDS)).isInstanceOf(Answer.Unavailable.class);
     }
 
     @Test
-    void callThroughAClosedUrlTargetIsReportedAsUnavailable() {
-        target.close();
-        assertThat(target.call(url(), RECORDS)).isEqualTo(new Answer.Unavailable("the server stops", false));
+    void callThroughAClosedInvokerIsReportedAsUnavailable() {
+        invoker.close();
+        assertThat(invoker.call(url(), RECORDS)).isEqualTo(new Answer.Unavailable("the server stops", false));
     }
 
     private void awaitStop() {

@@ -70,8 +70,8 @@ class LambdaSubscriberInvokerIT {
     }
 
     private static Answer call() {
-        try (LambdaSubscriberInvoker target = new LambdaSubscriberInvoker("test")) {
-            return target.call("billing", RECORDS);
+        try (LambdaSubscriberInvoker invoker = new LambdaSubscriberInvoker("test")) {
+            return invoker.call("billing", RECORDS);
         }
     }
 
@@ -106,8 +106,8 @@ class LambdaSubscriberInvokerIT {
         TopicId topic = TopicId.parse("0f8fad5b-d9cb-469f-a165-70867728950e");
         SubscribedPartition partition =
                 new SubscribedPartition(new PartitionId(topic, 2), new SubscriptionName("billing"));
-        try (LambdaSubscriberInvoker target = new LambdaSubscriberInvoker("test")) {
-            target.start("tidemark-deliver:live", partition);
+        try (LambdaSubscriberInvoker invoker = new LambdaSubscriberInvoker("test")) {
+            invoker.start("tidemark-deliver:live", partition);
         }
         assertThat(requests)
                 .singleElement()

@@ -25,8 +25,8 @@ public record HttpRequest(
         Bytes body) {
 
     /**
-     * Returns the values of each header. Converts the names to lower case. If a name occurs several times, its values are
-     * joined into one list.
+     * Returns the values of each header. Converts the names to lower case. If a name occurs several times, its values
+     * are joined into one list.
      */
     public static SortedMap<String, List<String>> lowerCased(Iterable<Map.Entry<String, String>> headers) {
         SortedMap<String, List<String>> lowerCased = new TreeMap<>();

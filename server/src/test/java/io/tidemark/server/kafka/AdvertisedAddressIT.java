@@ -22,8 +22,8 @@ final class AdvertisedAddressIT {
         Optional<InetSocketAddress> address = Optional.of(InetSocketAddress.createUnresolved("log.example.com", 0));
         BrokerSettings settings = new BrokerSettings(true, Duration.ofMinutes(15), Map.of(), true, address);
         try (TestServer store = new TestServer()) {
-            ServerRegistry directory = store.process().servers();
-            ServerItem crashed = directory.join("old.example.com", 9092, "crashed");
+            ServerRegistry registry = store.process().servers();
+            ServerItem crashed = registry.join("old.example.com", 9092, "crashed");
 
             try (KafkaServer server = store.another(settings, StoreInterceptor.NONE);
                     RawClient client = new RawClient(TestServer.port(server))) {
@@ -33,7 +33,7 @@ final class AdvertisedAddressIT {
                 assertThat(metadata.brokers()).extracting(Node::host).containsExactly("log.example.com");
                 // The server does not register itself. So after a restart, it need not wait for its old entry to
                 // expire.
-                assertThat(directory.all()).containsExactly(crashed);
+                assertThat(registry.all()).containsExactly(crashed);
             }
         }
     }

@@ -83,7 +83,8 @@ final class StartWithManyOffsetCommitsIT {
         String lead = "0/none/0";
         assertThat(process.topics().createInternal(new NewTopic(OFFSETS.topic().value(), Optional.of(1), Map.of())))
                 .isInstanceOf(ResultOrError.Success.class);
-        assertThat(process.leaderLog().lead(OFFSETS, Optional.empty(), lead)).isInstanceOf(ResultOrError.Success.class);
+        assertThat(process.internalTopicWriter().lead(OFFSETS, Optional.empty(), lead))
+                .isInstanceOf(ResultOrError.Success.class);
         GroupCoordinatorRecordSerde serde = new GroupCoordinatorRecordSerde();
         for (int i = 0; i < COMMITS; i++) {
             CoordinatorRecord record = GroupCoordinatorRecordHelpers.newOffsetCommitRecord(
@@ -99,7 +100,7 @@ final class StartWithManyOffsetCommitsIT {
                             Uuid.ZERO_UUID));
             MemoryRecords batch = MemoryRecords.withRecords(
                     Compression.NONE, new SimpleRecord(serde.serializeKey(record), serde.serializeValue(record)));
-            assertThat(process.leaderLog()
+            assertThat(process.internalTopicWriter()
                             .append(
                                     new PartitionBatch(OFFSETS, Bytes.copyOf(batch.buffer())),
                                     Optional.empty(),

@@ -125,8 +125,8 @@ final class CrashSafeFile extends FileBaseDefault {
     }
 
     /**
-     * Returns a lock that does nothing. MVStore wants to lock its file, but {@link DataDirectoryLock} has already locked
-     * the whole directory.
+     * Returns a lock that does nothing. MVStore wants to lock its file, but {@link DataDirectoryLock} has already
+     * locked the whole directory.
      */
     @Override
     public FileLock tryLock(long position, long size, boolean shared) {

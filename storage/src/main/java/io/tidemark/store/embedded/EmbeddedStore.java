@@ -40,20 +40,20 @@ public final class EmbeddedStore implements AutoCloseable {
      * @throws DataDirectoryException if another process uses the directory, if it is not writable, or if it is damaged
      */
     public static EmbeddedStore open(Path path) {
-        DataDirectoryLock directory = DataDirectoryLock.lock(path);
+        DataDirectoryLock lock = DataDirectoryLock.lock(path);
         try {
-            LocalObjectStore objects = LocalObjectStore.open(directory.path());
-            EmbeddedItemStore items = openItems(directory.path(), objects);
+            LocalObjectStore objects = LocalObjectStore.open(lock.path());
+            EmbeddedItemStore items = openItems(lock.path(), objects);
             return new EmbeddedStore(items, objects, () -> {
-                try (directory) {
+                try (lock) {
                     objects.close();
                 }
             });
         } catch (IOException e) {
-            directory.close();
+            lock.close();
             throw new DataDirectoryException("cannot open data directory " + path + ": " + e, e);
         } catch (RuntimeException e) {
-            directory.close();
+            lock.close();
             throw e;
         }
     }

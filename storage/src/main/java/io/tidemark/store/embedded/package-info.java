@@ -9,8 +9,8 @@
  *   <li>A lock file prevents two processes from using the same directory.
  * </ul>
  *
- * <p>While the disk or the memory is full, writes are rejected and reads continue. Writes work again as soon as there is
- * space.
+ * <p>While the disk or the memory is full, writes are rejected and reads continue. Writes work again as soon as there
+ * is space.
  */
 @NullMarked
 package io.tidemark.store.embedded;

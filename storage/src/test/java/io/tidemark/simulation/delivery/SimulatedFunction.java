@@ -57,8 +57,8 @@ final class SimulatedFunction {
     }
 
     /**
-     * Returns a target that calls this function from the given process. The process can crash during the call, or lose
-     * the answer.
+     * Returns an invoker that calls this function from the given process. The process can crash during the call, or
+     * lose the answer.
      */
     SubscriberInvoker calledBy(SimulatedProcess process) {
         return (function, records) -> {

@@ -50,7 +50,7 @@ public final class LiveServers implements AutoCloseable {
 
     /** @param answers returns whether this server answers requests at its port */
     private record Membership(
-            ServerRegistry directory, ServerItem entry, BooleanSupplier answers, ScheduledExecutorService timer) {}
+            ServerRegistry registry, ServerItem entry, BooleanSupplier answers, ScheduledExecutorService timer) {}
 
     /** The last known heartbeat of a server, and the time when this process first saw this heartbeat. */
     private record Seen(long beats, long sinceNanos) {}
@@ -72,8 +72,8 @@ public final class LiveServers implements AutoCloseable {
     }
 
     /** Adds this server to the list in the table. A server that restarts with the same address keeps its node id. */
-    public static LiveServers join(ServerRegistry directory, Broker address, String start, BooleanSupplier answers) {
-        ServerItem entry = directory.join(address.host(), address.port(), start);
+    public static LiveServers join(ServerRegistry registry, Broker address, String start, BooleanSupplier answers) {
+        ServerItem entry = registry.join(address.host(), address.port(), start);
         Broker self = new Broker(address.clusterId(), entry.nodeId(), address.host(), address.port());
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
             Thread thread = new Thread(task, "kafka-beat");
@@ -81,7 +81,7 @@ public final class LiveServers implements AutoCloseable {
             return thread;
         });
         LiveServers servers =
-                new LiveServers(self, start, Optional.of(new Membership(directory, entry, answers, timer)));
+                new LiveServers(self, start, Optional.of(new Membership(registry, entry, answers, timer)));
         servers.updateLive();
         ScheduledFuture<?> beats = timer.scheduleWithFixedDelay(
                 () -> guarded(servers::beat), 0, HEARTBEAT_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
@@ -111,7 +111,7 @@ public final class LiveServers implements AutoCloseable {
             LOG.warn("the port of this server does not answer, so other servers will take over its groups");
             return;
         }
-        if (!own.directory().beat(own.entry())) {
+        if (!own.registry().beat(own.entry())) {
             LOG.error("another server uses the address {}:{} now", self.host(), self.port());
             return;
         }
@@ -126,7 +126,7 @@ public final class LiveServers implements AutoCloseable {
         Membership own = membership.orElseThrow();
         long now = System.nanoTime();
         List<ServerItem> alive = new ArrayList<>();
-        for (ServerItem server : own.directory().all()) {
+        for (ServerItem server : own.registry().all()) {
             Seen last = seen.get(server.start());
             if (last == null || last.beats() != server.beats()) {
                 last = new Seen(server.beats(), now);
@@ -136,7 +136,7 @@ public final class LiveServers implements AutoCloseable {
             if (age.compareTo(DEAD) < 0 || server.start().equals(start)) {
                 alive.add(server);
             } else if (age.compareTo(FORGOTTEN) > 0) {
-                own.directory().remove(server);
+                own.registry().remove(server);
             }
         }
         alive.sort(Comparator.comparing(ServerItem::nodeId));
@@ -219,7 +219,7 @@ public final class LiveServers implements AutoCloseable {
     public void close() {
         membership.ifPresent(own -> {
             own.timer().shutdownNow();
-            guarded(() -> own.directory().remove(own.entry()));
+            guarded(() -> own.registry().remove(own.entry()));
         });
     }
 }

@@ -46,12 +46,12 @@ final class CommittedOffsetsApi {
 
     private final TopicAdmin topics;
     private final EmbeddedGroupCoordinator groups;
-    private final UnchangedOffsetCommitFilter repeated;
+    private final UnchangedOffsetCommitFilter commitFilter;
 
-    CommittedOffsetsApi(TopicAdmin topics, EmbeddedGroupCoordinator groups, UnchangedOffsetCommitFilter repeated) {
+    CommittedOffsetsApi(TopicAdmin topics, EmbeddedGroupCoordinator groups, UnchangedOffsetCommitFilter commitFilter) {
         this.topics = topics;
         this.groups = groups;
-        this.repeated = repeated;
+        this.commitFilter = commitFilter;
     }
 
     CompletableFuture<AbstractResponse> commit(
@@ -69,7 +69,7 @@ final class CommittedOffsetsApi {
                 response.addPartitions(asked.topicId(), asked.name(), partitions, each -> each, error);
                 continue;
             }
-            coordinator.topics().add(topic.get());
+            coordinator.topicUpdater().add(topic.get());
             OffsetCommitRequestTopic valid = new OffsetCommitRequestTopic()
                     .setName(topic.get().name().value())
                     .setTopicId(TopicResolver.uuid(topic.get().id()));
@@ -92,7 +92,8 @@ final class CommittedOffsetsApi {
             return CompletableFuture.completedFuture(response.build());
         }
         OffsetCommitRequestData data = request.data().duplicate().setTopics(existing);
-        return repeated.answer(coordinator.service(), source.context(), data)
+        return commitFilter
+                .answer(coordinator.service(), source.context(), data)
                 .thenCompose(answer -> answer.map(CompletableFuture::completedFuture)
                         .orElseGet(() -> commit(coordinator, data, source)))
                 .thenApply(committed -> response.merge(committed).build());
@@ -108,7 +109,7 @@ final class CommittedOffsetsApi {
                             .flatMap(topic -> topic.partitions().stream())
                             .allMatch(partition -> partition.errorCode() == Errors.NONE.code());
                     if (isStored) {
-                        repeated.stored(data);
+                        commitFilter.stored(data);
                     }
                     return committed;
                 });
@@ -154,14 +155,14 @@ final class CommittedOffsetsApi {
                 }
                 OffsetFetchRequestTopics named = topic.duplicate();
                 found.ifPresent(existing -> {
-                    coordinator.topics().add(existing);
+                    coordinator.topicUpdater().add(existing);
                     named.setName(existing.name().value()).setTopicId(TopicResolver.uuid(existing.id()));
                 });
                 known.topics().add(named);
             }
         }
         try {
-            coordinator.markers().run(groups.state(groups.partition(group.groupId())));
+            coordinator.endNotifier().run(groups.state(groups.partition(group.groupId())));
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }

@@ -45,7 +45,7 @@ final class CoordinatorLeaderElection {
 
     private volatile List<Optional<Lead>> leaders = List.of();
     private volatile Optional<GroupCoordinator> coordinator = Optional.empty();
-    private volatile Optional<CoordinatorTopicUpdater> topics = Optional.empty();
+    private volatile Optional<CoordinatorTopicUpdater> topicUpdater = Optional.empty();
 
     /**
      * Fencing token that identifies the leader of a partition. The partition's head contains this value as a text, in
@@ -73,9 +73,9 @@ final class CoordinatorLeaderElection {
     }
 
     /** Sets the coordinator that loads partitions. Must be called before the first election. */
-    void start(GroupCoordinator newCoordinator, CoordinatorTopicUpdater newTopics) {
+    void start(GroupCoordinator newCoordinator, CoordinatorTopicUpdater newTopicUpdater) {
         coordinator = Optional.of(newCoordinator);
-        topics = Optional.of(newTopics);
+        topicUpdater = Optional.of(newTopicUpdater);
     }
 
     CoordinatorPartition partition(int number) {
@@ -133,7 +133,7 @@ final class CoordinatorLeaderElection {
     }
 
     private List<Optional<Lead>> leaders(Topic topic) {
-        return tidemark.leaderLog().leaders(topic).stream()
+        return tidemark.internalTopicWriter().leaders(topic).stream()
                 .map(lead -> lead.map(Lead::parse))
                 .toList();
     }
@@ -181,7 +181,7 @@ final class CoordinatorLeaderElection {
             throw new NotLeaderOrFollowerException("another server leads the partition: " + before);
         }
         String next = new Lead(servers.self().id(), servers.start(), epochs.incrementAndGet()).toString();
-        value(tidemark.leaderLog().lead(partition, before.map(Lead::toString), next));
+        value(tidemark.internalTopicWriter().lead(partition, before.map(Lead::toString), next));
         return next;
     }
 
@@ -194,10 +194,10 @@ final class CoordinatorLeaderElection {
 
     /**
      * Called when the coordinator has read all records of a partition. Tells the coordinator which topics exist.
-     * Otherwise, it would take their partitions away from the group members, and give them back a moment later.
+     * Otherwise, the coordinator would take partitions away from group members, and give them back a moment later.
      */
     void loaded(CoordinatorPartition partition) {
-        topics.ifPresent(CoordinatorTopicUpdater::refresh);
+        topicUpdater.ifPresent(CoordinatorTopicUpdater::refresh);
         failures.remove(partition.number());
     }
 

@@ -18,12 +18,12 @@ final class CoordinatorLogLoader implements CoordinatorLoader<CoordinatorRecord>
     private static final Logger LOG = LoggerFactory.getLogger(CoordinatorLogLoader.class);
 
     private final CoordinatorLogReader log;
-    private final CoordinatorLeaderElection elections;
+    private final CoordinatorLeaderElection leaderElection;
     private final Executor workers;
 
-    CoordinatorLogLoader(CoordinatorLogReader log, CoordinatorLeaderElection elections, Executor workers) {
+    CoordinatorLogLoader(CoordinatorLogReader log, CoordinatorLeaderElection leaderElection, Executor workers) {
         this.log = log;
-        this.elections = elections;
+        this.leaderElection = leaderElection;
         this.workers = workers;
     }
 
@@ -31,7 +31,7 @@ final class CoordinatorLogLoader implements CoordinatorLoader<CoordinatorRecord>
     @Override
     public CompletableFuture<LoadSummary> load(TopicPartition tp, CoordinatorPlayback<CoordinatorRecord> coordinator) {
         CompletableFuture<LoadSummary> done = new CompletableFuture<>();
-        CoordinatorPartition partition = elections.partition(tp.partition());
+        CoordinatorPartition partition = leaderElection.partition(tp.partition());
         int number = partition.markUnloaded();
         try {
             workers.execute(() -> load(partition, number, coordinator, done));
@@ -53,22 +53,23 @@ final class CoordinatorLogLoader implements CoordinatorLoader<CoordinatorRecord>
         long startMs = System.currentTimeMillis();
         try {
             partition.checkCurrent(number);
-            partition.led(number, elections.lead(partition.name()));
-            CoordinatorLogReplay load = new CoordinatorLogReplay(partition, coordinator);
+            partition.led(number, leaderElection.lead(partition.name()));
+            CoordinatorLogReplay logReplay = new CoordinatorLogReplay(partition, coordinator);
             long end = log.read(partition.name(), 0, batches -> {
                 partition.checkCurrent(number);
-                load.replay(batches);
+                logReplay.replay(batches);
             });
-            LoadSummary summary = new LoadSummary(startMs, System.currentTimeMillis(), 0, load.records(), load.bytes());
-            elections.loaded(partition);
-            partition.loaded(number, end, load.nextOffset(), () -> done.complete(summary));
+            LoadSummary summary =
+                    new LoadSummary(startMs, System.currentTimeMillis(), 0, logReplay.records(), logReplay.bytes());
+            leaderElection.loaded(partition);
+            partition.loaded(number, end, logReplay.nextOffset(), () -> done.complete(summary));
         } catch (RuntimeException | Error e) {
             if (partition.loads() != number) {
                 LOG.info("an outdated load of groups has ended, partition={}", partition.number());
                 return;
             }
             done.completeExceptionally(e);
-            elections.loadFailed(partition, e);
+            leaderElection.loadFailed(partition, e);
         }
     }
 

@@ -29,7 +29,7 @@ final class CoordinatorLogWriter implements PartitionWriter {
     private static final LogConfig CONFIG = new LogConfig(Map.of());
 
     private final Tidemark tidemark;
-    private final CoordinatorLeaderElection elections;
+    private final CoordinatorLeaderElection leaderElection;
 
     /** The transaction of the offset commit that the current thread passes to the coordinator. */
     private static final ThreadLocal<Transaction> CURRENT = new ThreadLocal<>();
@@ -40,9 +40,9 @@ final class CoordinatorLogWriter implements PartitionWriter {
     /** @param adds whether the server must add the partition to the transaction; older clients do it themselves */
     record Transaction(String transactionalId, boolean adds, ProducerTransaction transaction) {}
 
-    CoordinatorLogWriter(Tidemark tidemark, CoordinatorLeaderElection elections) {
+    CoordinatorLogWriter(Tidemark tidemark, CoordinatorLeaderElection leaderElection) {
         this.tidemark = tidemark;
-        this.elections = elections;
+        this.leaderElection = leaderElection;
     }
 
     /**
@@ -71,7 +71,7 @@ final class CoordinatorLogWriter implements PartitionWriter {
 
     @Override
     public long append(TopicPartition tp, VerificationGuard guard, MemoryRecords records, short transactionVersion) {
-        CoordinatorPartition partition = elections.partition(tp.partition());
+        CoordinatorPartition partition = leaderElection.partition(tp.partition());
         MutableRecordBatch batch = records.batchIterator().next();
         if (batch.isControlBatch()) {
             // The transaction marker is already in the log, so it is not appended again. See TransactionEndNotifier.
@@ -101,7 +101,7 @@ final class CoordinatorLogWriter implements PartitionWriter {
 
     private ResultOrError<BatchAppendResult> append(
             CoordinatorPartition partition, Bytes batch, Optional<Transaction> transaction) {
-        return tidemark.leaderLog()
+        return tidemark.internalTopicWriter()
                 .append(
                         new PartitionBatch(partition.name(), batch),
                         transaction.map(Transaction::transactionalId),
@@ -116,7 +116,7 @@ final class CoordinatorLogWriter implements PartitionWriter {
             return partition.coordinatorOffset() + count + 1;
         }
         if (refusal.error() == KafkaError.FENCED_LEADER_EPOCH) {
-            elections.resign(partition);
+            leaderElection.resign(partition);
             throw new NotLeaderOrFollowerException(refusal.message());
         }
         throw Errors.forCode(refusal.error().code()).exception(refusal.message());
@@ -124,12 +124,12 @@ final class CoordinatorLogWriter implements PartitionWriter {
 
     @Override
     public void registerListener(TopicPartition tp, Listener listener) {
-        elections.partition(tp.partition()).setListener(Optional.of(listener));
+        leaderElection.partition(tp.partition()).setListener(Optional.of(listener));
     }
 
     @Override
     public void deregisterListener(TopicPartition tp, Listener listener) {
-        elections.partition(tp.partition()).setListener(Optional.empty());
+        leaderElection.partition(tp.partition()).setListener(Optional.empty());
     }
 
     @Override

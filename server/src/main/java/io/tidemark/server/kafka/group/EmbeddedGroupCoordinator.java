@@ -58,7 +58,7 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
     private final BrokerSettings settings;
     private final GroupCoordinatorConfig config;
     private final Executor workers;
-    private final CoordinatorLeaderElection elections;
+    private final CoordinatorLeaderElection leaderElection;
     private final CoordinatorLogReader log;
     private final CoordinatorLogWriter writer;
     private volatile boolean hasTopic;
@@ -70,7 +70,7 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
 
     /** The coordinator, and what it needs while it runs. */
     record RunningCoordinator(
-            GroupCoordinator service, TransactionEndNotifier markers, CoordinatorTopicUpdater topics) {}
+            GroupCoordinator service, TransactionEndNotifier endNotifier, CoordinatorTopicUpdater topicUpdater) {}
 
     public EmbeddedGroupCoordinator(
             Tidemark tidemark,
@@ -83,20 +83,21 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
         this.settings = settings;
         this.config = CoordinatorSettings.with(settings.groups());
         this.workers = workers;
-        this.elections = new CoordinatorLeaderElection(tidemark, servers, timer);
+        this.leaderElection = new CoordinatorLeaderElection(tidemark, servers, timer);
         this.log = new CoordinatorLogReader(tidemark);
-        this.writer = new CoordinatorLogWriter(tidemark, elections);
+        this.writer = new CoordinatorLogWriter(tidemark, leaderElection);
         if (settings.hasGroups()) {
-            servers.whenSilent(elections::resignAll);
+            servers.whenSilent(leaderElection::resignAll);
             repeat(timer, LOOK, this::lead);
             repeat(
                     timer,
                     TOPICS,
-                    () -> current().ifPresent(each -> each.topics().refreshIfUsed()));
+                    () -> current().ifPresent(each -> each.topicUpdater().refreshIfUsed()));
             repeat(
                     timer,
                     MARKERS,
-                    () -> current().ifPresent(each -> elections.loaded().forEach(each.markers()::runIfLoaded)));
+                    () -> current()
+                            .ifPresent(each -> leaderElection.loaded().forEach(each.endNotifier()::runIfLoaded)));
         }
     }
 
@@ -129,7 +130,7 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
 
     private boolean lead(Topic topic) {
         RunningCoordinator unused = coordinator();
-        elections.balance(topic);
+        leaderElection.balance(topic);
         hasTopic = true;
         return true;
     }
@@ -146,11 +147,11 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
                     ? success.value().partitionCount()
                     : config.offsetsTopicPartitions();
             GroupCoordinator service = create();
-            CoordinatorTopicUpdater topics = new CoordinatorTopicUpdater(tidemark.topics(), service);
-            elections.start(service, topics);
+            CoordinatorTopicUpdater topicUpdater = new CoordinatorTopicUpdater(tidemark.topics(), service);
+            leaderElection.start(service, topicUpdater);
             service.startup(() -> partitions);
-            running = Optional.of(
-                    new RunningCoordinator(service, new TransactionEndNotifier(log, service, elections), topics));
+            running = Optional.of(new RunningCoordinator(
+                    service, new TransactionEndNotifier(log, service, leaderElection), topicUpdater));
         }
         return running.get();
     }
@@ -159,7 +160,7 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
         return new GroupCoordinatorService.Builder(servers.self().id(), config)
                 .withTime(Time.SYSTEM)
                 .withTimer(new SystemTimerReaper("group-coordinator-reaper", new SystemTimer("group-coordinator")))
-                .withLoader(new CoordinatorLogLoader(log, elections, workers))
+                .withLoader(new CoordinatorLogLoader(log, leaderElection, workers))
                 .withWriter(writer)
                 .withCoordinatorRuntimeMetrics(new GroupCoordinatorRuntimeMetrics(new Metrics()))
                 .withGroupCoordinatorMetrics(new GroupCoordinatorMetrics(new MetricsRegistry(), new Metrics()))
@@ -171,8 +172,8 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
     }
 
     /**
-     * Returns the partition of {@code __consumer_offsets} that stores the group. Creates the topic if there are no groups
-     * yet.
+     * Returns the partition of {@code __consumer_offsets} that stores the group. Creates the topic if there are no
+     * groups yet.
      */
     public TopicPartition partition(String groupId) {
         RunningCoordinator current = coordinator();
@@ -201,7 +202,7 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
 
     /** Returns the server that coordinates a group; empty if it is dead and no other server has taken over yet. */
     public Optional<Broker> coordinatorOf(String groupId) {
-        return elections.leader(partition(groupId).partition());
+        return leaderElection.leader(partition(groupId).partition());
     }
 
     /** Returns whether other servers may have taken over the groups, so that this one must not answer for them. */
@@ -214,7 +215,7 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
     }
 
     CoordinatorPartition state(TopicPartition partition) {
-        return elections.partition(partition.partition());
+        return leaderElection.partition(partition.partition());
     }
 
     /** Ends the coordinator. Members of groups notice nothing if a server starts again within their session timeout. */

@@ -49,7 +49,7 @@ public final class GroupRequestForwarder {
     private final EmbeddedGroupCoordinator groups;
     private final RequestHandlerRegistry served;
     private final Executor workers;
-    private final UnchangedOffsetCommitFilter repeated = new UnchangedOffsetCommitFilter();
+    private final UnchangedOffsetCommitFilter commitFilter = new UnchangedOffsetCommitFilter();
 
     public GroupRequestForwarder(EmbeddedGroupCoordinator groups, RequestHandlerRegistry served, Executor workers) {
         this.groups = groups;
@@ -71,7 +71,7 @@ public final class GroupRequestForwarder {
                 (request, source) -> CompletableFuture.supplyAsync(groups::coordinator, workers)
                         .thenComposeAsync(
                                 coordinator -> {
-                                    coordinator.topics().use();
+                                    coordinator.topicUpdater().use();
                                     return call.start(coordinator, request, source);
                                 },
                                 workers)
@@ -89,7 +89,7 @@ public final class GroupRequestForwarder {
     public void addAll(Tidemark tidemark) {
         addMembership(tidemark.topics());
         addAdministration();
-        CommittedOffsetsApi offsets = new CommittedOffsetsApi(tidemark.topics(), groups, repeated);
+        CommittedOffsetsApi offsets = new CommittedOffsetsApi(tidemark.topics(), groups, commitFilter);
         add(ApiKeys.OFFSET_COMMIT, OffsetCommitRequest.class, offsets::commit);
         add(ApiKeys.OFFSET_FETCH, OffsetFetchRequest.class, offsets::fetch);
         add(ApiKeys.OFFSET_DELETE, OffsetDeleteRequest.class, offsets::delete);
@@ -128,10 +128,10 @@ public final class GroupRequestForwarder {
                         .leaveGroup(source.context(), request.normalizedData())
                         .thenApply(data -> new LeaveGroupResponse(data, request.version())));
         add(ApiKeys.CONSUMER_GROUP_HEARTBEAT, ConsumerGroupHeartbeatRequest.class, (coordinator, request, source) -> {
-            repeated.heartbeat(request.data().memberId());
+            commitFilter.heartbeat(request.data().memberId());
             if (request.data().memberEpoch() == 0) {
                 // The new member may ask for a topic that was just created. The coordinator must know this topic.
-                coordinator.topics().refresh();
+                coordinator.topicUpdater().refresh();
             }
             return coordinator
                     .service()

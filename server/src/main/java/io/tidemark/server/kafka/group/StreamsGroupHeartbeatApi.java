@@ -48,7 +48,7 @@ final class StreamsGroupHeartbeatApi {
                     .forEach(name -> {
                         throw new StreamsInvalidTopologyException("The application uses the internal topic " + name);
                     });
-            coordinator.topics().refresh();
+            coordinator.topicUpdater().refresh();
         }
         return coordinator
                 .service()
@@ -59,7 +59,7 @@ final class StreamsGroupHeartbeatApi {
                                 List<String> errors =
                                         create(result.creatableTopics().values());
                                 addToStatus(result.data(), errors);
-                                coordinator.topics().refresh();
+                                coordinator.topicUpdater().refresh();
                             }
                             return new StreamsGroupHeartbeatResponse(result.data());
                         },

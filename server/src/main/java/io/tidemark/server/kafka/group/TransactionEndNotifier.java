@@ -19,13 +19,13 @@ final class TransactionEndNotifier {
 
     private final CoordinatorLogReader log;
     private final GroupCoordinator coordinator;
-    private final CoordinatorLeaderElection elections;
+    private final CoordinatorLeaderElection leaderElection;
 
     TransactionEndNotifier(
-            CoordinatorLogReader log, GroupCoordinator coordinator, CoordinatorLeaderElection elections) {
+            CoordinatorLogReader log, GroupCoordinator coordinator, CoordinatorLeaderElection leaderElection) {
         this.log = log;
         this.coordinator = coordinator;
-        this.elections = elections;
+        this.leaderElection = leaderElection;
     }
 
     /**
@@ -35,7 +35,7 @@ final class TransactionEndNotifier {
     void run(CoordinatorPartition partition) {
         if (!runIfLoaded(partition)) {
             // Clients retry after COORDINATOR_LOAD_IN_PROGRESS. After NOT_COORDINATOR, they look for another server.
-            throw elections.isElected(partition)
+            throw leaderElection.isElected(partition)
                     ? new CoordinatorLoadInProgressException("The coordinator of this group is starting.")
                     : new NotCoordinatorException("Another server coordinates this group.");
         }
@@ -54,14 +54,14 @@ final class TransactionEndNotifier {
                         partition.markersReadTo(),
                         batches -> batches.stream()
                                 .filter(StoredBatch::isControl)
-                                .forEach(marker -> handOver(partition, marker)));
+                                .forEach(marker -> notifyCoordinator(partition, marker)));
                 partition.markersReadTo(end);
             }
             return true;
         }
     }
 
-    private void handOver(CoordinatorPartition partition, StoredBatch marker) {
+    private void notifyCoordinator(CoordinatorPartition partition, StoredBatch marker) {
         int loads = partition.loads();
         CompletableFuture<Void> done = coordinator.completeTransaction(
                 new TopicPartition(CoordinatorPartition.TOPIC.value(), partition.number()),
@@ -73,7 +73,7 @@ final class TransactionEndNotifier {
         CompletableFuture<Void> unused = done.whenComplete((nothing, failure) -> {
             // The coordinator has missed this marker. Only a new load of the partition reads it again.
             if (failure != null && partition.loads() == loads) {
-                elections.reload(partition, failure);
+                leaderElection.reload(partition, failure);
             }
         });
     }

@@ -54,7 +54,7 @@ final class TxnOffsetCommitApi {
         }
         TopicPartition partition = groups.partition(data.groupId());
         boolean adds = request.version() >= FIRST_VERSION_THAT_ADDS;
-        ResultOrError<ProducerTransaction> joined = tidemark.leaderLog()
+        ResultOrError<ProducerTransaction> joined = tidemark.internalTopicWriter()
                 .addToTransaction(
                         partition,
                         data.transactionalId(),
@@ -65,7 +65,7 @@ final class TxnOffsetCommitApi {
             return CompletableFuture.completedFuture(request.getErrorResponse(error.exception()));
         }
         source.checkMayChangeTransaction();
-        coordinator.markers().run(groups.state(partition));
+        coordinator.endNotifier().run(groups.state(partition));
         ProducerTransaction transaction = ((ResultOrError.Success<ProducerTransaction>) joined).value();
         return groups.writer()
                 .inTransaction(
@@ -88,7 +88,7 @@ final class TxnOffsetCommitApi {
             ResultOrError<Topic> found =
                     TopicName.parse(asked.name()).then(name -> tidemark.topics().find(name, partitions));
             found.map(topic -> {
-                coordinator.topics().add(topic);
+                coordinator.topicUpdater().add(topic);
                 return topic;
             });
             TxnOffsetCommitRequestTopic valid = new TxnOffsetCommitRequestTopic().setName(asked.name());

@@ -119,8 +119,8 @@ final class UnansweredRequests {
     }
 
     /**
-     * Called after the connection was closed. All requests are still handled in their order, because a consumer leaves its
-     * group and closes the connection at once. Each request then releases its memory.
+     * Called after the connection was closed. All requests are still handled in their order, because a consumer leaves
+     * its group and closes the connection at once. Each request then releases its memory.
      */
     void closed() {
         started.forEach(PendingRequest::release);

@@ -35,18 +35,18 @@ public final class FetchApi {
     private final Executor workers;
     private final TopicResolver topics;
     private final FetchMemoryLimiter memory = new FetchMemoryLimiter(MAX_UNSENT_BYTES);
-    private final NewRecordsWatcher watch;
+    private final NewRecordsWatcher watcher;
 
     /** @param timer runs a regular check for records that other processes have appended */
     public FetchApi(Tidemark tidemark, Executor workers, ScheduledExecutorService timer, Clock clock) {
         this.tidemark = tidemark;
         this.workers = workers;
         this.topics = new TopicResolver(tidemark.topics());
-        this.watch = new NewRecordsWatcher(tidemark::status, clock);
-        tidemark.onAppend(watch::changed);
+        this.watcher = new NewRecordsWatcher(tidemark::status, clock);
+        tidemark.onAppend(watcher::changed);
         long intervalMs = NewRecordsWatcher.CHECK_INTERVAL.toMillis();
         ScheduledFuture<?> unused = timer.scheduleWithFixedDelay(
-                () -> guarded(watch::checkDuePartitions), intervalMs, intervalMs, TimeUnit.MILLISECONDS);
+                () -> guarded(watcher::checkDuePartitions), intervalMs, intervalMs, TimeUnit.MILLISECONDS);
     }
 
     private static void guarded(Runnable look) {
@@ -60,7 +60,7 @@ public final class FetchApi {
 
     /** Wakes fetches that can now read more records, because a transaction has ended. */
     public void transactionEnded() {
-        workers.execute(() -> guarded(watch::checkAllPartitions));
+        workers.execute(() -> guarded(watcher::checkAllPartitions));
     }
 
     public CompletableFuture<KafkaReply> handle(FetchRequest request, RequestSource source) {
@@ -75,7 +75,7 @@ public final class FetchApi {
     /** Runs on a worker thread, because finding a topic by its id can need a read from the stores. */
     private PendingFetch start(FetchRequest request) {
         PendingFetch fetch =
-                new PendingFetch(tidemark, watch, memory, workers, new FetchRequestConverter(request, topics));
+                new PendingFetch(tidemark, watcher, memory, workers, new FetchRequestConverter(request, topics));
         fetch.run();
         return fetch;
     }

@@ -34,7 +34,7 @@ final class PendingFetch {
     private static final Duration MEMORY_PAUSE = Duration.ofMillis(20);
 
     private final Tidemark tidemark;
-    private final NewRecordsWatcher watch;
+    private final NewRecordsWatcher watcher;
     private final FetchMemoryLimiter memory;
     private final Executor workers;
     private final FetchRequestConverter topics;
@@ -44,12 +44,12 @@ final class PendingFetch {
 
     PendingFetch(
             Tidemark tidemark,
-            NewRecordsWatcher watch,
+            NewRecordsWatcher watcher,
             FetchMemoryLimiter memory,
             Executor workers,
             FetchRequestConverter topics) {
         this.tidemark = tidemark;
-        this.watch = watch;
+        this.watcher = watcher;
         this.memory = memory;
         this.workers = workers;
         this.topics = topics;
@@ -71,8 +71,8 @@ final class PendingFetch {
     }
 
     private void read() {
-        long changes =
-                watch.startWatching(reads.stream().map(FetchRequest::partition).collect(Collectors.toSet()));
+        long changes = watcher.startWatching(
+                reads.stream().map(FetchRequest::partition).collect(Collectors.toSet()));
         Map<TopicPartition, PartitionOffsets> idle = idle();
         List<FetchRequest> busy = reads.stream()
                 .filter(read -> !idle.containsKey(read.partition()))
@@ -98,7 +98,7 @@ final class PendingFetch {
     private Map<TopicPartition, PartitionOffsets> idle() {
         Map<TopicPartition, PartitionOffsets> idle = new HashMap<>();
         for (FetchRequest read : reads) {
-            watch.recentOffsets(read.partition())
+            watcher.recentOffsets(read.partition())
                     .filter(offsets -> offsets.end(read.isolation()) == read.offset())
                     .ifPresent(offsets -> idle.put(read.partition(), offsets));
         }
@@ -124,7 +124,7 @@ final class PendingFetch {
         // A fetch keeps no records in memory while it waits. It reads them again after the wait.
         reserved.release();
         Optional<List<FetchResult>> empty = sizeBytes(answers) == 0 ? Optional.of(answers) : Optional.empty();
-        CompletableFuture<?> unused = watch.nextChange(offsets(answers), changes)
+        CompletableFuture<?> unused = watcher.nextChange(offsets(answers), changes)
                 .completeOnTimeout(false, leftNanos, TimeUnit.NANOSECONDS)
                 .thenAcceptAsync(
                         isChanged -> {

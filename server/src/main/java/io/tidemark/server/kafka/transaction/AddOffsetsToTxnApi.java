@@ -30,7 +30,7 @@ public final class AddOffsetsToTxnApi {
 
     public AbstractResponse answer(AddOffsetsToTxnRequest request) {
         AddOffsetsToTxnRequestData asked = request.data();
-        ResultOrError<ProducerTransaction> added = tidemark.leaderLog()
+        ResultOrError<ProducerTransaction> added = tidemark.internalTopicWriter()
                 .addToTransaction(
                         partitions.apply(asked.groupId()),
                         asked.transactionalId(),

@@ -24,8 +24,8 @@ import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
 /**
  * Runs tests that the Kafka project has published for its clients and tools. They use a Tidemark server instead of
- * brokers: see {@link org.apache.kafka.common.test.junit.RaftClusterInvocationContext}. Each subclass selects some of them
- * in its method {@code tests}. The build runs two subclasses at once.
+ * brokers: see {@link org.apache.kafka.common.test.junit.RaftClusterInvocationContext}. Each subclass selects some of
+ * them in its method {@code tests}. The build runs two subclasses at once.
  */
 abstract class ApacheKafkaTestRunner {
     private static final String BROKER_OBJECT = "uses the object of a broker, which Tidemark lacks";

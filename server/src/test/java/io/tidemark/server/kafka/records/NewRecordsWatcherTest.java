@@ -26,7 +26,7 @@ final class NewRecordsWatcherTest {
 
     private final Map<TopicPartition, Long> ends = new HashMap<>();
     private final ManualClock clock = new ManualClock();
-    private final NewRecordsWatcher watch = new NewRecordsWatcher(this::read, clock);
+    private final NewRecordsWatcher watcher = new NewRecordsWatcher(this::read, clock);
     private int reads;
 
     private static final class ManualClock extends Clock {
@@ -63,14 +63,14 @@ final class NewRecordsWatcherTest {
 
     /** Starts a fetch that has read all records of this partition, and now waits for new ones. */
     private CompletableFuture<Boolean> waitAtEnd(TopicPartition partition) {
-        long changes = watch.startWatching(List.of(partition));
-        return watch.nextChange(Map.of(partition, offsets(ends.getOrDefault(partition, 0L))), changes);
+        long changes = watcher.startWatching(List.of(partition));
+        return watcher.nextChange(Map.of(partition, offsets(ends.getOrDefault(partition, 0L))), changes);
     }
 
     private void runChecks(int count) {
         for (int i = 0; i < count; i++) {
             clock.now = clock.now.plus(NewRecordsWatcher.CHECK_INTERVAL);
-            watch.checkDuePartitions();
+            watcher.checkDuePartitions();
         }
     }
 
@@ -83,7 +83,7 @@ final class NewRecordsWatcherTest {
         CompletableFuture<Boolean> second = waitAtEnd(ORDERS);
         CompletableFuture<Boolean> ofOther = waitAtEnd(other);
 
-        watch.changed(ORDERS);
+        watcher.changed(ORDERS);
 
         assertThat(first).isCompletedWithValue(true);
         assertThat(second).isCompletedWithValue(true);
@@ -94,10 +94,10 @@ final class NewRecordsWatcherTest {
     @Test
     void fetchDoesNotMissAppendThatHappensWhileItReads() {
         ends.put(ORDERS, 5L);
-        long changes = watch.startWatching(List.of(ORDERS));
-        watch.changed(ORDERS);
+        long changes = watcher.startWatching(List.of(ORDERS));
+        watcher.changed(ORDERS);
 
-        assertThat(watch.nextChange(Map.of(ORDERS, offsets(5)), changes)).isCompletedWithValue(true);
+        assertThat(watcher.nextChange(Map.of(ORDERS, offsets(5)), changes)).isCompletedWithValue(true);
     }
 
     @Test
@@ -111,7 +111,7 @@ final class NewRecordsWatcherTest {
         runChecks(1);
 
         assertThat(change).isCompletedWithValue(true);
-        assertThat(watch.recentOffsets(ORDERS)).contains(offsets(6));
+        assertThat(watcher.recentOffsets(ORDERS)).contains(offsets(6));
     }
 
     @Test
@@ -123,7 +123,7 @@ final class NewRecordsWatcherTest {
         runChecks(1);
 
         assertThat(change).isCompletedWithValue(true);
-        assertThat(watch.recentOffsets(ORDERS)).isEmpty();
+        assertThat(watcher.recentOffsets(ORDERS)).isEmpty();
     }
 
     @Test
@@ -155,17 +155,17 @@ final class NewRecordsWatcherTest {
         runChecks(100);
 
         assertThat(reads).isZero();
-        assertThat(watch.recentOffsets(ORDERS)).isEmpty();
+        assertThat(watcher.recentOffsets(ORDERS)).isEmpty();
     }
 
     @Test
     void checkOfAllPartitionsWakesFetchWhenTransactionHasEnded() {
         ends.put(ORDERS, 5L);
-        long changes = watch.startWatching(List.of(ORDERS));
+        long changes = watcher.startWatching(List.of(ORDERS));
         PartitionOffsets withOpenTransaction = new PartitionOffsets(0, 3, 5);
-        CompletableFuture<Boolean> change = watch.nextChange(Map.of(ORDERS, withOpenTransaction), changes);
+        CompletableFuture<Boolean> change = watcher.nextChange(Map.of(ORDERS, withOpenTransaction), changes);
 
-        watch.checkAllPartitions();
+        watcher.checkAllPartitions();
 
         assertThat(change).isCompletedWithValue(true);
     }
@@ -174,11 +174,11 @@ final class NewRecordsWatcherTest {
     void cachedOffsetsAreExpiredAfterOneSecond() {
         ends.put(ORDERS, 5L);
         CompletableFuture<Boolean> change = waitAtEnd(ORDERS);
-        assertThat(watch.recentOffsets(ORDERS)).contains(offsets(5));
+        assertThat(watcher.recentOffsets(ORDERS)).contains(offsets(5));
         assertThat(change.complete(false)).isTrue();
 
         clock.now = clock.now.plus(Duration.ofSeconds(1));
 
-        assertThat(watch.recentOffsets(ORDERS)).isEmpty();
+        assertThat(watcher.recentOffsets(ORDERS)).isEmpty();
     }
 }

@@ -102,7 +102,9 @@ public final class RaftClusterInvocationContext implements TestTemplateInvocatio
             awaitThreads();
         }
 
-        /** Waits for the threads of the server. They end a moment after their pools, and Kafka looks for thread leaks. */
+        /**
+         * Waits for the threads of the server. They end a moment after their pools, and Kafka looks for thread leaks.
+         */
         private void awaitThreads() {
             Thread[] running = new Thread[threads.activeCount()];
             int count = threads.enumerate(running);
