@@ -219,7 +219,8 @@ class ArchitectureTest {
     }
 
     private JavaClasses compile(List<String> sources) throws IOException {
-        List<String> arguments = new ArrayList<>(List.of("-d", classes.toString(), "-cp", classes.toString(), "-proc:none"));
+        List<String> arguments =
+                new ArrayList<>(List.of("-d", classes.toString(), "-cp", classes.toString(), "-proc:none"));
         for (int i = 0; i < sources.size(); i++) {
             String type = sources.get(i).replaceFirst("(?s).*?(?:class|interface) (\\w+).*", "$1");
             Path file = Files.createDirectories(classes.resolve("source" + i)).resolve(type + ".java");

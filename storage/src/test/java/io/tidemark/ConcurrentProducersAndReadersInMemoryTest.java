@@ -1,8 +1,8 @@
 package io.tidemark;
 
-import io.tidemark.store.SeededTestRunner;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
+import io.tidemark.store.SeededTestRunner;
 import io.tidemark.store.embedded.EmbeddedStore;
 
 final class ConcurrentProducersAndReadersInMemoryTest extends ConcurrentProducersAndReadersContract {

@@ -1,6 +1,5 @@
 package io.tidemark;
 
-import io.tidemark.store.SeededTestRunner;
 import static io.tidemark.simulation.RawBatchBuilder.idempotent;
 import static io.tidemark.simulation.RawBatchBuilder.plain;
 import static io.tidemark.simulation.RawBatchBuilder.stamp;
@@ -18,6 +17,7 @@ import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.simulation.VirtualTime;
 import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.store.SeededTestRunner;
 import io.tidemark.store.embedded.EmbeddedStore;
 import io.tidemark.store.metered.MeteredItemStore;
 import io.tidemark.store.metered.MeteredObjectStore;

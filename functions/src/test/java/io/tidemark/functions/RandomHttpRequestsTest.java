@@ -1,9 +1,9 @@
 package io.tidemark.functions;
 
-import io.tidemark.store.SeededTestRunner;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.functions.InMemoryApiClient.HttpAnswer;
+import io.tidemark.store.SeededTestRunner;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;

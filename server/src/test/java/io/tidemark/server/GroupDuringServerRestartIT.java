@@ -1,11 +1,11 @@
 package io.tidemark.server;
 
-import io.tidemark.store.SeededTestRunner;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.server.kafka.TopicCopier;
 import io.tidemark.server.kafka.TopicCopyChecker;
 import io.tidemark.store.ConditionWaiter;
+import io.tidemark.store.SeededTestRunner;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.tidemark.server;
 
-import io.tidemark.store.SeededTestRunner;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.store.ConditionWaiter;
+import io.tidemark.store.SeededTestRunner;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

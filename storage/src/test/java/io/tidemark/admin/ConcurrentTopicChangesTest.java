@@ -1,12 +1,12 @@
 package io.tidemark.admin;
 
-import io.tidemark.store.SeededTestRunner;
 import static io.tidemark.admin.TopicAdminEnvironment.given;
 import static io.tidemark.admin.TopicAdminEnvironment.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.store.SeededTestRunner;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicId;
 import io.tidemark.topic.TopicName;

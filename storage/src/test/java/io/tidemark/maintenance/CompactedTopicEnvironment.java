@@ -204,7 +204,8 @@ final class CompactedTopicEnvironment extends SweepEnvironment {
         long high = offsets().high();
         Tidemark reader = process();
         for (long next = from; next < high; ) {
-            FetchedBatches fetched = (FetchedBatches) fetch(reader, ORDERS, next, sizeBytes, IsolationLevel.READ_UNCOMMITTED);
+            FetchedBatches fetched =
+                    (FetchedBatches) fetch(reader, ORDERS, next, sizeBytes, IsolationLevel.READ_UNCOMMITTED);
             assertThat(fetched.nextOffset()).as("next offset after %d", next).isGreaterThan(next);
             for (StoredBatch batch : fetched.batches()) {
                 assertThat(batch.lastOffset()).isGreaterThanOrEqualTo(next);

@@ -1,7 +1,5 @@
 package io.tidemark.transaction;
 
-import io.tidemark.producer.ProducerState;
-import io.tidemark.store.SeededTestRunner;
 import static io.tidemark.simulation.TopicEnvironment.value;
 import static io.tidemark.transaction.TestTransactionalProducer.error;
 import static io.tidemark.transaction.TestTransactionalProducer.visible;
@@ -11,11 +9,13 @@ import io.tidemark.Tidemark;
 import io.tidemark.layout.BatchReference;
 import io.tidemark.layout.OpenTransactions;
 import io.tidemark.maintenance.MaintenanceRequest;
+import io.tidemark.producer.ProducerState;
 import io.tidemark.record.KafkaError;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TopicEnvironment;
+import io.tidemark.store.SeededTestRunner;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoreUnavailableException.Effect;
 import java.time.Duration;
@@ -188,7 +188,9 @@ final class OlderClientTest {
         value(client.end(true));
 
         assertThat(env.head(0).offsets().high()).isEqualTo(2L * transactions + 4);
-        assertThat(env.head(0).producers().values()).extracting(ProducerState::epoch).containsExactly((short) 0);
+        assertThat(env.head(0).producers().values())
+                .extracting(ProducerState::epoch)
+                .containsExactly((short) 0);
         assertThat(client.visibleFrom(2L * transactions)).containsExactly("b.0");
     }
 

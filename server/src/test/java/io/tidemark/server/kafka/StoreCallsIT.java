@@ -1,6 +1,5 @@
 package io.tidemark.server.kafka;
 
-import io.tidemark.store.SeededTestRunner;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.server.kafka.network.NetworkLimits;
@@ -8,6 +7,7 @@ import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.StoreCall.Kind;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.store.ConditionWaiter;
+import io.tidemark.store.SeededTestRunner;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.tidemark.store.aws;
 
-import io.tidemark.store.SeededTestRunner;
 import static io.tidemark.store.aws.LossyAwsConnection.assertUnavailable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.record.Bytes;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.ObjectWriter;
+import io.tidemark.store.SeededTestRunner;
 import io.tidemark.store.StoreUnavailableException.Effect;
 import io.tidemark.store.StoreUnavailableException.Kind;
 import io.tidemark.store.aws.AwsSettings.Limits;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.record.Bytes;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoredObject;
-import io.tidemark.store.embedded.files.UninterruptibleFile;
 import io.tidemark.store.embedded.objects.ChangeRecordingFileOpener.Change;
 import io.tidemark.store.embedded.objects.ChangeRecordingFileOpener.Contents;
 import io.tidemark.store.embedded.objects.ChangeRecordingFileOpener.Event;
