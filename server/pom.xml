@@ -274,9 +274,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <!-- These tests often wait for servers and clients. Those in the package kafka wait most, so they start first. -->
+          <!-- These tests often wait for servers and clients. -->
           <forkCount>4</forkCount>
-          <runOrder>reversealphabetical</runOrder>
         </configuration>
       </plugin>
     </plugins>
