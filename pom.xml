@@ -29,10 +29,10 @@
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <!-- Most tests run for a short time, so a full compilation of their code costs more than it saves. -->
+    <!-- Most tests run for a short time, so the optimizing JIT compiler costs more than it saves. -->
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
-    <!-- Large memory pages make the tests faster. Only Linux has this option. -->
-    <test.jvm>-Xmx1g -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages --enable-native-access=ALL-UNNAMED</test.jvm>
+    <!-- Large memory pages make the tests faster. If the system has none, Java must not fail or print a warning. -->
+    <test.jvm>-Xmx1g -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:-PrintWarnings -Xlog:pagesize=off --enable-native-access=ALL-UNNAMED</test.jvm>
     <version.archunit>1.5.0</version.archunit>
     <version.assertj>3.27.7</version.assertj>
     <version.aws-sdk>2.57.8</version.aws-sdk>

@@ -174,7 +174,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- These tests run long enough for a full compilation. Limited inlining makes it cheaper. -->
+          <!-- These tests run long enough for the optimizing JIT compiler. Limited inlining makes it cheaper. -->
           <argLine>@{argLine} ${test.jvm} -XX:FreqInlineSize=35 -XX:InlineSmallCode=1000</argLine>
         </configuration>
       </plugin>

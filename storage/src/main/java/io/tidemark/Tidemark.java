@@ -107,7 +107,7 @@ public final class Tidemark {
         this.listOffsets = new ListOffsets(partitions, partitionReader, environment.executor());
         this.fetch = new Fetch(partitions, partitionReader, environment);
         this.descriptions = new DescribePartitions(partitions, heads, environment.clock());
-        this.prefetcher = new FetchPrefetcher(fetch, partitions, heads, environment);
+        this.prefetcher = new FetchPrefetcher(fetch, partitions, heads, environment, objects.isLocal());
         this.multiPartitionFetch = new MultiPartitionFetch(prefetcher, descriptions, environment.executor());
         this.deleteRecords = new DeleteRecords(partitions, tails, environment.executor());
         this.servers = new ServerRegistry(items);
@@ -241,9 +241,9 @@ public final class Tidemark {
         return multiPartitionFetch.fetch(requests, maxSizeBytes);
     }
 
-    /** Reads batches in the background, so that {@link #fetch(List, int)} can answer this request faster. */
-    public void prefetch(FetchRequest request) {
-        prefetcher.start(request);
+    /** Returns the object that reads batches in the background, for later calls of {@link #fetch(List, int)}. */
+    public FetchPrefetcher prefetcher() {
+        return prefetcher;
     }
 
     /** Returns where the log of each partition begins and ends, in the order of the list. Reads no records. */

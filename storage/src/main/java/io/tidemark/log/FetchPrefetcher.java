@@ -1,5 +1,6 @@
 package io.tidemark.log;
 
+import io.tidemark.layout.PartitionHead;
 import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.partition.PartitionFinder;
 import io.tidemark.partition.PartitionFinder.Found;
@@ -12,6 +13,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +42,7 @@ public final class FetchPrefetcher {
     private final PartitionFinder partitions;
     private final PartitionHeadStore heads;
     private final RuntimeEnvironment environment;
+    private final boolean hasLocalStores;
     private final Map<FetchRequest, Prefetch> prefetches = new HashMap<>();
 
     /**
@@ -52,20 +56,42 @@ public final class FetchPrefetcher {
     private record Prefetched(Found partition, FetchedBatches answer) {}
 
     public FetchPrefetcher(
-            Fetch fetch, PartitionFinder partitions, PartitionHeadStore heads, RuntimeEnvironment environment) {
+            Fetch fetch,
+            PartitionFinder partitions,
+            PartitionHeadStore heads,
+            RuntimeEnvironment environment,
+            boolean hasLocalStores) {
+        this.hasLocalStores = hasLocalStores;
         this.fetch = fetch;
         this.partitions = partitions;
         this.heads = heads;
         this.environment = environment;
     }
 
-    /** Starts to read the batches for this request. Does not wait for the read. */
-    public void start(FetchRequest request) {
+    /** Returns whether the stores are on this machine. Then a fetch with a prefetched answer needs no network call. */
+    public boolean hasLocalStores() {
+        return hasLocalStores;
+    }
+
+    /** Starts to read the batches for this request on the executor. */
+    public void start(FetchRequest request, Executor executor) {
         Prefetch prefetch = new Prefetch(
                 environment.clock().instant().plus(MAX_AGE), new AtomicBoolean(), new CompletableFuture<>());
-        if (request.maxSizeBytes() <= MAX_ANSWER_BYTES && add(request, prefetch)) {
-            environment.runInBackground(() -> run(request, prefetch));
+        if (request.maxSizeBytes() > MAX_ANSWER_BYTES || !add(request, prefetch)) {
+            return;
         }
+        try {
+            executor.execute(() -> run(request, prefetch));
+        } catch (RejectedExecutionException | OutOfMemoryError e) {
+            // the server is stopping, or cannot start a thread
+            remove(request, prefetch);
+        }
+    }
+
+    /** Returns whether the batches for this request are already in memory. */
+    public synchronized boolean isReady(FetchRequest request) {
+        Prefetch prefetch = prefetches.get(request);
+        return prefetch != null && prefetch.result().getNow(Optional.empty()).isPresent();
     }
 
     private void run(FetchRequest request, Prefetch prefetch) {
@@ -89,8 +115,7 @@ public final class FetchPrefetcher {
             return Optional.empty();
         }
         // An answer that reaches the end of the log is stale after the next append.
-        boolean reachesEnd = answer.nextOffset() >= answer.offsets().end(request.isolation());
-        if (reachesEnd || answer.sizeBytes() > MAX_ANSWER_BYTES) {
+        if (reachesEnd(request, answer) || answer.sizeBytes() > MAX_ANSWER_BYTES) {
             return Optional.empty();
         }
         return Optional.of(new Prefetched(partition, answer));
@@ -103,31 +128,35 @@ public final class FetchPrefetcher {
         return PartitionErrorConverter.guard(
                 request.partition(),
                 () -> take(request)
-                        .flatMap(this::awaitOrCancel)
-                        .flatMap(prefetched -> withCurrentOffsets(request, prefetched))
+                        .flatMap(prefetch -> answer(request, prefetch))
                         .orElseGet(() -> fetch.fetch(request)),
                 FetchResult.FailedFetch::new);
     }
 
-    /** Waits for a read that has begun. Cancels a read that has not, because all threads may be busy with fetches. */
-    private Optional<Prefetched> awaitOrCancel(Prefetch prefetch) {
+    /** Returns the prefetched answer with the current offsets. Returns empty if the caller must read the batches. */
+    private Optional<FetchResult> answer(FetchRequest request, Prefetch prefetch) {
+        // Cancel a read that has not begun. It may never get a thread if all threads wait here.
         if (!prefetch.claimed().getAndSet(true)) {
             return Optional.empty();
         }
+        // Read the head first, because the prefetch may still be running.
+        Optional<Found> partition = find(request);
+        Optional<PartitionHead> head = partition.flatMap(found -> heads.read(found.id()));
+        if (head.isEmpty() || head.get().offsets().low() > request.offset()) {
+            return Optional.empty();
+        }
+        PartitionOffsets offsets = PartitionStatus.of(head.get()).offsets();
         environment.sleeper().await(prefetch.result());
-        return prefetch.result().join();
+        return prefetch.result()
+                .join()
+                .filter(prefetched -> prefetched.partition().equals(partition.get()))
+                .map(prefetched -> prefetched.answer().withOffsets(offsets))
+                .filter(answer -> !reachesEnd(request, answer))
+                .map(FetchResult.class::cast);
     }
 
-    /**
-     * Returns the answer with the current offsets. Returns empty if the topic has changed or the records are deleted.
-     */
-    private Optional<FetchResult> withCurrentOffsets(FetchRequest request, Prefetched prefetched) {
-        return find(request)
-                .filter(prefetched.partition()::equals)
-                .flatMap(partition -> heads.read(partition.id()))
-                .map(head -> PartitionStatus.of(head).offsets())
-                .filter(offsets -> offsets.logStartOffset() <= request.offset())
-                .map(prefetched.answer()::withOffsets);
+    private static boolean reachesEnd(FetchRequest request, FetchedBatches answer) {
+        return answer.nextOffset() >= answer.offsets().end(request.isolation());
     }
 
     private Optional<Found> find(FetchRequest request) {
@@ -137,12 +166,10 @@ public final class FetchPrefetcher {
     }
 
     private synchronized boolean add(FetchRequest request, Prefetch prefetch) {
-        removeExpired();
         return prefetches.size() < MAX_ANSWERS && prefetches.putIfAbsent(request, prefetch) == null;
     }
 
     private synchronized Optional<Prefetch> take(FetchRequest request) {
-        removeExpired();
         return Optional.ofNullable(prefetches.remove(request));
     }
 
@@ -150,7 +177,8 @@ public final class FetchPrefetcher {
         prefetches.remove(request, prefetch);
     }
 
-    private void removeExpired() {
+    /** Frees the memory of expired answers. Call this regularly. */
+    public synchronized void removeExpired() {
         Instant now = environment.clock().instant();
         prefetches.values().removeIf(prefetch -> !now.isBefore(prefetch.expiry()));
     }

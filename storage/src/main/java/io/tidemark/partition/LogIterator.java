@@ -25,7 +25,7 @@ import java.util.NoSuchElementException;
 public final class LogIterator<T extends SegmentOrPage> implements Iterator<T> {
     private static final int ITEMS_PER_QUERY = 64;
 
-    /** A query reads this many pages more than estimated, because pages differ in size. */
+    /** Extra pages for each query, because pages differ in size. */
     private static final int SPARE_PAGES = 4;
 
     private final ItemStore items;
@@ -41,7 +41,7 @@ public final class LogIterator<T extends SegmentOrPage> implements Iterator<T> {
      */
     private long entriesEnd;
 
-    /** Number of items until the limit of the last query is reached. The next query can have another limit. */
+    /** Number of items that the last query can still return. */
     private int entriesLeft;
 
     private long next;

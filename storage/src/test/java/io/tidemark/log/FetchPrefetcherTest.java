@@ -1,14 +1,17 @@
 package io.tidemark.log;
 
+import static io.tidemark.simulation.RawBatchBuilder.plain;
 import static io.tidemark.simulation.TopicEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Tidemark;
+import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.record.Bytes;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreCall.Kind;
 import io.tidemark.simulation.TopicEnvironment;
-import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.simulation.TransactionWritingProcess;
+import io.tidemark.store.ConditionWaiter;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
@@ -17,7 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
+import java.util.concurrent.FutureTask;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
@@ -27,6 +30,7 @@ import org.junit.jupiter.api.Timeout;
 final class FetchPrefetcherTest {
 
     private static final TopicPartition PARTITION = TopicEnvironment.partition(0);
+    private static final ProducerEpoch PRODUCER = new ProducerEpoch(1, (short) 0);
 
     private final TopicEnvironment env = TopicEnvironment.inMemory(1);
     private final FaultInjector calls = new FaultInjector();
@@ -35,7 +39,7 @@ final class FetchPrefetcherTest {
     @Test
     void fetchAfterPrefetchReadsNoObjectAndReturnsCurrentOffsets() {
         append(PARTITION, 4);
-        server.prefetch(oneBatch(2));
+        prefetch(oneBatch(2));
         append(PARTITION, 1);
         env.deleteBefore(PARTITION, 2);
 
@@ -51,7 +55,7 @@ final class FetchPrefetcherTest {
     @Test
     void fetchOfRecordsDeletedAfterPrefetchIsOutOfRange() {
         append(PARTITION, 4);
-        server.prefetch(oneBatch(1));
+        prefetch(oneBatch(1));
         env.deleteBefore(PARTITION, 2);
 
         assertThat(fetch(oneBatch(1))).isInstanceOf(FetchResult.OutOfRange.class);
@@ -60,18 +64,19 @@ final class FetchPrefetcherTest {
     @Test
     void fetchFromRecreatedTopicReturnsNoPrefetchedRecordsOfOldTopic() {
         append(PARTITION, 4);
-        server.prefetch(oneBatch(0));
+        prefetch(oneBatch(0));
         value(server.topics().delete(PARTITION.topic()));
         env.create(PARTITION.topic(), 1);
+        value(TopicEnvironment.produce(server, PARTITION, plain("new", 1, 2, 3)));
 
-        assertThat(((FetchedBatches) fetch(oneBatch(0))).batches()).isEmpty();
+        assertThat(((FetchedBatches) fetch(oneBatch(0))).nextOffset()).isEqualTo(3);
     }
 
     @Test
     void fetchReturnsBatchesAppendedAfterPrefetchOfLogEnd() {
         FetchRequest request = request(PARTITION, 0, FetchPrefetcher.MAX_ANSWER_BYTES);
         append(PARTITION, 2);
-        server.prefetch(request);
+        prefetch(request);
         append(PARTITION, 1);
 
         assertThat(((FetchedBatches) fetch(request)).batches()).hasSize(3);
@@ -84,8 +89,8 @@ final class FetchPrefetcherTest {
         append(compacted, 2);
         append(PARTITION, 2);
 
-        server.prefetch(request(compacted, 0, 1));
-        server.prefetch(request(PARTITION, 0, FetchPrefetcher.MAX_ANSWER_BYTES + 1));
+        prefetch(request(compacted, 0, 1));
+        prefetch(request(PARTITION, 0, FetchPrefetcher.MAX_ANSWER_BYTES + 1));
 
         assertThat(calls.count(Kind.GET_OBJECT)).isZero();
     }
@@ -95,16 +100,17 @@ final class FetchPrefetcherTest {
         int limit = FetchPrefetcher.MAX_ANSWERS;
         append(PARTITION, limit + 3);
         for (int offset = 0; offset <= limit; offset++) {
-            server.prefetch(oneBatch(offset));
+            prefetch(oneBatch(offset));
         }
         assertThat(calls.count(Kind.GET_OBJECT)).isEqualTo(limit);
 
         fetch(oneBatch(0));
-        server.prefetch(oneBatch(limit));
+        prefetch(oneBatch(limit));
         assertThat(calls.count(Kind.GET_OBJECT)).isEqualTo(limit + 1);
 
         env.passes(FetchPrefetcher.MAX_AGE);
-        server.prefetch(oneBatch(limit + 1));
+        server.prefetcher().removeExpired();
+        prefetch(oneBatch(limit + 1));
         assertThat(calls.count(Kind.GET_OBJECT)).isEqualTo(limit + 2);
     }
 
@@ -112,10 +118,10 @@ final class FetchPrefetcherTest {
     void failedPrefetchesDoNotCountTowardsTheLimit() {
         append(PARTITION, 2);
         for (int i = 0; i < FetchPrefetcher.MAX_ANSWERS; i++) {
-            server.prefetch(oneBatch(100L + i));
+            prefetch(oneBatch(100L + i));
         }
 
-        server.prefetch(oneBatch(0));
+        prefetch(oneBatch(0));
 
         assertThat(calls.count(Kind.GET_OBJECT)).isOne();
     }
@@ -126,7 +132,7 @@ final class FetchPrefetcherTest {
         calls.beforeFirst(call -> call.kind() == Kind.GET_OBJECT, () -> {
             throw new StoreUnavailableException(StoreUnavailableException.Effect.NONE, "outage");
         });
-        server.prefetch(oneBatch(0));
+        prefetch(oneBatch(0));
 
         assertThat(((FetchedBatches) fetch(oneBatch(0))).batches()).hasSize(1);
     }
@@ -136,13 +142,57 @@ final class FetchPrefetcherTest {
     void fetchCancelsPrefetchThatWaitsForAThread() {
         append(PARTITION, 2);
         List<Runnable> queued = new ArrayList<>();
-        Tidemark busy =
-                env.process(calls, new RuntimeEnvironment(env.clock(), new Random(1), pause -> {}, queued::add));
-        busy.prefetch(oneBatch(0));
+        server.prefetcher().start(oneBatch(0), queued::add);
 
-        assertThat(busy.fetch(List.of(oneBatch(0)), 1).get(0)).isInstanceOf(FetchedBatches.class);
+        assertThat(server.prefetcher().isReady(oneBatch(0))).isFalse();
+        assertThat(fetch(oneBatch(0))).isInstanceOf(FetchedBatches.class);
         queued.get(0).run();
         assertThat(calls.count(Kind.GET_OBJECT)).isOne();
+    }
+
+    @Test
+    void fetchWaitsForRunningPrefetchAndDoesNotReadItsObjectAgain() {
+        append(PARTITION, 2);
+        FutureTask<FetchResult> answer = new FutureTask<>(() -> fetch(oneBatch(0)));
+        Thread consumer = new Thread(answer);
+        calls.beforeFirst(call -> call.kind() == Kind.GET_OBJECT, () -> {
+            consumer.start();
+            ConditionWaiter.holds(
+                    "the fetch waits", () -> answer.isDone() || consumer.getState() == Thread.State.WAITING);
+        });
+
+        prefetch(oneBatch(0));
+
+        assertThat(answer).succeedsWithin(ConditionWaiter.PATIENCE).isInstanceOf(FetchedBatches.class);
+        assertThat(calls.count(Kind.GET_OBJECT)).isOne();
+    }
+
+    @Test
+    void prefetchedAnswerListsAbortedTransactions() {
+        TransactionWritingProcess writer = new TransactionWritingProcess(env);
+        value(writer.write(0, PRODUCER, 0));
+        writer.abort(0, PRODUCER);
+        prefetch(oneBatch(0));
+
+        assertThat(server.prefetcher().isReady(oneBatch(0))).isTrue();
+        assertThat(((FetchedBatches) fetch(oneBatch(0))).abortedTransactions())
+                .containsExactly(new FetchedBatches.AbortedRecords(PRODUCER.producerId(), 0));
+    }
+
+    @Test
+    void fetchReturnsTransactionCommittedAfterPrefetch() {
+        FetchRequest request = request(PARTITION, 0, FetchPrefetcher.MAX_ANSWER_BYTES);
+        TransactionWritingProcess writer = new TransactionWritingProcess(env);
+        append(PARTITION, 1);
+        value(writer.write(0, PRODUCER, 0));
+        prefetch(request);
+        writer.commit(0, PRODUCER);
+
+        assertThat(((FetchedBatches) fetch(request)).nextOffset()).isEqualTo(3);
+    }
+
+    private void prefetch(FetchRequest request) {
+        server.prefetcher().start(request, Runnable::run);
     }
 
     private void append(TopicPartition partition, int batches) {

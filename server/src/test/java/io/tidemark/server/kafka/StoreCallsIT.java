@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
@@ -30,6 +31,8 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks how the server uses its stores: which calls it avoids, and which ones run at the same time. */
 final class StoreCallsIT {
@@ -38,10 +41,20 @@ final class StoreCallsIT {
     /** Counts the calls of each kind. */
     private static final class CallCounter implements StoreInterceptor {
         private final Map<Kind, Integer> calls = new ConcurrentHashMap<>();
+        private final Set<Kind> callsOfNetworkThread = ConcurrentHashMap.newKeySet();
+        private boolean isLocal;
+
+        @Override
+        public boolean isLocal() {
+            return isLocal;
+        }
 
         @Override
         public <T> T intercept(StoreCall call, Supplier<T> action) {
             calls.merge(call.kind(), 1, Integer::sum);
+            if (Thread.currentThread().getName().equals("kafka-network")) {
+                callsOfNetworkThread.add(call.kind());
+            }
             return action.get();
         }
 
@@ -106,9 +119,11 @@ final class StoreCallsIT {
         assertThat(calls.count(Kind.GET_OBJECT)).isZero();
     }
 
-    @Test
-    void serverPrefetchesForConsumerThatIsBehindAndReadsEachObjectOnce() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void serverPrefetchesForConsumerThatIsBehindAndReadsEachObjectOnce(boolean hasLocalStores) throws Exception {
         CallCounter calls = new CallCounter();
+        calls.isLocal = hasLocalStores;
         TopicPartition partition = new TopicPartition("behind", 0);
         try (TestServer server = new TestServer(NetworkLimits.DEFAULT, calls);
                 KafkaServer other = server.another();
@@ -137,6 +152,8 @@ final class StoreCallsIT {
         }
 
         assertThat(calls.count(Kind.GET_OBJECT)).isEqualTo(4);
+        // The network thread must not wait for AWS. It may only read single items of a local store.
+        assertThat(calls.callsOfNetworkThread).isSubsetOf(hasLocalStores ? Set.of(Kind.GET) : Set.of());
     }
 
     private static FetchRequest fetchOfOneBatch(TopicPartition partition, long offset) {

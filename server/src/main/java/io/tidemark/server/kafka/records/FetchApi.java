@@ -4,11 +4,13 @@ import io.tidemark.Tidemark;
 import io.tidemark.server.kafka.network.KafkaReply;
 import io.tidemark.server.kafka.network.RequestSource;
 import java.time.Clock;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchMetadata;
@@ -46,7 +48,12 @@ public final class FetchApi {
         tidemark.onAppend(watcher::changed);
         long intervalMs = NewRecordsWatcher.CHECK_INTERVAL.toMillis();
         ScheduledFuture<?> unused = timer.scheduleWithFixedDelay(
-                () -> guarded(watcher::checkDuePartitions), intervalMs, intervalMs, TimeUnit.MILLISECONDS);
+                () -> guarded(this::checkRegularly), intervalMs, intervalMs, TimeUnit.MILLISECONDS);
+    }
+
+    private void checkRegularly() {
+        tidemark.prefetcher().removeExpired();
+        watcher.checkDuePartitions();
     }
 
     private static void guarded(Runnable look) {
@@ -69,13 +76,25 @@ public final class FetchApi {
             FetchResponseData unknown = new FetchResponseData().setErrorCode(Errors.FETCH_SESSION_ID_NOT_FOUND.code());
             return CompletableFuture.completedFuture(KafkaReply.of(FetchResponse.of(unknown)));
         }
-        return CompletableFuture.supplyAsync(() -> start(request), workers).thenCompose(PendingFetch::reply);
+        if (tidemark.prefetcher().hasLocalStores() && hasOnePartition(request)) {
+            FetchRequestConverter converted = new FetchRequestConverter(request, topics);
+            // A prefetched answer needs so little work that switching to a worker thread would only slow it down.
+            if (converted.reads().stream().anyMatch(tidemark.prefetcher()::isReady)) {
+                return start(converted).reply();
+            }
+        }
+        // The worker thread also converts the request, because finding a topic by its id can need a call to AWS.
+        return CompletableFuture.supplyAsync(() -> start(new FetchRequestConverter(request, topics)), workers)
+                .thenCompose(PendingFetch::reply);
     }
 
-    /** Runs on a worker thread, because finding a topic by its id can need a read from the stores. */
-    private PendingFetch start(FetchRequest request) {
-        PendingFetch fetch =
-                new PendingFetch(tidemark, watcher, memory, workers, new FetchRequestConverter(request, topics));
+    private static boolean hasOnePartition(FetchRequest request) {
+        List<FetchTopic> requested = request.data().topics();
+        return requested.size() == 1 && requested.get(0).partitions().size() == 1;
+    }
+
+    private PendingFetch start(FetchRequestConverter request) {
+        PendingFetch fetch = new PendingFetch(tidemark, watcher, memory, workers, request);
         fetch.run();
         return fetch;
     }

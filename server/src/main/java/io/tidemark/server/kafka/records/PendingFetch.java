@@ -143,7 +143,7 @@ final class PendingFetch {
             // The prefetch starts after the answer was sent, so that it does not slow down the sending.
             reply.complete(new KafkaReply(Optional.of(topics.response(answers, reserved::allocate)), () -> {
                 reserved.release();
-                next.forEach(tidemark::prefetch);
+                next.forEach(read -> tidemark.prefetcher().start(read, workers));
             }));
         } catch (RuntimeException | Error e) {
             reserved.release();

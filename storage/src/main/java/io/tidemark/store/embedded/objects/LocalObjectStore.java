@@ -150,7 +150,7 @@ public final class LocalObjectStore implements ObjectStore, Closeable {
     @Override
     public Optional<Bytes> get(String key, long position, int length) {
         ObjectStore.checkRange(position, length);
-        // No small object has an invalid key. So such a key reaches the file store, which rejects it.
+        // An invalid key is not found among the small objects. The file store then rejects it.
         return Optional.ofNullable(newObjects.get(key))
                 .map(content -> content.part(position, length))
                 .or(() -> packed.get(key, position, length))
