@@ -32,6 +32,9 @@ final class Journal implements Closeable {
     /** Maximum size of the journal. A single entry may be larger, if the journal is empty. */
     static final int MAX_BYTES = 16 * 1024 * 1024;
 
+    /** The file grows in steps of this size, because a sync takes twice as long if the length has changed. */
+    private static final int GROWTH_BYTES = 64 * 1024;
+
     private static final int MAGIC = 0x74_64_6A_31;
     private static final int HEADER_BYTES = 4 + 4 + 4 + 8;
     private static final int CRC_START = 8;
@@ -41,6 +44,7 @@ final class Journal implements Closeable {
     private long position;
     private long sequence;
     private long writtenBytes;
+    private long fileBytes;
 
     /**
      * Whether {@link #clear} has failed. Then the first entry may be missing, and a crash would lose all entries after
@@ -90,8 +94,12 @@ final class Journal implements Closeable {
         ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
         header.putInt(MAGIC).putInt(0).putInt(content.size()).putLong(sequence + 1);
         header.putInt(4, crc(header.array(), content.asByteBuffer()));
-        file.write(position, Bytes.concat(List.of(Bytes.wrap(header.array()), content)));
         writtenBytes = HEADER_BYTES + (long) content.size();
+        long end = position + writtenBytes;
+        boolean grows = end > fileBytes && end + GROWTH_BYTES <= maxBytes;
+        Bytes zeros = Bytes.wrap(new byte[grows ? GROWTH_BYTES : 0]);
+        file.write(position, Bytes.concat(List.of(Bytes.wrap(header.array()), content, zeros)));
+        fileBytes = Math.max(fileBytes, end + zeros.size());
     }
 
     void sync() throws IOException {
