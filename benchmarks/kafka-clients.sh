@@ -36,6 +36,7 @@ echo "round  server  produce MB/s  consume MB/s"
 for round in $(seq 0 "$pairs"); do
   for name in disk memory broker; do
     arguments=("${ports[$name]}" "t$round" "$records")
+    sync # otherwise the broker's files are written to the disk while the next server is measured
     echo "$round $name $(produce "${arguments[@]}") $(consume "${arguments[@]}")"
   done
 done | awk '{printf "%5d  %-6s  %12.1f  %12.1f\n", $1, $2, $3, $4; fflush()}' | tee "$work/results"
