@@ -24,6 +24,10 @@
 
   <properties>
     <argLine/>
+    <!-- JavaLangClash is off, because nested records have their outer name in front, as in Value.Number. MissingSummary is off, because the parameters of a record can be enough. -->
+    <errorprone.options>-XepExcludedPaths:.*/generated-sources/.* -Xep:JavaLangClash:OFF -Xep:MissingSummary:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</errorprone.options>
+    <!-- Test code is checked only for null values and incomplete assertions. The profile "thorough" runs all checks. -->
+    <errorprone.test.options>-XepDisableAllChecks -Xep:CheckReturnValue:ERROR</errorprone.test.options>
     <!-- -Djacoco.skip=false writes coverage reports. -->
     <jacoco.skip>true</jacoco.skip>
     <maven.compiler.release>17</maven.compiler.release>
@@ -472,9 +476,9 @@
             <arg>-XDcompilePolicy=simple</arg>
             <arg>--should-stop=ifError=FLOW</arg>
             <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-            <!-- JavaLangClash is off, because nested records have their outer name in front, as in Value.Number. MissingSummary is off, because the parameters of a record can be enough. -->
-            <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -Xep:JavaLangClash:OFF -Xep:MissingSummary:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
           </compilerArgs>
+          <compilerArgument>-Xplugin:ErrorProne ${errorprone.options}</compilerArgument>
+          <testCompilerArgument>-Xplugin:ErrorProne ${errorprone.test.options} ${errorprone.options}</testCompilerArgument>
           <showWarnings>true</showWarnings>
         </configuration>
       </plugin>
@@ -558,4 +562,19 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>thorough</id>
+      <activation>
+        <property>
+          <name>tidemark.thorough</name>
+          <value>true</value>
+        </property>
+      </activation>
+      <properties>
+        <errorprone.test.options/>
+      </properties>
+    </profile>
+  </profiles>
 </project>

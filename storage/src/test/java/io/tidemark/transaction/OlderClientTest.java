@@ -173,10 +173,9 @@ final class OlderClientTest {
         assertThat(visible(process, 0)).containsExactly("b.0", "b.1", "c.0");
     }
 
-    /** An epoch has 16 bits, so a new epoch for each of these transactions would need a new producer id. */
+    /** CI runs more transactions than there are epochs, because an epoch has only 16 bits. */
     @Test
     void manyTransactionsUseOnlyOneEpoch() {
-        // 40,000 is more than the largest epoch
         int transactions = SeededTestRunner.THOROUGH ? 40_000 : 1_000;
         for (int i = 0; i < transactions; i++) {
             client.sendIn(0, "a");
