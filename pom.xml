@@ -26,8 +26,8 @@
     <argLine/>
     <!-- JavaLangClash is off, because nested records have their outer name in front, as in Value.Number. MissingSummary is off, because the parameters of a record can be enough. -->
     <errorprone.options>-XepExcludedPaths:.*/generated-sources/.* -Xep:JavaLangClash:OFF -Xep:MissingSummary:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</errorprone.options>
-    <!-- Test code is checked only for null values and incomplete assertions. The profile "thorough" runs all checks. -->
-    <errorprone.test.options>-XepDisableAllChecks -Xep:CheckReturnValue:ERROR</errorprone.test.options>
+    <!-- In test code, Error Prone looks only for errors. The profile "thorough" also looks for warnings. -->
+    <errorprone.test.options>-XepDisableAllWarnings</errorprone.test.options>
     <!-- -Djacoco.skip=false writes coverage reports. -->
     <jacoco.skip>true</jacoco.skip>
     <maven.compiler.release>17</maven.compiler.release>
