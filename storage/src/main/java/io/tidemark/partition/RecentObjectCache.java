@@ -1,5 +1,6 @@
 package io.tidemark.partition;
 
+import io.tidemark.concurrent.LruCache;
 import io.tidemark.record.Bytes;
 import io.tidemark.store.ObjectRange;
 import io.tidemark.store.ObjectStore;
@@ -7,9 +8,7 @@ import io.tidemark.store.ObjectWriter;
 import io.tidemark.store.StoredObject;
 import java.util.ArrayList;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -18,38 +17,25 @@ import java.util.Optional;
  */
 public final class RecentObjectCache implements ObjectStore {
     private final ObjectStore objects;
-    private final long maxBytes;
-    private final Map<String, Bytes> recent = new LinkedHashMap<>();
-    private long sizeBytes;
+    private final LruCache<String, Bytes> recent;
 
     /** @param maxBytes maximum size of all objects in memory together; with 0, none are kept */
     public RecentObjectCache(ObjectStore objects, long maxBytes) {
         this.objects = objects;
-        this.maxBytes = maxBytes;
+        this.recent = new LruCache<>(maxBytes, Bytes::size);
     }
 
     @Override
     public boolean putIfAbsent(String key, Bytes content) {
         boolean isCreated = objects.putIfAbsent(key, content);
         if (isCreated) {
-            keep(key, content);
+            recent.put(key, content);
         }
         return isCreated;
     }
 
-    private synchronized void keep(String key, Bytes content) {
-        recent.put(key, content);
-        sizeBytes += content.size();
-        Iterator<Bytes> oldest = recent.values().iterator();
-        while (sizeBytes > maxBytes) {
-            sizeBytes -= oldest.next().size();
-            oldest.remove();
-        }
-    }
-
-    private synchronized Optional<Bytes> kept(ObjectRange range) {
-        return Optional.ofNullable(recent.get(range.key()))
-                .map(content -> content.part(range.position(), range.length()));
+    private Optional<Bytes> kept(ObjectRange range) {
+        return recent.get(range.key()).map(content -> content.part(range.position(), range.length()));
     }
 
     @Override
@@ -92,11 +78,6 @@ public final class RecentObjectCache implements ObjectStore {
     @Override
     public void delete(List<String> keys) {
         objects.delete(keys);
-        synchronized (this) {
-            for (String key : keys) {
-                Optional<Bytes> deleted = Optional.ofNullable(recent.remove(key));
-                sizeBytes -= deleted.map(Bytes::size).orElse(0);
-            }
-        }
+        keys.forEach(recent::remove);
     }
 }

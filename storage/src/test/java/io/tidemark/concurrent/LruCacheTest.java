@@ -2,10 +2,27 @@ package io.tidemark.concurrent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class LruCacheTest {
     private final LruCache<String, Integer> cache = new LruCache<>(2);
+
+    @Test
+    void largeValueReplacesAsManyEntriesAsNecessary() {
+        LruCache<Integer, String> texts = new LruCache<>(6, String::length);
+        texts.put(0, "clear");
+        texts.clear();
+        texts.put(1, "aa");
+        texts.put(2, "bb");
+        texts.put(3, "xx");
+        texts.put(3, "cc");
+
+        texts.put(4, "ddd");
+
+        assertThat(IntStream.rangeClosed(0, 4).filter(key -> texts.get(key).isPresent()))
+                .containsExactly(3, 4);
+    }
 
     @Test
     void fullCacheRemovesLeastRecentlyUsedEntry() {
