@@ -8,7 +8,9 @@ import io.tidemark.store.embedded.files.UninterruptibleFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +21,27 @@ class JournalTest {
 
     @TempDir
     Path directory;
+
+    @Test
+    void smallEntriesRarelyChangeTheFileLengthAndSurviveReopening() throws IOException {
+        Path file = directory.resolve("journal");
+        Set<Long> lengths = new HashSet<>();
+        List<String> written = new ArrayList<>();
+        for (int start = 0; start < 2; start++) {
+            try (Journal journal = new Journal(new UninterruptibleFile(file), Journal.MAX_BYTES)) {
+                assertThat(readAll(journal)).isEqualTo(written);
+                for (int i = 0; i < 100; i++) {
+                    String entry = start + " " + i + "x".repeat(1_000);
+                    append(journal, entry);
+                    written.add(entry);
+                    lengths.add(file.toFile().length());
+                }
+            }
+        }
+
+        assertThat(lengths).hasSize(4);
+        assertThat(reopen(file)).isEqualTo(written);
+    }
 
     @Test
     void reopenedJournalReturnsOldAndNewEntriesInOrder() throws IOException {
