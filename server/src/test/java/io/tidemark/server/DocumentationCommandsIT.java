@@ -28,7 +28,22 @@ class DocumentationCommandsIT {
     }
 
     @Test
-    void readmeCommandsReturnTheAnswersShownInReadme() throws Exception {
+    void readmeCommandsReturnTheAnswersShownInReadme(@TempDir Path directory) throws Exception {
+        // The text of the README also shows how to stream records and how to delete the topic.
+        String readme = Files.readString(Path.of("..", "README.md"));
+        String stream = "-N -H 'Accept: text/event-stream'";
+        String delete = "curl -X DELETE \"$topics/orders\"";
+        assertThat(readme).contains(stream, delete);
+        String commandsInText = """
+                ```console
+                $ curl -s %s "$topics/orders/partitions/0/records?offset=0&limit=1" | grep ^id
+                id: 0
+                $ %s -s
+                ```
+                """.formatted(stream, delete);
+
+        assertSucceeds(Files.writeString(directory.resolve("README.md"), readme + commandsInText)
+                .toString());
         assertSucceeds("README.md");
     }
 

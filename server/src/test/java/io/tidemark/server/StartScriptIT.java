@@ -125,14 +125,25 @@ class StartScriptIT {
         run(List.of("tar", "-xzf", archives[0].getAbsolutePath(), "--strip-components=1"), "");
 
         String script = directory.resolve("tidemark").toString();
-        try (ServerProcess server =
-                ServerProcess.run(script, "local", "--in-memory", "--port", "0", "--kafka-port", "0")) {
+        String kafkaPort = Integer.toString(ServerProcess.freePort());
+        try (ServerProcess server = ServerProcess.run(
+                script,
+                "local",
+                "--in-memory",
+                "--port",
+                "0",
+                "--kafka-port",
+                kafkaPort,
+                "--host",
+                "0.0.0.0",
+                "--advertise",
+                "localhost:" + kafkaPort)) {
             RawHttpClient http = new RawHttpClient(server.url());
             assertThat(http.send("GET / HTTP/1.0\r\n\r\n").text()).contains("<title>Tidemark</title>");
             assertThat(http.send("GET /v3/clusters/local/topics HTTP/1.0\r\n\r\n")
                             .status())
                     .hasValue(200);
-            assertThat(server.errors()).isEmpty();
+            assertThat(server.errors()).hasLineCount(1).contains("there are no logins");
         }
     }
 
