@@ -167,6 +167,13 @@ public final class TopicAdmin {
         return page;
     }
 
+    /** Returns all topics, in the same order as {@link #list}. */
+    public List<Topic> all() {
+        List<Topic> all = store.all();
+        all.forEach(byIdFinder::add);
+        return all;
+    }
+
     /**
      * Changes the configs of a topic. Applies all changes or none. Only the final configs must be valid, not the
      * configs after each single change.

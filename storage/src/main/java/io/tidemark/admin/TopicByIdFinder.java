@@ -71,12 +71,7 @@ final class TopicByIdFinder {
         if (now.isBefore(lastList.plus(LIST_INTERVAL)) && !now.isBefore(lastList)) {
             return;
         }
-        Optional<String> after = Optional.empty();
-        do {
-            TopicListPage page = store.page(after);
-            page.topics().forEach(this::add);
-            after = page.next();
-        } while (after.isPresent());
+        store.all().forEach(this::add);
         lastList = now;
     }
 }

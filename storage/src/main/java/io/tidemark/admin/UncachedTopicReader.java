@@ -4,6 +4,7 @@ import io.tidemark.layout.TopicItem;
 import io.tidemark.partition.ParallelCalls;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemQueryResult;
 import io.tidemark.store.ItemRangeQuery;
@@ -11,6 +12,7 @@ import io.tidemark.store.ItemStore;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -63,11 +65,20 @@ final class UncachedTopicReader {
 
     TopicListPage page(Optional<String> after) {
         ItemQueryResult page = items.query(TopicItem.range(after, PAGE_SIZE));
-        List<Topic> topics = page.entries().stream()
+        return new TopicListPage(liveTopics(page.entries()), page.next().flatMap(ItemRangeQuery::after));
+    }
+
+    List<Topic> all() {
+        List<ItemQueryResult.Entry> entries = new ArrayList<>();
+        new ItemIterator(items, TopicItem.range(Optional.empty(), PAGE_SIZE)).forEachRemaining(entries::add);
+        return liveTopics(entries);
+    }
+
+    private static List<Topic> liveTopics(List<ItemQueryResult.Entry> entries) {
+        return entries.stream()
                 .map(entry -> TopicItem.decode(entry.key(), entry.item()).topic())
                 .filter(topic -> !topic.deleting())
                 .toList();
-        return new TopicListPage(topics, page.next().flatMap(ItemRangeQuery::after));
     }
 
     /**

@@ -32,7 +32,7 @@ public final class DescribeLogDirsApi {
 
     public AbstractResponse answer(DescribeLogDirsRequest request) {
         DescribeLogDirsResult directory = new DescribeLogDirsResult().setLogDir(DIRECTORY);
-        for (Topic topic : MetadataApi.all(tidemark.topics())) {
+        for (Topic topic : tidemark.topics().all()) {
             List<TopicPartition> partitions = IntStream.range(0, topic.partitionCount())
                     .filter(partition -> isWanted(request, topic, partition))
                     .mapToObj(partition -> new TopicPartition(topic.name(), partition))

@@ -71,9 +71,7 @@ public final class DescribeTopicPartitionsApi {
      */
     private List<String> names(List<TopicRequest> asked, String first) {
         List<String> names = asked.isEmpty()
-                ? MetadataApi.all(topics).stream()
-                        .map(topic -> topic.name().value())
-                        .toList()
+                ? topics.all().stream().map(topic -> topic.name().value()).toList()
                 : asked.stream().map(TopicRequest::name).toList();
         return names.stream()
                 .filter(name -> name.compareTo(first) >= 0)

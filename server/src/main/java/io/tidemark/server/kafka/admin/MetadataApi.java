@@ -2,14 +2,12 @@ package io.tidemark.server.kafka.admin;
 
 import io.tidemark.admin.NewTopic;
 import io.tidemark.admin.TopicAdmin;
-import io.tidemark.admin.TopicListPage;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.records.TopicResolver;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,25 +39,13 @@ public final class MetadataApi {
                 .setControllerId(servers.controllerId());
         servers.all().forEach(broker -> response.brokers().add(broker.metadata()));
         if (request.isAllTopics()) {
-            all(topics).forEach(topic -> response.topics().add(metadata(topic)));
+            topics.all().forEach(topic -> response.topics().add(metadata(topic)));
         } else {
             for (MetadataRequestTopic asked : request.data().topics()) {
                 response.topics().add(answer(request, asked));
             }
         }
         return new MetadataResponse(response, request.version());
-    }
-
-    /** Returns all topics, ordered by name. */
-    static List<Topic> all(TopicAdmin topics) {
-        List<Topic> all = new ArrayList<>();
-        Optional<String> after = Optional.empty();
-        do {
-            TopicListPage page = topics.list(after);
-            all.addAll(page.topics());
-            after = page.next();
-        } while (after.isPresent());
-        return all;
     }
 
     private MetadataResponseTopic answer(MetadataRequest request, MetadataRequestTopic asked) {

@@ -1,7 +1,6 @@
 package io.tidemark.server.kafka.group;
 
 import io.tidemark.admin.TopicAdmin;
-import io.tidemark.admin.TopicListPage;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.records.TopicResolver;
@@ -93,12 +92,7 @@ final class CoordinatorTopicUpdater {
 
     private Map<TopicId, Topic> all() {
         Map<TopicId, Topic> all = new HashMap<>();
-        Optional<String> after = Optional.empty();
-        do {
-            TopicListPage page = topics.list(after);
-            page.topics().forEach(topic -> all.put(topic.id(), topic));
-            after = page.next();
-        } while (after.isPresent());
+        topics.all().forEach(topic -> all.put(topic.id(), topic));
         return all;
     }
 
