@@ -141,15 +141,15 @@ public final class Tidemark {
     }
 
     /**
-     * Puts batches into the queues of their partitions, behind those of earlier calls. Appends nothing yet. So a client
-     * can send several requests without waiting for answers.
+     * Queues batches for their partitions, in the order of the calls, but does not append them yet. This keeps the
+     * batches in order if a client has several requests in flight.
      *
      * @param requests requests in the order in which they arrived. Their batches are stored in one object, and can be
      *     committed together.
      * @param source the source of the requests, such as a connection. The batches of a source are appended in the order
      *     of the calls.
-     * @return a function that appends the batches, and returns the answers of each request. It must be called, because
-     *     later batches wait for these.
+     * @return a function that appends the batches, and returns the answers of each request. The caller must run it,
+     *     because the queued batches block later ones.
      */
     public Supplier<List<List<ResultOrError<BatchAppendResult>>>> beginProduce(
             List<ProduceRequest> requests, Object source) {
@@ -204,8 +204,8 @@ public final class Tidemark {
 
     /**
      * Returns the length of the longest tail that this process has seen since the last call of this method. The tail of
-     * a partition is the list of its newest batches. Sealing moves this list into a page. If the returned values grow,
-     * sealing is too slow. If the process handles several requests at once, the value can come from any of them.
+     * a partition is the list of its newest batches. Sealing moves this list into a separate item, so growing values
+     * mean that sealing is too slow. The value covers all requests of this process.
      */
     public int takeSealLag() {
         return tails.takeLongestTail();

@@ -280,8 +280,8 @@ final class RequestCostTest {
     }
 
     /**
-     * Makes each store call take simulated time: about 20 ms to write an object, and 4 ms for all other calls. So other
-     * producers append while one producer seals the tail.
+     * Makes each store call take simulated time: about 20 ms to write an object, and 4 ms for all other calls. The
+     * delay lets other producers append while one producer seals the tail.
      */
     private static final class SlowStores implements StoreInterceptor {
         private static final long HALF_CALL_MICROS = 2_000;

@@ -14,9 +14,8 @@ import java.util.SplittableRandom;
  * Prints how many store requests and bytes a maintenance run, a lookup and a fetch need. These numbers are the same on
  * every machine.
  *
- * <p>If the argument is a new directory, prints how much heap memory a merge needs instead. The log is then stored in
- * that directory and needs no heap. Use a small {@code -Xmx}: with a large heap, the result also includes garbage that
- * Java has not collected yet.
+ * <p>To measure the heap usage of a merge instead, pass a new directory as argument. The log is stored there, so that
+ * its data uses no heap. Use a small {@code -Xmx}: with a large heap, the result includes uncollected garbage.
  */
 public final class MaintenanceCostReport {
     private static final Duration DAY_AND_HOUR = Duration.ofHours(25);

@@ -100,8 +100,8 @@ public final class FetchHandler implements RequestHandler<APIGatewayV2HTTPEvent,
     }
 
     /**
-     * Returns the offset at which the fetch begins. If the client asks for records after a time, and there are none,
-     * this is the end of the log.
+     * Returns the offset at which the fetch begins. Returns the end of the log if the client's start time is later than
+     * all records.
      */
     private long startOffset(ApiRequest request, IsolationLevel isolation) {
         QueryParameters query = request.query();

@@ -23,9 +23,8 @@ import java.util.stream.Stream;
  *
  * @param handler the name of the handler that this process runs
  * @param clusterId the id of the cluster in URLs
- * @param commitMargin time before Lambda's timeout in which no new commit may start, because one commit can take this
- *     long
- * @param maintenanceMargin time before Lambda's timeout in which a maintenance run starts no new step
+ * @param commitMargin time reserved for one commit; no commit starts if less time is left until Lambda's timeout
+ * @param maintenanceMargin no maintenance step starts if less than this time is left until Lambda's timeout
  * @param metrics the formatter for metrics; absent if no metrics are sent
  */
 record FunctionSettings(

@@ -26,7 +26,7 @@ import java.util.regex.Pattern;
  *
  * @param clusterId the id of the cluster in URLs: 1 to 64 letters, digits, '-' or '_'
  * @param clock gives the current time, which becomes the timestamp of records without a timestamp
- * @param maintenanceMargin time before Lambda's timeout in which a maintenance run starts no new step
+ * @param maintenanceMargin no maintenance step starts if less than this time is left until Lambda's timeout
  * @param delivery how this process calls the Lambda functions of subscriptions
  */
 public record HandlerDependencies(
@@ -49,10 +49,7 @@ public record HandlerDependencies(
         }
     }
 
-    /**
-     * Creates dependencies that send no metrics. They use the default times before Lambda's timeout at which commits
-     * and maintenance stop.
-     */
+    /** Creates dependencies without metrics, and with the default safety margins before Lambda's timeout. */
     public HandlerDependencies(Tidemark tidemark, String clusterId, Clock clock) {
         this(
                 tidemark,

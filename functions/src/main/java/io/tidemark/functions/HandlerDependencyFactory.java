@@ -45,8 +45,8 @@ final class HandlerDependencyFactory {
     private Optional<SnapStartHooks> snapStartHooks = Optional.empty();
 
     /**
-     * Registers the SnapStart hooks when the process starts. Because of the parameter {@code service}, Quarkus also
-     * reads all settings now. So a wrong setting is reported at the start, not at the first request.
+     * Registers the SnapStart hooks at startup. The unused parameter {@code service} forces Quarkus to create the
+     * dependencies now. An invalid setting therefore fails at startup, not at the first request.
      */
     void start(@Observes StartupEvent event, HandlerDependencies service) {
         snapStartHooks.ifPresent(Core.getGlobalContext()::register);

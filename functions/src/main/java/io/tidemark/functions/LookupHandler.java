@@ -31,8 +31,8 @@ public final class LookupHandler implements RequestHandler<APIGatewayV2HTTPEvent
     private static final String AT_TIMESTAMP = "timestamp";
 
     /**
-     * Values of the query parameter {@code offset_type}, each with its number in Kafka's ListOffsets request. Kafka has
-     * no number for {@link #BOTH} and {@link #AT_TIMESTAMP}, so their 0 has no meaning.
+     * Maps each value of the query parameter {@code offset_type} to its special timestamp in Kafka's ListOffsets
+     * request. {@link #BOTH} and {@link #AT_TIMESTAMP} have no special timestamp; their 0 is a placeholder.
      */
     private static final Map<String, Long> TYPES = Map.of(
             BOTH,

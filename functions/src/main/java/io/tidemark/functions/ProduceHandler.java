@@ -93,8 +93,8 @@ public final class ProduceHandler implements RequestHandler<APIGatewayV2HTTPEven
     }
 
     /**
-     * Returns an error for the whole request if the client should send the request again. This is the case if a record
-     * failed for a temporary reason, and a retry would store no record twice.
+     * Returns a 503 error if the client should retry the whole request; otherwise empty. The client should retry if a
+     * record failed with a temporary error, and the retry cannot create duplicates.
      */
     private static Optional<HttpError> errorForRetry(
             List<ResultOrError<RecordAppendResult>> answers, boolean isIdempotent) {

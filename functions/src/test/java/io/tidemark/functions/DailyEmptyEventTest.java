@@ -70,7 +70,7 @@ class DailyEmptyEventTest {
         assertThat(metricLines).isEmpty();
     }
 
-    /** Maintenance runs every minute. So its requests are a large part of the costs of a log without traffic. */
+    /** Maintenance runs every minute, so its store requests are a large part of what an idle log costs. */
     @Test
     void maintenanceWithoutWorkCostsSixteenReadUnitsAndNothingElse() {
         MaintenanceHandler maintenance = new MaintenanceHandler(service);

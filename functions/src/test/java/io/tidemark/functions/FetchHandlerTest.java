@@ -291,7 +291,7 @@ class FetchHandlerTest {
     }
 
     @Test
-    void binaryBodyLimitEqualsPayloadLimitAfterBase64Encoding() {
+    void largestBinaryBodyInBase64ExactlyFitsThePayloadLimit() {
         assertThat((HttpLimits.MAX_BINARY_BYTES + 2L) / 3 * 4).isEqualTo(HttpLimits.MAX_CARRIED_BYTES);
     }
 

@@ -84,7 +84,7 @@ class FunctionSettingsTest {
     }
 
     @Test
-    void connectTimeoutIsNeverLongerThanTheAttemptTimeout() {
+    void shortStoreAttemptTimeoutLowersTheConnectTimeout() {
         assertThat(((StoreLocation.Aws) FunctionSettings.of(with("TIDEMARK_STORE_ATTEMPT_MS", "100"))
                                 .stores())
                         .settings()
@@ -94,7 +94,7 @@ class FunctionSettingsTest {
     }
 
     @Test
-    void callTimeoutIsNeverShorterThanTheAttemptTimeout() {
+    void longStoreAttemptTimeoutRaisesTheTotalCallTimeout() {
         assertThat(((StoreLocation.Aws) FunctionSettings.of(with("TIDEMARK_STORE_ATTEMPT_MS", "20000"))
                                 .stores())
                         .settings()

@@ -137,7 +137,7 @@ class HttpApiTest {
     }
 
     @Test
-    void answerAfterAnUnexpectedExceptionContainsOnlyTheRequestId() {
+    void unexpectedExceptionReturns500WithRequestIdButNoDetails() {
         APIGatewayV2HTTPResponse response = failing(new IllegalStateException("secret"));
         assertThat(response.getStatusCode()).isEqualTo(500);
         assertThat(response.getBody())
@@ -187,7 +187,7 @@ class HttpApiTest {
     }
 
     @Test
-    void startFailsIfRouteHasNoHandler() {
+    void creatingDispatcherFailsIfARouteHasNoHandler() {
         assertThatThrownBy(() -> new HttpEventDispatcher(HttpLambdaFunction.FETCH, "test", INVOCATIONS, Map.of()))
                 .hasMessageContaining("fetchRecords");
     }

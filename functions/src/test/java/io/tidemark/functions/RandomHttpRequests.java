@@ -235,10 +235,7 @@ final class RandomHttpRequests {
         return pick(List.of("orders", "orders", "orders", "orders", "a.b", "a_b", "none", "clicks"));
     }
 
-    /**
-     * Returns the text with a random mistake, or unchanged. With 4 for {@code oneIn}, about one of 4 texts gets a
-     * mistake.
-     */
+    /** Returns the text with a random mistake (probability about 1 / {@code oneIn}), or else unchanged. */
     private String damage(String text, int oneIn) {
         if (!chance(oneIn) || text.isEmpty()) {
             return text;

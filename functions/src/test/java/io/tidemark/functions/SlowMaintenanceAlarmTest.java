@@ -28,8 +28,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that slow maintenance raises an alarm. If there is too much work, a run uses almost all of its time. This time
- * must be longer than the alarm's default threshold.
+ * Checks that an overloaded maintenance run lasts longer than the default threshold of the alarm for slow maintenance.
+ * Such a run stops only shortly before Lambda's timeout.
  */
 class SlowMaintenanceAlarmTest {
     private static final Path VARIABLES = Path.of("../infra/modules/tidemark/variables.tf");
@@ -41,7 +41,7 @@ class SlowMaintenanceAlarmTest {
     private static final int PARTITIONS = 1_000;
 
     @Test
-    void maintenanceWithTooMuchWorkExceedsTheAlarmThreshold() throws IOException {
+    void overloadedMaintenanceRunLastsLongerThanTheAlarmThreshold() throws IOException {
         PassingTime time = new PassingTime();
         Tidemark tidemark = tidemark(time);
         produce(tidemark);
@@ -86,9 +86,7 @@ class SlowMaintenanceAlarmTest {
                 new RuntimeEnvironment(clock, new Random(1), pause -> {}, Runnable::run));
     }
 
-    /**
-     * A clock that moves forward by {@code perReading} each time it is read. So a maintenance run seems to take long.
-     */
+    /** A clock that advances by {@code perReading} each time it is read, to simulate a slow maintenance run. */
     private static final class PassingTime extends Clock {
         private Instant now = Instant.parse("2026-05-01T12:00:00Z");
         private Duration perReading = Duration.ZERO;

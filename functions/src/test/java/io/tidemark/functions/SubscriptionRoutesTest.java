@@ -47,7 +47,7 @@ class SubscriptionRoutesTest {
     }
 
     @Test
-    void subscriptionCanBePausedMovedResumedAndDeleted() {
+    void subscriptionSupportsPauseSeekResumeRedriveAndDelete() {
         put("");
 
         assertThat(api.post(SUBSCRIPTION + ":pause", "").json().path("state").asText())
@@ -101,7 +101,7 @@ class SubscriptionRoutesTest {
     }
 
     @Test
-    void putWithAFunctionThatIsNotAllowedIsRejectedWithAHint() {
+    void subscriptionToDisallowedFunctionIsRejectedWithAHint() {
         HttpAnswer answer = api.send(
                 "PUT",
                 SUBSCRIPTION,

@@ -39,8 +39,7 @@ public final class LocalServer implements AutoCloseable {
     private static final Duration STORE_CALL_GRACE = Duration.ofSeconds(2);
 
     /**
-     * Maximum number of calls with large bodies at the same time. The heap in the start script is large enough for
-     * them.
+     * Maximum number of concurrent calls with large bodies. The start script sets a heap size that fits this number.
      */
     private static final int MAX_LARGE_CALLS = 8;
 

@@ -7,7 +7,7 @@ import java.util.logging.Logger;
 final class LoggingSetup {
     private static final Logger ROOT = Logger.getLogger("");
 
-    /** Keeps the logger from being garbage-collected. Java would create a new logger, without the log level. */
+    /** Strong reference to the logger. If the logger were garbage-collected, its log level would be lost. */
     private static final Logger OURS = Logger.getLogger("io.tidemark");
 
     private LoggingSetup() {}

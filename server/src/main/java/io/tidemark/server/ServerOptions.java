@@ -184,8 +184,8 @@ record ServerOptions(
     }
 
     /**
-     * Returns the settings for Kafka clients. If the data is on AWS, a request for an unknown topic does not create the
-     * topic. Otherwise, a misspelled name would add a topic to the shared data of a team.
+     * Returns the settings for Kafka clients. Automatic topic creation is off if the data is on AWS, so that a
+     * misspelled name cannot add a topic to a shared deployment.
      */
     BrokerSettings brokerSettings() {
         boolean isAlone = location instanceof DataLocation.Directory || location instanceof DataLocation.Memory;
@@ -205,8 +205,8 @@ record ServerOptions(
     }
 
     /**
-     * Returns the settings for maintenance. In a data directory, unused data is deleted sooner, because no other
-     * process can still read it.
+     * Returns the settings for maintenance. With a local directory or in-memory stores, unused data is deleted sooner
+     * than on AWS, because no other process can be reading it.
      */
     MaintenanceSettings maintenanceSettings() {
         boolean isLocal = location instanceof DataLocation.Directory || location instanceof DataLocation.Memory;

@@ -81,8 +81,8 @@ class KafkaComparisonsOverNetworkIT {
     }
 
     /**
-     * The reads use the network. The transactions are written directly, because they use the producer ids of the
-     * broker, which the server would reject. {@link RandomTransactions} also writes over the network.
+     * Reads over the network, but writes the transactions with method calls. The transactions use the Kafka broker's
+     * producer ids, which the server would reject. {@link RandomTransactions} covers writes over the network.
      */
     @Nested
     class TransactionReads extends TransactionReadsMatchKafkaIT {

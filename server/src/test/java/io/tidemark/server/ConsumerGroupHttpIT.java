@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** Reads consumer groups over HTTP, and moves their offsets. */
 final class ConsumerGroupHttpIT {
     @Test
-    void offsetResetMovesAGroupToATimeAndUpdatesItsLag() throws Exception {
+    void resettingGroupOffsetsToTimestampUpdatesLag() throws Exception {
         ServerOptions options =
                 ServerOptions.DEFAULT.withPort(0).withKafkaPort(0).withLocation(new DataLocation.Memory());
         try (LocalServer server = LocalServer.start(options)) {

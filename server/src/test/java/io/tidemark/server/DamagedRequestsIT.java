@@ -130,7 +130,7 @@ class DamagedRequestsIT {
         assertStillServes();
     }
 
-    /** Sends several requests at once to save time, because the server waits for the rest of incomplete requests. */
+    /** Sends the requests in parallel to save time: each truncated request makes the server wait for more bytes. */
     private static List<RawHttpClient.Answer> sendAll(List<String> requests) throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(PARALLEL);
         try {
@@ -147,8 +147,8 @@ class DamagedRequestsIT {
     }
 
     /**
-     * Returns whether the status is 500 or higher, which is never correct here. The only exception is 501 for an
-     * unknown protocol or transfer encoding.
+     * Returns whether the status is 500 or higher. Ignores 501, which is the correct status for an unknown protocol or
+     * transfer encoding.
      */
     private static boolean isServersError(RawHttpClient.Answer answer) {
         int status = answer.status().orElse(0);

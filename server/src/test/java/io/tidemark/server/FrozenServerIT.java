@@ -17,8 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Two server processes share a table and a bucket. The one that coordinates a group is frozen, and continues after the
- * other one has taken over the group. With {@code -Dtidemark.endurance=true}, this happens more often and takes longer.
+ * Tests two server processes that share a table and a bucket. Freezes the coordinator of a group, and resumes it after
+ * the other server has taken over. {@code -Dtidemark.endurance=true} runs more and longer freezes.
  */
 @NeedsAws
 final class FrozenServerIT {
@@ -33,8 +33,8 @@ final class FrozenServerIT {
         int firstPort = ServerProcess.freePort();
         int secondPort = ServerProcess.freePort();
         String addresses = "127.0.0.1:" + firstPort + ",127.0.0.1:" + secondPort;
-        // The emulator has one thread. It never waits for a frozen server, because the proxy sends it only complete
-        // requests and reads its whole answers.
+        // The proxy buffers whole requests and answers, so that a frozen server cannot block the single thread of the
+        // AWS emulator.
         try (FaultProxy proxy = new FaultProxy(stores.endpoint().orElseThrow());
                 ServerProcess first = start(stores, proxy, firstPort);
                 ServerProcess second = start(stores, proxy, secondPort);

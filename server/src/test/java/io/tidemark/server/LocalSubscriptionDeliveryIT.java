@@ -29,7 +29,7 @@ class LocalSubscriptionDeliveryIT {
     private static final ObjectMapper MAPPER = new ObjectMapper();
     private static final int HANGING = 10;
 
-    /** Number of appends whose delivery is measured. CI uses few, because other work on the machine slows them down. */
+    /** Number of appends whose delivery latency is measured. The default is low, because CI machines are busy. */
     private static final int MEASURED = Integer.getInteger("tidemark.deliveries", 50);
 
     private final List<Received> received = new CopyOnWriteArrayList<>();
@@ -74,7 +74,7 @@ class LocalSubscriptionDeliveryIT {
                         new String(
                                 Base64.getDecoder().decode(record.path("value").textValue()), StandardCharsets.UTF_8),
                         now))));
-        // Sends an answer without a body, because Java's server would send a body only about 40 ms after the headers.
+        // Send no body, because the JDK's HTTP server would delay the body by about 40 ms.
         exchange.sendResponseHeaders(200, -1);
         exchange.close();
     }

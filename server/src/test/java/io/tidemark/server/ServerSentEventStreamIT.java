@@ -16,7 +16,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Tests what only the server can do: event streams, access for web pages of other sites, and metrics. */
+/** Tests features that only the server has: server-sent events, CORS, and metrics. */
 class ServerSentEventStreamIT {
     private static final String ORIGIN = "https://example.com";
     private static final String EVENTS = "text/event-stream";

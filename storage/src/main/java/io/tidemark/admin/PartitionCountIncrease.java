@@ -105,9 +105,9 @@ final class PartitionCountIncrease {
     }
 
     /**
-     * Writes the empty head of a new partition. A head rejects batches that were uploaded before a certain time, its
-     * floor. If a crashed request has already written the head, only raises the floor. This is needed because the
-     * orphan sweep does not update heads above the partition count.
+     * Writes the empty head of a new partition. The partition rejects batches uploaded before {@code floorMs}. If a
+     * crashed request has left a head, only raises its floor to {@code floorMs}. The old floor may be stale, because
+     * the orphan sweep skips heads above the partition count.
      */
     private void putHead(PartitionId partition, long floorMs) {
         ItemKey key = PartitionHead.key(partition);
@@ -132,8 +132,7 @@ final class PartitionCountIncrease {
             for (int i = current.partitionCount(); i < grown.partitionCount(); i++) {
                 subscriptions.createCursor(subscription, grown.partition(i), () -> 0);
                 if (!subscription.paused()) {
-                    // if an earlier try has created the cursor while the subscription was paused, the cursor is still
-                    // paused
+                    // an earlier try may have created a paused cursor before the subscription was resumed
                     subscriptions.resume(subscription, grown.partition(i));
                 }
                 subscriptions.wake(grown.partition(i));

@@ -188,7 +188,7 @@ public final class TopicAdmin {
     }
 
     /**
-     * Applies changes that depend on the current configs, such as a new element of a list.
+     * Applies config changes that depend on the current values, such as appending an element to a list config.
      *
      * @param changes computes the changes. It is called again if another request changes the topic first.
      */

@@ -13,8 +13,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Finds topics by id. The store has no index for this, so this class remembers the names of the ids that it has seen.
- * If it does not know an id, it reads the list of all topics. Thread-safe.
+ * Finds topics by id. The store has no index by id, so this class caches the topic name of each id. On a cache miss, it
+ * reads the list of all topics. Thread-safe.
  */
 final class TopicByIdFinder {
     /**

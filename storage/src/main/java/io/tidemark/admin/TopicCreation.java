@@ -129,9 +129,8 @@ final class TopicCreation {
     /**
      * Writes the topic item if the name is free. If the name is taken, returns the existing topic.
      *
-     * <p>If the reply of the store is lost, reads the item to find out whether it was written. A second write would be
-     * dangerous: another request may have deleted the new topic and its heads in the meantime. Then the second write
-     * would create a topic without heads.
+     * <p>If the reply of the store is lost, reads the item to find out whether it was written. Does not retry the
+     * write: if another request has deleted the new topic meanwhile, a retry would recreate it without heads.
      */
     private Optional<Topic> putIfAbsent(Topic topic) {
         ItemKey key = TopicItem.key(topic.name());
@@ -158,8 +157,8 @@ final class TopicCreation {
     }
 
     /**
-     * Deletes the cleanup request (purge entry) that was stored in case the creation crashes. A failure is ignored:
-     * maintenance sees that the topic exists, and deletes only the request.
+     * Deletes the purge entry, which asks maintenance to clean up after a crashed topic creation. Ignores failures:
+     * maintenance sees that the topic exists, and deletes only the purge entry.
      */
     private void removePurgeEntry(TopicPurgeEntry entry) {
         try {

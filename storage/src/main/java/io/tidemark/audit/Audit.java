@@ -35,8 +35,8 @@ import java.util.stream.Stream;
  */
 public final class Audit {
     /**
-     * Maximum number of times that an audit checks one partition. If data was moved or deleted during a check, a
-     * problem that it has found may be a false alarm. Then the check is repeated.
+     * Maximum number of times that an audit checks one partition. A check that finds problems is retried if data was
+     * moved or deleted meanwhile, because the problems may be false alarms.
      */
     static final int MAX_TRIES = 12;
 
@@ -128,8 +128,8 @@ public final class Audit {
     }
 
     /**
-     * Checks a partition. If data was moved or deleted during the check, a problem may be a false alarm. Then checks
-     * the partition again, up to {@link #MAX_TRIES} times.
+     * Checks a partition, up to {@link #MAX_TRIES} times. Retries if the problems found may be false alarms, because
+     * data was moved or deleted during the check.
      */
     private void checkPartition(Topic topic, PartitionId partition, boolean deep, AuditReportBuilder findings) {
         for (int tries = 1; ; tries++) {

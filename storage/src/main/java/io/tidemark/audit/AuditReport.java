@@ -10,7 +10,8 @@ import java.util.List;
  * @param partitions number of checked partitions
  * @param batches number of checked batches. In a segment, a whole block counts as one batch.
  * @param indexEntries number of checked entries of the time index
- * @param orphanObjects number of objects that no item refers to. This is normal, because sweeps delete them later.
+ * @param orphanObjects number of objects that no item refers to. Such objects are not errors: maintenance deletes them
+ *     later.
  * @param orphanBytes total size of the objects that no item refers to
  */
 public record AuditReport(

@@ -54,8 +54,8 @@ public enum AuditRule {
             "Stop these consumers for the partition, keep copies of its head and of its A# items, report the problem,"
                     + " and restore the table to a time before it."),
     /**
-     * A time-index entry says that a range of batches has no timestamp above a certain value. This must be true,
-     * because lookups by timestamp skip these batches.
+     * No batch has a timestamp above the maximum in the time index entry that covers the batch. Lookups by timestamp
+     * rely on this maximum to skip batches.
      */
     INDEX_IS_CORRECT(
             "A time-index entry lets lookups skip a batch that may match: they may return wrong offsets.",

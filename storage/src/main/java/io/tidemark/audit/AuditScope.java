@@ -8,8 +8,9 @@ import java.util.Set;
  * Says which data an audit checks, and how thoroughly.
  *
  * @param deep if true, reads and checks every batch; if false, only checks that the objects of the batches exist
- * @param maxOrphanAge an orphan is an object that no item refers to. Orphans above this age are reported, if no sweep
- *     has started during this time. For segment objects, the limit is one day longer.
+ * @param maxOrphanAge age limit for orphans, which are objects that no item refers to. The audit reports older orphans,
+ *     unless a sweep has started within the last {@code maxOrphanAge}. For segment objects, the limit is one day
+ *     longer.
  * @param topics the topics to check; if empty, all stored data is checked
  */
 public record AuditScope(boolean deep, Duration maxOrphanAge, Set<TopicName> topics) {

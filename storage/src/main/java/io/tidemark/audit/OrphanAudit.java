@@ -88,8 +88,8 @@ final class OrphanAudit {
     }
 
     /**
-     * Returns whether the next sweep is late. Only then does the audit report old orphans. Returns true if no sweep has
-     * started recently, or if the start time of the last sweep cannot be read.
+     * Returns true if no sweep has started recently, or if the start time of the last sweep cannot be read. The audit
+     * reports old orphans only in these cases.
      */
     private boolean isSweepLate() {
         try {

@@ -169,8 +169,8 @@ record PartitionAudit(
     }
 
     /**
-     * Returns whether the page is a copy of the tail. Both must begin with the same batches. One of them may have more
-     * batches at its end, because they were read at different times.
+     * Returns whether the page is a copy of the tail. The page and the tail must begin with the same batches. Either
+     * may have extra batches at its end, because they were read at different times.
      */
     private boolean matchesTail(BatchReferencePage page) {
         List<BatchReference> tail = partition.head().tail();
@@ -183,8 +183,8 @@ record PartitionAudit(
     }
 
     /**
-     * Checks that the saved progress of an unfinished compaction can be read. If not, maintenance cannot compact the
-     * partition any more.
+     * Checks that the saved progress of an unfinished compaction can be read. An unreadable cursor blocks all further
+     * compaction of the partition.
      */
     private void checkCompactionCursor() {
         ItemKey key = CompactionCursor.key(partition.id());

@@ -127,8 +127,8 @@ record SegmentAudit(
     }
 
     /**
-     * Summary of the batches that the audit has read from a block. The segment's item must say the same about the
-     * block.
+     * Summary of the batches that the audit has read from a block. The audit compares it with the block's metadata in
+     * the segment item.
      *
      * @param hasGaps whether offsets are missing between the batches
      */

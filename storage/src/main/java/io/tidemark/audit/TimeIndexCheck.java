@@ -25,8 +25,8 @@ final class TimeIndexCheck {
 
     private final List<TimeIndexEntry> byOffset;
     /**
-     * For each index in {@link #byOffset}, the lowest {@code previousMaxMs} of the entries from there to the end. If no
-     * timestamp of a batch is above this value, the check of this batch can skip all these entries.
+     * Element {@code i} is the minimum {@code previousMaxMs} of the entries in {@link #byOffset} from index {@code i}
+     * on. A batch can contradict one of these entries only if it has a timestamp above this minimum.
      */
     private final long[] lowestPreviousMax;
 
@@ -71,8 +71,8 @@ final class TimeIndexCheck {
      * Reports time-index entries that are wrong, because a batch has a larger timestamp than they allow. Checks one
      * batch, or a whole block of a segment.
      *
-     * <p>For a block, ignores the entries whose offset is inside the block. They are only about the batches before this
-     * offset, but the largest timestamp may come after it.
+     * <p>For a block, ignores the entries whose offset is inside the block. Such an entry covers only the batches
+     * before its offset, but the block's largest timestamp may be in a later batch.
      *
      * @param firstOffset base offset of the first batch
      * @param lastOffset base offset of the last batch; may also be a higher offset in the same block

@@ -95,8 +95,8 @@ final class TransactionCheck {
     }
 
     /**
-     * Checks the offsets of one aborted transaction. It must not begin below the last stable offset of an earlier
-     * abort, because all transactions below that offset had already ended.
+     * Checks the offsets of one aborted transaction. Its first offset must be at least {@code stableOffset}, because
+     * all transactions that began below {@code stableOffset} ended earlier.
      *
      * @param stableOffset highest last stable offset that was stored with an earlier abort
      */

@@ -30,8 +30,8 @@ import java.util.stream.IntStream;
 
 /**
  * Writes to the partitions of internal topics. Each of these partitions has one leader at a time. Appends of former
- * leaders are rejected, even if they do not know yet that they were replaced. Transaction markers can be written
- * without being the leader.
+ * leaders are rejected, even if they do not know yet that they were replaced. Any process may write transaction
+ * markers, not only the leader.
  *
  * <p>Thread-safe.
  */

@@ -61,7 +61,7 @@ public final class ServerRegistry {
         throw new IllegalStateException("other servers start all the time, so this one gets no node id");
     }
 
-    /** Stores that this server is still alive. Returns false if another process has started at the same address. */
+    /** Stores a heartbeat of the server. Returns false if another process has started at the same address. */
     public boolean beat(ServerItem server) {
         return items.update(ServerItem.key(server.nodeId()), server.beat()) instanceof ConditionalWriteResult.Applied;
     }

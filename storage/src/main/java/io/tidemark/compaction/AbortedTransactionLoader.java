@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Loads the aborted transactions whose records a compaction pass must remove. Skips transactions that ended earlier,
- * because earlier passes have already removed their records. Used by one thread.
+ * Loads the aborted transactions whose records a compaction pass must remove. Skips transactions that ended in the
+ * compacted part of the log, because earlier passes have already removed their records. Used by one thread.
  */
 final class AbortedTransactionLoader {
     /**
@@ -28,10 +28,7 @@ final class AbortedTransactionLoader {
     private final boolean isEmpty;
     private final long end;
 
-    /**
-     * Loads the aborted transactions that have records between the first offset that is not compacted yet and
-     * {@code end}.
-     */
+    /** Loads the aborted transactions that have uncompacted records below the offset {@code end}. */
     AbortedTransactionLoader(ItemStore items, CompactionInput task, long end) {
         this.items = items;
         this.partition = task.partition();
@@ -63,8 +60,8 @@ final class AbortedTransactionLoader {
     }
 
     /**
-     * Returns the offset at which the compaction pass must end. Not all aborted transactions after this offset are
-     * loaded, so the pass would not recognize their records.
+     * Returns the offset at which the compaction pass must end. Records after this offset may belong to aborted
+     * transactions that were not loaded.
      */
     long end() {
         return end;

@@ -19,12 +19,12 @@ public sealed interface CompactionOutcome {
      *
      * @param head the head of the partition after the pass
      * @param more whether some segments are still not compacted. Either the pass had no time or memory for them, or
-     *     {@code min.compaction.lag.ms} still protects them.
+     *     {@code min.compaction.lag.ms} has not passed for them yet.
      */
     record Passed(PartitionHead head, boolean more) implements CompactionOutcome {}
 
     /**
-     * The time of the maintenance run was over before the compaction pass was complete. The next run continues the
+     * The maintenance run reached its time limit during the compaction pass. The next maintenance run continues the
      * pass.
      */
     record Unfinished() implements CompactionOutcome {}

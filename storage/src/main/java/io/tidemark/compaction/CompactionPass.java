@@ -108,9 +108,8 @@ final class CompactionPass {
     }
 
     /**
-     * Removes outdated records from the segments, by writing the affected segments again. If the time of the
-     * maintenance run is over, saves the progress for the next run. Always handles at least one segment, so that every
-     * run makes progress.
+     * Rewrites the segments that contain outdated records. At the time limit, saves the progress for the next
+     * maintenance run. Always handles at least one segment, so that every maintenance run makes progress.
      */
     private void rewriteSegments(
             CompactionPassOffsets passOffsets, NewestOffsetByKey keys, AbortedTransactionLoader aborted) {

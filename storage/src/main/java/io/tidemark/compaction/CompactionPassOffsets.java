@@ -42,8 +42,9 @@ record CompactionPassOffsets(long mapTo, long next, Set<Long> openProducers, boo
     }
 
     /**
-     * Returns when to stop reading keys, so that time remains to remove outdated records. A new pass reads keys for at
-     * most half of the time. A continued pass may use three quarters, because it must first read the same keys again.
+     * Returns the deadline for reading record keys, which leaves time to rewrite the segments. A new compaction pass
+     * gets half of the remaining time. A continued pass gets three quarters, because it must read the keys of the
+     * earlier maintenance run again.
      */
     Instant mapUntil(Instant now, Instant end) {
         Duration quarter = Duration.between(now, end).dividedBy(4);

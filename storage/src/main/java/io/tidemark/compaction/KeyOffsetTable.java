@@ -10,8 +10,8 @@ import java.security.NoSuchAlgorithmException;
  * Hash table that stores the newest offset of each record key in limited memory. Each slot has 24 bytes, and at least
  * one slot in ten stays empty. So 39,321 keys fit into one MiB. Used by one thread.
  *
- * <p>Instead of a key, the table stores 128 bits of the key's SHA-256 hash. No client can find two different keys with
- * the same 128 bits. So two keys are never confused.
+ * <p>Instead of a key, the table stores 128 bits of the key's SHA-256 hash. A collision is practically impossible, even
+ * if a client tries to cause one.
  */
 final class KeyOffsetTable {
     static final int NONE = -1;
@@ -93,7 +93,7 @@ final class KeyOffsetTable {
         long high = halves.getLong();
         long low = halves.getLong();
         int slot = Math.floorMod(high, slots) * LONGS_PER_SLOT;
-        // look at one slot after the other; this always ends, because at least 10 % of the slots are empty
+        // linear probing; the loop always ends, because at least 10 % of the slots are empty
         while (table[slot + 2] != 0 && (table[slot] != high || table[slot + 1] != low)) {
             slot = slot + LONGS_PER_SLOT == table.length ? 0 : slot + LONGS_PER_SLOT;
         }

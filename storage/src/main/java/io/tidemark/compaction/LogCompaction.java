@@ -106,9 +106,8 @@ public final class LogCompaction {
     }
 
     /**
-     * Finds out why a segment or its object is missing. If the log start has moved since the head was read, another
-     * process has deleted old data, which is normal. Otherwise the partition is damaged, and this method throws an
-     * exception.
+     * Handles a missing segment item or segment object. Returns {@code Overtaken} if the log start has moved since the
+     * head was read: another process has deleted old data. Otherwise throws, because the partition is damaged.
      */
     private CompactionOutcome overtakenOrDamaged(CompactionInput task, DataMovedException missing) {
         long logStart = task.head().offsets().low();

@@ -8,9 +8,8 @@ import io.tidemark.topic.PartitionId;
 import java.util.List;
 
 /**
- * Map with the newest offset of each record key, for the records that are not compacted yet. If the memory is full, the
- * map ends before the first record whose key does not fit. A later pass then compacts that record and those after it.
- * Used by one thread.
+ * Map with the newest offset of each record key, for the records that are not compacted yet. If the memory is full, no
+ * more records are added. A later compaction pass handles the remaining records. Used by one thread.
  */
 final class NewestOffsetByKey {
     private final KeyOffsetTable newestOffsets;
@@ -19,8 +18,8 @@ final class NewestOffsetByKey {
     private boolean isFull;
 
     /**
-     * Creates an empty map for the keys of the records from {@code from} to {@code end - 1}. The map may end earlier if
-     * {@code maxSizeBytes} is too small for these keys.
+     * Creates an empty map for the keys of the records from {@code from} to {@code end - 1}. The map covers a shorter
+     * offset range if {@code maxSizeBytes} is too small for these keys.
      */
     NewestOffsetByKey(long from, long end, int maxSizeBytes) {
         this.newestOffsets = new KeyOffsetTable(end - from, maxSizeBytes);
@@ -41,7 +40,10 @@ final class NewestOffsetByKey {
         return end;
     }
 
-    /** Makes the map end at this offset. Call this if there is no time to add the keys of later segments. */
+    /**
+     * Limits the map to the records below {@code offset}. Call this if there is no time to add the keys of later
+     * segments.
+     */
     void endAt(long offset) {
         end = Math.min(end, offset);
     }

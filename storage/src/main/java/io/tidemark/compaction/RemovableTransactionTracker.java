@@ -29,8 +29,8 @@ final class RemovableTransactionTracker {
     private final Set<Long> openProducers;
 
     /**
-     * @param openProducers ids of the producers whose transaction is open where the pass starts to read: it has earlier
-     *     batches, and its marker comes later
+     * @param openProducers ids of the producers whose transaction is open at the first offset that the compaction pass
+     *     reads
      */
     RemovableTransactionTracker(List<AbortedTransaction> known, Set<Long> openProducers) {
         this.openProducers = new HashSet<>(openProducers);

@@ -18,8 +18,8 @@ import java.util.stream.Stream;
  * @param to end of the range, exclusive; equal to {@code from} if there is nothing to compact
  * @param cleanSizeBytes size of the segments that are already compacted
  * @param dirtySizeBytes size of the segments in the range
- * @param blockedUntil when the first segment after the range may be compacted, if {@code min.compaction.lag.ms} still
- *     protects it; otherwise empty
+ * @param blockedUntil when {@code min.compaction.lag.ms} ends for the first segment after the range; empty if no
+ *     segment has to wait for it
  */
 record UncompactedRange(long from, long to, long cleanSizeBytes, long dirtySizeBytes, Optional<Instant> blockedUntil) {
     /**

@@ -28,8 +28,8 @@ public final class GroupCommit<Q, R> {
     private final Consumer<CompletableFuture<?>> waiter;
     private final Function<List<Q>, List<Supplier<R>>> commit;
 
-    // Use the next two fields only in code that is synchronized on the queue. Requests wait in the queue only while the
-    // maximum number of commits is running.
+    // The next two fields are guarded by synchronized (queue). A request is queued only if limits.parallel() commits
+    // are already running.
     private final Queue<Waiting<Q, R>> queue = new ArrayDeque<>();
     private int running;
 
@@ -64,8 +64,8 @@ public final class GroupCommit<Q, R> {
     /**
      * A request whose thread waits for its result.
      *
-     * @param signal completes with the result of the request. If it completes without a result, the thread must commit
-     *     the next group.
+     * @param signal completes with the result of the request. An empty value tells the waiting thread to commit the
+     *     next group itself.
      */
     private record Waiting<Q, R>(Q request, CompletableFuture<Optional<Supplier<R>>> signal) {}
 

@@ -118,7 +118,7 @@ final class DeadLetterTopics {
                     record.offset(), record.timestampMs(), record.key(), record.value(), withoutOurs(record.headers()));
             return new DeliveredRecord(source, offset, letter.timestampType(), first);
         } catch (IllegalArgumentException e) {
-            // a client has written this record into the topic, so it has no headers that say where it came from
+            // no headers describe the record's origin, so a client has written it directly to the dead-letter topic
             return letter;
         }
     }

@@ -13,14 +13,14 @@ import java.util.Optional;
  * @param source the partition that is reported to the function. For a dead letter that is sent again, this is the
  *     partition from which the record came originally.
  * @param sourceOffset the offset in {@code source}
- * @param record the record in the log that is being delivered
+ * @param record the record to deliver, with its offset in the topic that the subscription reads
  */
 public record DeliveredRecord(
         TopicPartition source, long sourceOffset, TimestampType timestampType, StoredRecord record) {
     /** Size of the JSON of a record without topic name, key, value and headers; rounded up. */
     private static final int FIELDS_BYTES = 250;
 
-    /** Headers are arrays of numbers in JSON. A byte needs up to five characters, such as {@code -128,}. */
+    /** Maximum JSON size of one byte of a header value. Each byte is an array element, such as {@code -128,}. */
     private static final int HEADER_BYTE_BYTES = 5;
 
     /** Longest JSON escape of a character in the name of a header, such as {@code \}{@code u0001}. */

@@ -24,14 +24,16 @@ final class DeliveryReminderStore {
     }
 
     /**
-     * Stores a reminder that restarts a delivery after one to two minutes, in case its start request is lost. The first
-     * request cannot arrive after that, because Lambda drops an asynchronous call after one minute.
+     * Stores a reminder that starts the delivery again after one to two minutes, in case the original start request is
+     * lost. By that time, the original request has expired: Lambda drops an asynchronous call after one minute.
      */
     void putForStart(SubscribedPartition partition, Instant now) {
         put(DeliveryReminder.notBefore(now.plus(DeliveryReminder.STEP), partition), now);
     }
 
-    /** Stores a reminder that is due at this time, or less than a minute later. */
+    /**
+     * Stores the reminder. Skips the write if this process has just stored the same reminder, and it is not due yet.
+     */
     void put(DeliveryReminder reminder, Instant now) {
         boolean isThere =
                 written.get(reminder.partition()).filter(reminder::equals).isPresent()

@@ -14,14 +14,14 @@ import java.util.Optional;
 /**
  * Decides how delivery continues after a call of the function. Does no I/O.
  *
- * <p>If the function fails, it gets half as many records in the next call, until the first bad record is alone. This
- * record is sent again after longer and longer pauses. At last it becomes a dead letter. If the subscription stores no
- * dead letters, or if too many records in a row became dead letters, delivery waits at the bad record.
+ * <p>If the function fails, it gets half as many records in the next call, until a call contains only the bad record.
+ * This record is retried with growing delays. After the last try, it becomes a dead letter. If the subscription stores
+ * no dead letters, or if too many records in a row became dead letters, delivery waits at the bad record.
  */
 record DeliveryRules(Subscription subscription) {
     /**
-     * If this number of records in a row became dead letters, delivery waits, because the function itself must be
-     * broken.
+     * Maximum number of consecutive dead letters. At this limit, the function itself is probably broken. So delivery
+     * keeps retrying the next failing record, and does not make it a dead letter.
      */
     static final int MAX_DEAD_IN_A_ROW = 10;
 
@@ -120,8 +120,9 @@ record DeliveryRules(Subscription subscription) {
     }
 
     /**
-     * Decides to store the record as a dead letter. If the subscription stores no dead letters, or if there were too
-     * many in a row, decides to wait at this record.
+     * Decides what happens to a record that has no tries left. Normally, it becomes a dead letter. Delivery waits at
+     * the record instead if dead letters are disabled, {@link #MAX_DEAD_IN_A_ROW} is reached, or the cursor is already
+     * WAITING.
      */
     private Decision givenUp(SubscriptionCursor cursor, DeliveredRecord record, int tries, String error, Instant now) {
         int inARow = cursor.attempts().deadInARow();

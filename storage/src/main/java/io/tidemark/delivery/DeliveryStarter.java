@@ -79,8 +79,8 @@ final class DeliveryStarter {
     }
 
     /**
-     * Handles all reminders that are due. If this fails for one reminder, it stays due, and the others are still
-     * handled.
+     * Handles all reminders that are due. A reminder that causes an error stays due, and does not block the other
+     * reminders.
      */
     void wakeDue(Consumer<SubscribedPartition> start) {
         Instant now = environment.clock().instant();
@@ -124,10 +124,7 @@ final class DeliveryStarter {
         return cursor.state() != State.PAUSED && cursor.next() < cursor.end(head);
     }
 
-    /**
-     * Returns the time before which no new run may start. This is the end of the current lease, or of the pause after a
-     * failure.
-     */
+    /** Returns the earliest time for a new delivery run: when both the lease and the retry delay have ended. */
     private static Instant busyUntil(SubscriptionCursor cursor) {
         Instant leaseEnd = leaseEnd(cursor);
         Instant notBefore = cursor.attempts().notBefore();

@@ -30,13 +30,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delivers the records of one partition to the function of a subscription. Several runs for the same partition are
- * safe, because only the run that has the lease calls the function. Thread-safe.
+ * Delivers the records of one partition to the function of a subscription. Concurrent delivery runs for the same
+ * partition are safe, because only the run that has the lease calls the function. Thread-safe.
  */
 final class PartitionDelivery {
     /**
-     * How long a lease is valid. This is longer than a function may run. So no other run can call the function before
-     * the current call has ended.
+     * Duration of a lease. It is longer than the time limit of the subscribed function, so the lease cannot expire
+     * during a call.
      */
     static final Duration LEASE = SubscriberInvoker.CALL_LIMIT.plusSeconds(30);
 
@@ -78,8 +78,8 @@ final class PartitionDelivery {
      * @param deadline after this time, the run does not call the function again
      */
     void run(SubscribedPartition id, SubscriberInvoker invoker, CommitDeadline deadline) {
-        // Read the cursor first. A subscription is stored before its cursors, so a cursor without a subscription is an
-        // orphan.
+        // Read the cursor before the subscription, because they are created in the opposite order. With this order, a
+        // missing subscription proves that the cursor is an orphan.
         Optional<SubscriptionCursor> cursor = subscriptions.cursor(id);
         if (cursor.isEmpty()) {
             return;
@@ -262,8 +262,8 @@ final class PartitionDelivery {
         }
 
         /**
-         * Stores the new cursor. Keeps the lease if more records can be delivered soon. If a longer pause is needed
-         * first, stores a reminder, so that a new run starts after the pause.
+         * Stores the new cursor. Keeps the lease if more records can be delivered soon. If the retry delay exceeds
+         * {@code MAX_PAUSE}, stores a reminder that starts a new delivery run after the delay.
          */
         private Optional<SubscriptionCursor> goOn(
                 SubscriptionCursor expected, SubscriptionCursor next, boolean hasMore) {

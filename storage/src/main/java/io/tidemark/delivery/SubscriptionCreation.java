@@ -18,7 +18,7 @@ import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 
 /**
- * Creates subscriptions. First stores the subscription, then a cursor for each partition, and at last starts delivery
+ * Creates subscriptions. First stores the subscription, then a cursor for each partition, and finally starts delivery
  * in all partitions. If a process crashes during these steps, the client can repeat its request to complete the
  * subscription. Thread-safe.
  */
@@ -158,8 +158,8 @@ final class SubscriptionCreation {
                     "Another request has created or deleted this subscription. Try again.");
         }
         Subscription stored = saved.get();
-        // Another request may be adding partitions to the topic, without having seen this subscription. Make that
-        // request start again. Then each partition gets a cursor from one of the two requests.
+        // A concurrent request that adds partitions may have missed this subscription. Force that request to retry, so
+        // that it creates the cursors of the new partitions. The existing partitions get their cursors here.
         return topics.restartGrowth(topic).map(current -> {
             forEachPartition(
                     current,

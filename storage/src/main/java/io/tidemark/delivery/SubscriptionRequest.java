@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param start where delivery begins: a time in epoch milliseconds, or one of the constants of
  *     {@link io.tidemark.layout.Subscription.Settings}. By default, only new records are delivered.
  * @param batchSize maximum number of records in one call
- * @param tries how often the function may fail for one record
+ * @param tries maximum number of tries for a failing record
  * @param deadLetters whether records that the function cannot handle are stored in another topic. Otherwise delivery
  *     waits at such a record.
  */

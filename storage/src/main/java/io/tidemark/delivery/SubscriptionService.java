@@ -252,9 +252,9 @@ public final class SubscriptionService {
     }
 
     /**
-     * Sends all existing dead letters of a subscription to its function again, except those that were already sent
-     * again. For this, creates a second subscription, which is called {@code redrive} and reads the topic with the dead
-     * letters. If the function fails again, the record becomes a new dead letter.
+     * Redelivers the existing dead letters of a subscription to its function. Skips dead letters that were already
+     * redelivered. Uses a second subscription, named {@code redrive}, on the dead-letter topic. If the function fails
+     * again, the record becomes a new dead letter.
      */
     public ResultOrError<Subscription> redrive(TopicName topic, String name) {
         return topics.describe(topic).then(found -> find(found, name)).then(subscription -> {

@@ -28,7 +28,8 @@ record SubscriptionStartFinder(ListOffsets listOffsets) {
         if (start < 0) {
             return ask(name, start).orElseThrow();
         }
-        // Find the end before the search. Otherwise, a record that is appended after the search could be skipped.
+        // Read the end offset before the timestamp search. In the opposite order, the subscription could skip a record
+        // that is appended between the two calls.
         long end = ask(name, Settings.LATEST).orElseThrow();
         return ask(name, start).orElse(end);
     }

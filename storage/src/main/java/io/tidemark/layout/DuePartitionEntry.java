@@ -33,20 +33,14 @@ public record DuePartitionEntry(TopicName topic, PartitionId partition, Instant 
     private static final String SEPARATOR = "#";
     private static final String TOPIC = "topic";
 
-    /**
-     * Creates an entry that is due at this time or later. The entry is late by less than one {@link #STEP}, because its
-     * time is rounded up.
-     */
+    /** Creates a queue entry whose due time is rounded up to a multiple of {@link #STEP}. */
     public static DuePartitionEntry notBefore(TopicName topic, PartitionId partition, Instant time) {
         long toNextMs = STEP.toMillis() - 1;
         long roundedUpMs = Math.min(time.toEpochMilli(), Long.MAX_VALUE - toNextMs) + toNextMs;
         return notAfter(topic, partition, Instant.ofEpochMilli(roundedUpMs));
     }
 
-    /**
-     * Creates an entry that is due at this time or earlier. The entry is early by less than one {@link #STEP}, because
-     * its time is rounded down.
-     */
+    /** Creates a queue entry whose due time is rounded down to a multiple of {@link #STEP}. */
     public static DuePartitionEntry notAfter(TopicName topic, PartitionId partition, Instant time) {
         long stepMs = STEP.toMillis();
         long steps = Math.max(0, Math.floorDiv(time.toEpochMilli(), stepMs));
@@ -55,8 +49,8 @@ public record DuePartitionEntry(TopicName topic, PartitionId partition, Instant 
 
     @Override
     public ItemKey key() {
-        // All processes must store the same entry under the same key. So compute the shard from the hash code of the
-        // UUID, which is the same in all Java versions. The hash code of the record PartitionId may be different.
+        // All processes must compute the same shard. UUID.hashCode() is the same in all Java versions, but the hash
+        // code of a Java record such as PartitionId may differ.
         int shard = Math.floorMod(31 * partition.topic().value().hashCode() + partition.partition(), SHARDS);
         return new ItemKey(
                 PARTITION_KEY_PREFIX + shard,

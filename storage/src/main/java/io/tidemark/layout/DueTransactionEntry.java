@@ -18,8 +18,7 @@ public record DueTransactionEntry(TransactionalId id, Instant at) implements Mai
 
     @Override
     public ItemKey key() {
-        // All processes must store the same entry under the same key. So compute the shard from the hash code of a
-        // text, which is the same in all Java versions.
+        // All processes must compute the same shard. String.hashCode() is the same in all Java versions.
         int shard = Math.floorMod(id.value().hashCode(), DuePartitionEntry.SHARDS);
         return new ItemKey(
                 DuePartitionEntry.PARTITION_KEY_PREFIX + shard,

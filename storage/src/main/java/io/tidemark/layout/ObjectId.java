@@ -53,8 +53,8 @@ public record ObjectId(Bytes bytes) {
     }
 
     /**
-     * Returns this id, marked as small (highest bit set) if an object of this size belongs in the table. Use only the
-     * returned id for the object and for references to it.
+     * Returns the id to use for an object of this size, and for all references to it. If the object is small enough for
+     * the DynamoDB table, the returned id has its highest bit set.
      */
     public ObjectId forSize(int sizeBytes) {
         if (sizeBytes > SmallObjectItem.MAX_SIZE_BYTES) {
@@ -78,7 +78,7 @@ public record ObjectId(Bytes bytes) {
 
     /** Returns the object id in the key of a small object. Returns empty for any other key. */
     static Optional<ObjectId> ofSmallKey(String key) {
-        // The first digit contains the highest bit. Check it first, because parsing the whole key is slow.
+        // The first ULID character shows whether the object is small. Check it before the slow parsing of the key.
         boolean isSmall = key.length() >= ULID_CHARS && key.charAt(key.length() - ULID_CHARS) >= FIRST_SMALL_DIGIT;
         return isSmall ? ofKey(key) : Optional.empty();
     }

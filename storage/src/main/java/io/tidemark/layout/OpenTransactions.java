@@ -9,8 +9,8 @@ import java.util.Optional;
 
 /**
  * The open transactions of a partition. The head stores them in two maps with the keys
- * {@code <producer id>.<epoch>.<number>}. The map {@code tx} contains {@code open}, and the map {@code ab} contains
- * {@code aborting}.
+ * {@code <producer id>.<epoch>.<number>}. The head attribute {@code tx} stores the map {@code open}, and the attribute
+ * {@code ab} stores the map {@code aborting}.
  *
  * @param open the first offset of each transaction that has records in this partition and has not ended
  * @param aborting the offset of the abort marker of each open transaction that already has such a marker. After its

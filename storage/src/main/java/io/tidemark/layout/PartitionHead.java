@@ -47,15 +47,14 @@ public record PartitionHead(
     public static final ItemValuePath SIZE = ItemValuePath.of("bytes");
 
     /**
-     * This attribute has the value {@link #PUSHED} if the partition has ever had a subscription. DynamoDB Streams
-     * reports each change of a head with this attribute, which starts the delivery of records. Changes of all other
-     * items are filtered out of the stream.
+     * Attribute that marks the heads whose changes start a delivery of records. Its value is {@link #PUSHED} if the
+     * partition has ever had a subscription. The DynamoDB Streams filter drops the changes of all other items.
      */
     public static final ItemValuePath PUSH = ItemValuePath.of("push");
 
     /**
-     * This attribute contains a random number. A process changes the number to start the delivery of records without an
-     * append, because DynamoDB Streams then reports a change of the head.
+     * Attribute with a random number, used to start a delivery without an append. Writing a new number causes a
+     * DynamoDB Streams event, which starts the delivery.
      */
     public static final ItemValuePath WOKEN = ItemValuePath.of("woken");
 
@@ -165,8 +164,8 @@ public record PartitionHead(
     }
 
     /**
-     * Returns a copy with a new state of a producer. If its newest batch has begun a transaction, this transaction is
-     * open in the copy.
+     * Returns a copy of this head with the producer's new state. If {@code begun} is present, adds it as an open
+     * transaction that starts at the producer's newest batch.
      */
     public PartitionHead withProducer(long producerId, ProducerState state, Optional<ProducerTransaction> begun) {
         Map<Long, ProducerState> states = new HashMap<>(producers);

@@ -20,7 +20,7 @@ import java.util.Optional;
  *
  * <p>The map {@code px} contains the values that are known before an append: epoch, next sequence, minute of the last
  * append, and the last batches. The map {@code po} contains the base offset of the newest batch. An append does not
- * know this offset in advance: its head update copies it from the high watermark.
+ * know this offset in advance, so the store copies the high watermark into {@code po} during the head update.
  */
 public final class ProducerStateCodec {
     static final String STATES = "px";

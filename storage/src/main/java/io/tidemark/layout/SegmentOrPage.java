@@ -26,8 +26,8 @@ public sealed interface SegmentOrPage permits LogSegment, BatchReferencePage {
     long newestObjectMs();
 
     /**
-     * Returns where a search for a timestamp above {@code timestampMs} can start; empty if there is no such timestamp.
-     * This is the base offset of the first batch, or block of batches, that contains one.
+     * Returns the base offset of the first batch or segment block that has a timestamp above {@code timestampMs}.
+     * Returns empty if there is no such timestamp.
      */
     Optional<Long> firstOffsetAbove(long timestampMs);
 }

@@ -52,7 +52,7 @@ public record Subscription(
      * @param start where delivery begins, as in Kafka's ListOffsets: a time in epoch milliseconds, -1 for the end of
      *     the log, or -2 for its beginning
      * @param batchSize maximum number of records in one call of the function
-     * @param tries how often the function may fail for one record
+     * @param tries maximum number of tries for a failing record
      */
     public record Settings(String function, long start, int batchSize, int tries) {
         public static final long LATEST = -1;

@@ -102,8 +102,8 @@ public record SubscriptionCursor(
 
     /**
      * Returns the cursor of a new subscription, which begins at the offset {@code next}. A subscription that resends
-     * dead letters starts with nothing to deliver: {@code until} equals {@code next}. Each request to resend them
-     * raises {@code until}.
+     * dead letters starts with nothing to deliver: {@code until} equals {@code next}. Each redrive request raises
+     * {@code until}.
      */
     public static SubscriptionCursor first(Subscription subscription, long next) {
         return new SubscriptionCursor(

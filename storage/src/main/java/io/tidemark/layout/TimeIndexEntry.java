@@ -89,8 +89,8 @@ public record TimeIndexEntry(long timestampMs, long offset, long previousMaxMs, 
     }
 
     /**
-     * Returns whether a search for this timestamp can start at {@link #offset}. If not, an earlier record may match, so
-     * the search must start at the log start.
+     * Returns whether a search for this timestamp can start at {@link #offset}. If the result is false, an earlier
+     * record may match, so the search must start at the log start.
      */
     public boolean allowsSearchFromOffset(long timestampMs, long logStartOffset) {
         return previousMaxMs < timestampMs && since <= logStartOffset;

@@ -22,8 +22,8 @@ public sealed interface TransactionState {
      * The producer has got a new epoch, and has not begun a transaction with this epoch yet.
      *
      * @param before the previous epoch, if the producer sent it when it asked for the new epoch. If the reply was lost,
-     *     the producer sends the same request again. This value shows that the request is a repetition, so the producer
-     *     gets the same new epoch again (KIP-360).
+     *     the producer sends the same request again. The stored previous epoch identifies the request as a retry, so
+     *     the producer gets the same new epoch again (KIP-360).
      */
     record Empty(Optional<ProducerEpoch> before) implements TransactionState {
         static final String TEXT = "Empty";

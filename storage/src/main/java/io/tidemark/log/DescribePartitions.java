@@ -46,7 +46,7 @@ public final class DescribePartitions {
         this.clock = clock;
     }
 
-    /** Returns the offsets and the size of each partition, in the order of the list. One request reads many heads. */
+    /** Returns the offsets and the size of each partition, in the order of the list. Reads the heads in bulk. */
     public List<ResultOrError<PartitionStatus>> status(List<TopicPartition> asked) {
         if (asked.isEmpty()) {
             return List.of();
@@ -105,7 +105,7 @@ public final class DescribePartitions {
 
     private static ActiveProducer producer(PartitionHead head, long producerId, ProducerState state, Instant now) {
         ProducerEpoch producer = new ProducerEpoch(producerId, state.epoch());
-        // the sequence after the largest int is 0
+        // sequence numbers wrap around from Integer.MAX_VALUE to 0
         Optional<Integer> lastSequence = state.batches().isEmpty()
                 ? Optional.empty()
                 : Optional.of((state.nextSequence() - 1) & Integer.MAX_VALUE);

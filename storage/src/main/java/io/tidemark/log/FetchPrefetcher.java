@@ -68,7 +68,10 @@ public final class FetchPrefetcher {
         this.environment = environment;
     }
 
-    /** Returns whether the stores are on this machine. Then a fetch with a prefetched answer needs no network call. */
+    /**
+     * Returns whether the stores are on this machine. With local stores, a fetch with a prefetched answer needs no
+     * network call.
+     */
     public boolean hasLocalStores() {
         return hasLocalStores;
     }
@@ -114,7 +117,7 @@ public final class FetchPrefetcher {
                 || !(fetch.fetch(request, partition) instanceof FetchedBatches answer)) {
             return Optional.empty();
         }
-        // An answer that reaches the end of the log is stale after the next append.
+        // Discard an answer that reaches the end of the log, because the next append would make it stale.
         if (reachesEnd(request, answer) || answer.sizeBytes() > MAX_ANSWER_BYTES) {
             return Optional.empty();
         }
@@ -135,11 +138,11 @@ public final class FetchPrefetcher {
 
     /** Returns the prefetched answer with the current offsets. Returns empty if the caller must read the batches. */
     private Optional<FetchResult> answer(FetchRequest request, Prefetch prefetch) {
-        // Cancel a read that has not begun. It may never get a thread if all threads wait here.
+        // Cancel a prefetch that has not started. Waiting for it could deadlock if all executor threads wait here.
         if (!prefetch.claimed().getAndSet(true)) {
             return Optional.empty();
         }
-        // Read the head first, because the prefetch may still be running.
+        // Read the head before waiting for the prefetch, so that both reads run in parallel.
         Optional<Found> partition = find(request);
         Optional<PartitionHead> head = partition.flatMap(found -> heads.read(found.id()));
         if (head.isEmpty() || head.get().offsets().low() > request.offset()) {

@@ -148,9 +148,9 @@ public final class ListOffsets {
          * <p>Compaction deletes a record if a newer record has the same key. The newer record can be at or above {@link
          * #end}, where this reader cannot see it. Then the search finds neither of the two records.
          *
-         * <p>The result cannot be wrong if the search has found a record that the reader may see. It also cannot be
-         * wrong if the largest timestamp of the partition is below {@code timestampMs}. All other results are checked,
-         * even if the topic is not compacted, because the cached topic config may be old.
+         * <p>The check is skipped if the search has found a visible record, or if all timestamps of the partition are
+         * below {@code timestampMs}. Otherwise the check runs, even if the topic is not compacted, because the cached
+         * topic config may be old.
          */
         private Optional<OffsetAndTimestamp> checked(Optional<OffsetAndTimestamp> found, long timestampMs) {
             boolean isCertain = found.filter(match -> match.timestampMs() >= timestampMs && match.offset() < end())

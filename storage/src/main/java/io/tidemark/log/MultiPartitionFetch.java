@@ -96,8 +96,8 @@ public final class MultiPartitionFetch {
     }
 
     /**
-     * Removes all batches from an answer that is larger than allowed. An answer is only too large if its first batch
-     * alone is too large, because a fetch always returns the first batch.
+     * Removes all batches from an answer that exceeds the size limit. Such an answer is possible because a fetch always
+     * returns its first batch, whatever its size.
      */
     private static FetchResult withoutLargeBatch(FetchRequest request, FetchResult answer, long allowed) {
         if (answer instanceof FetchedBatches fetched && sizeBytes(answer) > allowed) {

@@ -72,8 +72,9 @@ final class TimestampLookup {
     }
 
     /**
-     * Finds the first record with the largest remaining timestamp. Used when the largest timestamp in the head belongs
-     * to a deleted record. Compares the maximum timestamps of all spans, which are batches or blocks of segments.
+     * Finds the first record with the largest timestamp from the log start on. Used when the largest timestamp in the
+     * head belongs to a deleted record. Compares the maximum timestamps of all spans, which are batches or blocks of
+     * segments.
      *
      * <p>The first span can begin below the log start. Its maximum timestamp may then belong to a deleted record, so
      * this method reads the records of this span.

@@ -13,7 +13,7 @@ import java.util.List;
 
 /**
  * Item store that rejects all writes after a deadline. So a maintenance run that takes too long cannot write changes
- * that are based on stale data. The exception does no damage, because each maintenance step can be interrupted before
+ * that are based on stale data. A rejected write is harmless, because each maintenance step can be interrupted before
  * any of its writes. Thread-safe.
  */
 final class DeadlineItemStore extends ForwardingItemStore {

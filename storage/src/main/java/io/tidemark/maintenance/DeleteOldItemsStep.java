@@ -111,8 +111,8 @@ final class DeleteOldItemsStep implements MaintenanceStep {
      * Deletes the time-index entries that point to the log start or to a lower offset. Lookups do not need them:
      * without such an entry, a lookup begins at the log start and returns the same result.
      *
-     * <p>The entries are sorted by timestamp, and their offsets do not always rise. So the loop cannot stop at the
-     * first entry above the log start. It continues up to the largest timestamp of the deleted data.
+     * <p>The entries are sorted by timestamp, not by offset. So the loop cannot stop at the first entry above the log
+     * start. It continues up to the largest timestamp of the deleted data.
      */
     private void removeIndexEntries(PartitionId partition, PartitionHead head, Removed removed) {
         int limit = Math.min(removed.count() + 1, ITEMS_PER_QUERY);

@@ -31,9 +31,9 @@ public record MaintenanceReport(
     /**
      * How late maintenance is.
      *
-     * @param sinceLastRun time between the starts of the last scheduled run and of this run. In the first run of a
-     *     process, it can be up to ten minutes too long: the start is not stored in every run. Empty if there was no
-     *     earlier run, or if an operator requested this run.
+     * @param sinceLastRun time between the starts of the last scheduled run and of this run. After a restart, the value
+     *     can be up to ten minutes too high, because not every run stores its start time. Empty if there was no earlier
+     *     run, or if an operator requested this run.
      * @param merge how long the oldest sealed batches have waited for a merge, among the partitions of this run
      */
     public record Lags(Optional<Duration> sinceLastRun, Optional<Duration> merge) {}

@@ -27,7 +27,7 @@ public record MaintenanceSettings(Duration mergeMaxAge, Duration sweepGrace, int
     public static final MaintenanceSettings USUAL =
             new MaintenanceSettings(Duration.ofDays(1), OrphanObjectSweep.MIN_GRACE, 2);
 
-    /** Settings for a process whose stores no other process uses, such as the local server. */
+    /** Settings for a process that is the only user of its stores, such as the local server. */
     public static final MaintenanceSettings ONLY_PROCESS =
             new MaintenanceSettings(USUAL.mergeMaxAge, USUAL.sweepGrace, USUAL.parallel, true);
 

@@ -14,8 +14,8 @@ final class MaintenanceTimeLimits {
     private static final Duration MAX_BUDGET = Maintenance.MAX_RUN_TIME.minusMinutes(1);
 
     /**
-     * A scheduled run reserves one fifth of its time for {@link TopicAndObjectCleanup}. So these steps run even if many
-     * partitions are due.
+     * A scheduled run reserves one fifth of its time for {@link TopicAndObjectCleanup}, so that the cleanup runs even
+     * if many partitions are due.
      */
     private static final int RESERVED_PART = 5;
 
@@ -43,8 +43,8 @@ final class MaintenanceTimeLimits {
     }
 
     /**
-     * Returns the time after which the maintenance run must not change partitions. The data that it has read may then
-     * be stale.
+     * Returns the time after which the maintenance run must not change partitions, because the data that it has read
+     * may be stale.
      */
     CommitDeadline writeDeadline() {
         return new CommitDeadline(start.plus(Maintenance.MAX_RUN_TIME));

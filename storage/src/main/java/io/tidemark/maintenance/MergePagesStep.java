@@ -124,7 +124,7 @@ final class MergePagesStep implements MaintenanceStep {
     }
 
     /**
-     * Returns how long pages may wait for more pages before they are merged. On a compacted topic, they wait no longer
+     * Returns how long a merge may wait for enough pages to fill a segment. On a compacted topic, it waits no longer
      * than {@code segment.ms} and {@code max.compaction.lag.ms}, because only segments can be compacted.
      */
     private Duration maxWait(TopicConfig config) {
@@ -185,7 +185,7 @@ final class MergePagesStep implements MaintenanceStep {
                 .filter(page -> page.lastOffset() <= segment.lastOffset())
                 .toList();
         indexMerge.merge(job.partition(), applied.item(), merged);
-        // if this run crashes before it has deleted all merged pages, DeleteOldItemsStep deletes the others later
+        // after a crash in this loop, DeleteOldItemsStep deletes the remaining merged pages
         merged.forEach(page -> items.delete(BatchReferencePage.key(job.partition(), page.baseOffset()), List.of()));
         return new MaintenanceStepResult.Done(applied.item(), true);
     }

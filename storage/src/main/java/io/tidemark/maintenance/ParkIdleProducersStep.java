@@ -90,8 +90,8 @@ final class ParkIdleProducersStep implements MaintenanceStep {
     }
 
     /**
-     * Scans the producer states outside the head, and deletes the expired ones. Stops at the time limit of the
-     * maintenance run. Returns when the next state expires.
+     * Scans the states of parked producers, and deletes the expired ones. Stops at the time limit of the maintenance
+     * run. Returns when the next state expires.
      */
     private Optional<Instant> readAndDelete(MaintenanceStepInput job) {
         Optional<Instant> next = Optional.empty();

@@ -64,8 +64,8 @@ final class PartitionMaintenance {
     }
 
     /**
-     * Runs the steps for the partition of this queue entry. If this fails, adds the failure to the report and does not
-     * throw it. So the maintenance run continues with the other partitions.
+     * Runs the steps for the partition of this queue entry. Reports a failure instead of throwing it, so that
+     * maintenance continues with the other partitions.
      */
     void run(DuePartitionEntry entry, MaintenanceReportBuilder report) {
         if (time.isOverForPartitions()) {
@@ -92,7 +92,7 @@ final class PartitionMaintenance {
         if (!result.finished()) {
             queue.postpone(entry, time.start());
         } else if (runsAllSteps) {
-            // replace the entry only if all steps have run: a step that has not run may still be due
+            // reschedule the partition only if all steps have run: an omitted step may still be due
             queue.replace(entry, result.next());
         }
     }
@@ -186,8 +186,8 @@ final class PartitionMaintenance {
     }
 
     /**
-     * Returns whether another run has deleted or rewritten data of this partition since the head was read. If so, a
-     * step can fail because its data was moved. The report does not count this as a failure.
+     * Returns whether another maintenance run has deleted or rewritten data of this partition since the head was read.
+     * In this case, a step may not find its data, which is not reported as a failure.
      */
     private boolean hasMoved(MaintenanceStepInput job) {
         try {

@@ -36,8 +36,8 @@ import org.slf4j.LoggerFactory;
  */
 final class RebuildTimeIndexStep implements MaintenanceStep {
     /**
-     * Maximum number of tries to make lookups use the new index. A try fails if more data was sealed during the build.
-     * The step then indexes this data too, and tries again.
+     * Maximum number of tries to activate the new time index. A try fails if more data was sealed during the build. The
+     * step then indexes this data too, and tries again.
      */
     private static final int MAX_ROUNDS = 10;
 
@@ -152,8 +152,8 @@ final class RebuildTimeIndexStep implements MaintenanceStep {
     }
 
     /**
-     * Deletes the time-index entries of all versions before this one. There can be several old versions, if earlier
-     * runs have crashed before they had deleted all entries.
+     * Deletes the time-index entries of all versions below {@code version}. Crashed maintenance runs may have left
+     * several old versions.
      */
     private void deleteEntriesBefore(PartitionId partition, long version) {
         for (ItemRangeQuery range : TimeIndexEntry.ofOtherVersions(partition, version, ITEMS_PER_QUERY)) {

@@ -119,11 +119,11 @@ final class RetentionStep implements MaintenanceStep {
     private record PartSize(long lastOffset, long sizeBytes) {}
 
     /**
-     * Deletes the oldest parts of the log, as long as the remaining parts have at least {@code limitBytes}. Also
-     * corrects the log size in the head.
+     * Deletes the oldest parts of the log (segments, pages or tail batches), but keeps at least {@code limitBytes}.
+     * Also corrects the log size in the head.
      *
-     * <p>The size in the head can be too large, but never too small. So if the oldest part must stay even with that
-     * size, the other parts are not read.
+     * <p>The size in the head can be too large, but never too small. If even this size allows no deletion, the method
+     * returns without scanning the log.
      */
     private MaintenanceStepResult deleteBySize(MaintenanceStepInput job, long limitBytes, Optional<Instant> next) {
         PartitionHead head = job.head();

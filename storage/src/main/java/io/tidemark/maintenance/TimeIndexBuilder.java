@@ -47,7 +47,7 @@ final class TimeIndexBuilder {
 
     /**
      * Returns the last time-index entry that an interrupted build has written, so that this build can continue there.
-     * Returns empty if there is no such entry, or if the log start has passed it.
+     * Returns empty if there is no such entry, or if the log start has passed the entry's offset.
      */
     private Optional<TimeIndexEntry> highestEntry(PartitionHead head) {
         return ItemIterator.first(items, TimeIndexEntry.atOrBelow(partition, newVersion, Long.MAX_VALUE, 1))

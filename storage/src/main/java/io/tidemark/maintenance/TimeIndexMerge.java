@@ -41,7 +41,7 @@ final class TimeIndexMerge {
                 new TimeIndexEntry(highest.timestampMs(), lowest.offset(), lowest.previousMaxMs(), lowest.since());
         if (items.put(key(partition, version, highest), replacement.encode(), List.of(highest.unchangedCondition()))
                 instanceof ConditionalWriteResult.ConditionFailed) {
-            // the highest entry was not replaced, because another process has changed it. So keep the other entries too
+            // another process has changed the time-index entry, so the merge failed: keep all old entries
             return;
         }
         for (TimeIndexEntry entry : entries.subList(0, entries.size() - 1)) {

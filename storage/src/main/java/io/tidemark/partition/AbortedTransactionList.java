@@ -32,7 +32,7 @@ import java.util.stream.Collectors;
 public record AbortedTransactionList(List<AbortedTransaction> transactions, long end) {
     /**
      * Maximum number of aborted transactions that one query returns. Most readers need only a few. If there are more,
-     * the reader may get only the first part of the log. The loaded transactions are sufficient for this part.
+     * the reader may have to stop before the last stable offset.
      */
     static final int PER_QUERY = 100;
 
@@ -48,8 +48,8 @@ public record AbortedTransactionList(List<AbortedTransaction> transactions, long
             stored.nextPage().forEach(entry -> found.add(AbortedTransaction.decode(entry.key(), entry.item())));
             if (stored.hasNextPage() && !found.isEmpty()) {
                 AbortedTransaction last = found.get(found.size() - 1);
-                // The aborted transactions that are not loaded yet begin at or above this stable offset. So no more
-                // queries are needed if the reader stops at this offset.
+                // All aborted transactions that begin below last.stableOffset() are loaded. Let the reader stop there,
+                // to avoid more queries.
                 if (last.stableOffset() > offset) {
                     checkTail(head, found, offset, last.markerOffset());
                     return new AbortedTransactionList(found, Math.min(lastStable, last.stableOffset()));

@@ -38,8 +38,8 @@ public final class BatchLoader {
     }
 
     /**
-     * Splits segments or pages into chunks. A caller can load one chunk after the other, and needs little memory. A
-     * chunk is a list of spans for one call of {@link #load}. Leaves out the spans that end below {@code from}.
+     * Splits segments or pages into chunks, so that the caller needs memory for only one chunk at a time. A chunk is a
+     * list of spans for one call of {@link #load}. Leaves out the spans that end below {@code from}.
      */
     public static List<List<LogSpan>> chunks(PartitionId partition, List<? extends SegmentOrPage> parts, long from) {
         List<List<LogSpan>> chunks = new ArrayList<>();

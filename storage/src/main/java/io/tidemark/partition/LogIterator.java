@@ -25,7 +25,7 @@ import java.util.NoSuchElementException;
 public final class LogIterator<T extends SegmentOrPage> implements Iterator<T> {
     private static final int ITEMS_PER_QUERY = 64;
 
-    /** Extra pages for each query, because pages differ in size. */
+    /** Number of pages that a query reads in addition to the estimated number, because pages differ in size. */
     private static final int SPARE_PAGES = 4;
 
     private final ItemStore items;
@@ -35,13 +35,10 @@ public final class LogIterator<T extends SegmentOrPage> implements Iterator<T> {
     private final Iterator<BatchReferenceAtOffset> tail;
     private Iterator<ItemQueryResult.Entry> entries = Collections.emptyIterator();
 
-    /**
-     * The end of the offsets that the last query has covered, exclusive. When the iterator reaches this offset, it
-     * sends a new query.
-     */
+    /** End offset (exclusive) of the current query. When the iterator reaches this offset, it sends a new query. */
     private long entriesEnd;
 
-    /** Number of items that the last query can still return. */
+    /** Number of items left until the current query reaches its limit. */
     private int entriesLeft;
 
     private long next;
@@ -143,8 +140,7 @@ public final class LogIterator<T extends SegmentOrPage> implements Iterator<T> {
     }
 
     private ItemRangeQuery pages() {
-        // a page begins exactly where the segments end, so a search for the page that contains this offset is not
-        // needed
+        // a page begins exactly at bounds.merged(), so a range query can start there without a lookup
         boolean isPageBegin = next == bounds.merged();
         if (isFirst() && !(expectedBytes > 0 && isPageBegin)) {
             return BatchReferencePage.atOrBelow(partition, next);

@@ -42,7 +42,7 @@ public record LogSpan(Source source, int sizeBytes, long baseOffset, long lastOf
         /** One batch. Its base offset is stored as 0, because it was not known when the object was written. */
         BATCH,
 
-        /** One or more batches of a segment, which begin with their real base offsets. */
+        /** One or more batches of a segment. Their headers contain the real base offsets. */
         BLOCK,
 
         /** Only the beginning of a block. So its last batch may be incomplete. */

@@ -15,9 +15,9 @@ public final class LogStartUpdateBuilder {
      * Builds an update that raises the log start. The update fails if another process has changed the log start since
      * the head was read.
      *
-     * <p>If all segments and pages are below the new log start, the update also resets their maximum timestamp.
-     * Otherwise, the maximum of the deleted records would stay there. Then later batches with smaller timestamps would
-     * not get into the time index.
+     * <p>If all segments and pages are below the new log start, the update also resets the maximum timestamp in the
+     * head. Without the reset, new pages with smaller timestamps than the deleted records would get no time-index
+     * entries.
      *
      * @param head the head as it was last read
      * @param low the new log start offset: above the current log start, and at most the high watermark

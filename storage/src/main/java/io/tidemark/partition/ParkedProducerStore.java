@@ -26,8 +26,8 @@ import java.util.concurrent.Executor;
 
 /**
  * Parks idle producers: moves the state of each idle producer from the head into its own item. This keeps the head
- * small, because each append pays for the size of the head. Without parking, the head would grow, because Kafka's
- * clients get a new producer id at each start. Thread-safe.
+ * small, because the cost of each append depends on the size of the head. Without parking, the head would grow, because
+ * Kafka's clients get a new producer id at each start. Thread-safe.
  *
  * <p>A parked producer can append again. If an append does not find its producer in the head, it reads the producer's
  * item. The number {@link PartitionHead.Guards#parked} then shows whether the item may have changed since it was read.
@@ -69,7 +69,7 @@ public final class ParkedProducerStore {
     }
 
     /**
-     * Parks idle producers, until the head has few of them. Stops if another process changes one of them.
+     * Repeats {@link #parkSome} until no more producers need parking, or until a head update has a conflict.
      *
      * @return the head after the last update
      */
@@ -139,8 +139,8 @@ public final class ParkedProducerStore {
     }
 
     /**
-     * Returns how long the producer has been idle, in minutes. Returns the maximum for the producer of an idempotency
-     * key, so that it is parked first: such a producer appends only once.
+     * Returns the priority for parking: the producer's idle time in minutes. A producer id computed from an idempotency
+     * key gets the highest priority, because such a producer appends only once.
      */
     private static int rank(long producerId, ProducerState state, Instant now) {
         return IdempotencyKey.isProducerId(producerId) ? Integer.MAX_VALUE : state.idleMinutes(now);

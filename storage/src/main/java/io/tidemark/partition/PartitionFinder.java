@@ -95,7 +95,7 @@ public final class PartitionFinder {
      * <ul>
      *   <li>UNKNOWN_TOPIC_OR_PARTITION if the topic was deleted
      *   <li>UNKNOWN_TOPIC_ID if the topic was deleted and created again; the client can retry
-     *   <li>KAFKA_STORAGE_ERROR if the topic still exists, because its head was lost
+     *   <li>KAFKA_STORAGE_ERROR if the topic still exists, which means that the head was lost
      * </ul>
      */
     public KafkaErrorDetails missingHead(Topic topic) {

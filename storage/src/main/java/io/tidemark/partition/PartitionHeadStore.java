@@ -116,8 +116,7 @@ public final class PartitionHeadStore {
         try {
             return Optional.of(PartitionHead.decode(key, item));
         } catch (UnreadableItemException e) {
-            // leave out this damaged head, and still return the other heads. A caller that reads only this head gets
-            // the error
+            // skip the damaged head, so that the other partitions do not fail; read() still throws for this partition
             return Optional.empty();
         }
     }
@@ -159,7 +158,7 @@ public final class PartitionHeadStore {
         if (cachedHigh == receivedHigh) {
             return received.requestedAt() > cached.requestedAt() ? received : cached;
         }
-        // The head with more records is the newer one, so it contains all changes of the older head.
+        // The head with the larger high watermark contains all changes of the other head.
         PartitionHead newer = receivedHigh > cachedHigh ? received.head() : cached.head();
         return new CachedHead(newer, Math.max(cached.requestedAt(), received.requestedAt()));
     }

@@ -67,8 +67,8 @@ public final class PartitionSnapshot {
     }
 
     /**
-     * Throws an exception if records above {@code bound} may have been compacted since this snapshot was taken. Then
-     * the result of a search up to {@code bound} may be wrong.
+     * Throws an exception if records above {@code bound} may have been compacted since this snapshot was taken. In this
+     * case, the result of a search up to {@code bound} may be wrong.
      *
      * <p>Compaction deletes a record if a newer record has the same key. If the newer record is above {@code bound},
      * the search finds neither of these two records.
@@ -92,8 +92,7 @@ public final class PartitionSnapshot {
     }
 
     /**
-     * Returns the same spans as {@link #spansFrom}. A caller that needs many spans causes fewer queries with this
-     * method.
+     * Returns the same spans as {@link #spansFrom}, but needs fewer queries for a long read.
      *
      * @param expectedBytes total size of the spans that the caller expects to use
      */

@@ -50,7 +50,7 @@ public final class SizeRoutingObjectStore implements ObjectStore {
     }
 
     /**
-     * Combines the two stores. Returns {@code objects} itself if it is already such a combination.
+     * Combines the two stores. Returns {@code objects} itself if it is already a {@code SizeRoutingObjectStore}.
      *
      * @param executor runs the requests of {@link #getAll} and {@link #delete} in parallel
      */
@@ -93,7 +93,7 @@ public final class SizeRoutingObjectStore implements ObjectStore {
     /**
      * Starts to write an object in parts.
      *
-     * @throws IllegalArgumentException if the key belongs to a small object. {@link #putIfAbsent} writes it at once.
+     * @throws IllegalArgumentException if the key belongs to a small object; use {@link #putIfAbsent} instead
      */
     @Override
     public ObjectWriter write(String key) {
@@ -118,8 +118,8 @@ public final class SizeRoutingObjectStore implements ObjectStore {
     }
 
     /**
-     * Reads the parts in parallel, unless the store is local. Up to {@link ItemStore#MAX_KEYS} small objects need only
-     * one request.
+     * Reads the byte ranges in parallel, unless the store is local. Up to {@link ItemStore#MAX_KEYS} small objects need
+     * only one request.
      */
     @Override
     public List<Optional<Bytes>> getAll(List<ObjectRange> ranges) {
@@ -142,7 +142,7 @@ public final class SizeRoutingObjectStore implements ObjectStore {
                 .toList();
     }
 
-    /** Reads one part of any object, or parts of several small objects, with one request. */
+    /** Reads one byte range of any object, or ranges of several small objects, with one request. */
     private Map<ObjectRange, Optional<Bytes>> read(List<ObjectRange> request) {
         if (request.size() == 1) {
             ObjectRange range = request.get(0);
@@ -169,7 +169,7 @@ public final class SizeRoutingObjectStore implements ObjectStore {
     @Override
     public List<StoredObject> list(String prefix, String after, int limit) {
         List<StoredObject> found = new ArrayList<>(objects.list(prefix, after, limit));
-        // if the list from the bucket is full, the result needs no small objects after the last key of this list
+        // if the listing has reached the limit, small objects after its last key cannot be in the result
         String last = found.size() == limit ? found.get(limit - 1).key() : prefix + HIGHEST;
         found.addAll(listSmall(prefix, after, last, limit));
         found.sort(Comparator.comparing(StoredObject::key));

@@ -21,9 +21,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class TailWriter {
     /**
-     * Appends seal the tail when it passes a length of 16, 32, 48, … batches. If the process crashes before it seals 16
-     * batches, the append of batch 32 seals them. With a smaller number, several appends would often seal the same tail
-     * at the same time.
+     * An append seals the tail if it makes the tail length reach or pass a multiple of this number. If the seal at 16
+     * batches fails, the next try is at 32. With a smaller number, several appends would often seal the same tail at
+     * the same time.
      */
     static final int SEAL_LENGTH = 16;
 

@@ -25,7 +25,8 @@ sealed interface AppendDecision {
 
     /**
      * Retriable error for a batch whose sequence number was already used in an earlier transaction. The batch may be
-     * new, or a delayed duplicate. The client retries only a new batch, so the retry is accepted.
+     * new, or a delayed duplicate. A client retries only if the batch is new, so Tidemark accepts the batch when it
+     * arrives a second time.
      */
     KafkaErrorDetails USED_SEQUENCE = new KafkaErrorDetails(
             KafkaError.NOT_LEADER_OR_FOLLOWER,
@@ -81,10 +82,7 @@ sealed interface AppendDecision {
     enum Need implements AppendDecision {
         /** Read the head again, because the cached one may be stale. */
         NEWER_HEAD,
-        /**
-         * Read the producer's item. The head does not contain the producer, so its state may have been moved to this
-         * item.
-         */
+        /** Read the producer's parked state. The head does not contain the producer, so it may have been parked. */
         PARKED_STATE,
         /** Tell the coordinator that the transaction writes to this partition. */
         TRANSACTION,
@@ -94,7 +92,10 @@ sealed interface AppendDecision {
         FEWER_PRODUCERS
     }
 
-    /** Decides what to do next with a batch. Rejects it only if the head was read after the request arrived. */
+    /**
+     * Decides what to do next with a batch. Never rejects a batch based on a head that was read before the batch
+     * arrived.
+     */
     static AppendDecision decide(CachedHead seen, PendingBatch batch) {
         boolean hasOtherLeader = batch.lead().isPresent()
                 && !batch.lead().equals(seen.head().guards().lead());
@@ -172,7 +173,7 @@ sealed interface AppendDecision {
 
     /**
      * Returns whether the batch must wait, because an earlier transaction of its producer is still open in this
-     * partition. If so, the coordinator must be asked first, because it writes the missing marker.
+     * partition. The caller must first call the coordinator, which writes the marker that ends that transaction.
      */
     private static boolean waitsForLastTransaction(
             SequenceRules.Verdict verdict, PendingBatch batch, PartitionHead head) {

@@ -19,8 +19,8 @@ import java.util.Optional;
 /**
  * Finds out whether an append with a lost reply has taken effect. Thread-safe.
  *
- * <p>First raises the fencing counter {@code turn} in the head. If the append arrives after that, the head rejects it,
- * because it was planned with a lower number. Then searches the log for the batch of the append.
+ * <p>First raises the fencing counter {@code turn} in the head. This makes a delayed append fail, because its condition
+ * requires the old counter value. Then searches the log for the batch of the append.
  */
 final class AppendOutcomeFinder {
     /** Maximum number of tries to raise the fencing counter {@code turn} in the head. */

@@ -21,7 +21,7 @@ import java.util.Optional;
 /**
  * Collects the batches that one head update appends. Used by one thread.
  *
- * <p>Several of them can come from one producer. Each batch is checked as if the earlier batches of its producer were
+ * <p>Several batches can come from one producer. Each batch is checked as if the earlier batches of its producer were
  * already appended.
  */
 final class AppendPlan {
@@ -70,8 +70,8 @@ final class AppendPlan {
     }
 
     /**
-     * Returns whether the batch must wait for the next head update. The limits are the tail length, the batches per
-     * update, and the batches per producer.
+     * Returns whether the batch must wait for the next head update. This is the case if the plan fills the tail, or has
+     * the maximum number of batches, in total or for this producer.
      */
     boolean isFullFor(PendingBatch batch) {
         return batches.size() == room
@@ -129,16 +129,16 @@ final class AppendPlan {
                 .setFrom(PartitionHead.producerOffset(id), PartitionHead.HIGH, newest.offsetsBefore()));
         long high = seen.head().offsets().high();
         if (mayBeParked) {
-            // The update must fail if one of these producers was parked (moved out of the head) after this head was
-            // read. Parking raises the head field "parked" above the high watermark that was read.
+            // The update must fail if a producer that this plan adds to the head was parked (moved out of the head)
+            // after this head was read. Parking raises the head field "parked" above the high watermark that was read.
             update.when(ItemCondition.atMost(PartitionHead.PARKED, high));
         }
         if (needsExactOffsets) {
-            // The entry of a producer contains the offsets of its older batches. If some of these batches are in this
-            // update too, their offsets are known only if no other process has appended since this head was read.
+            // This update has several batches of one producer, and stores precomputed offsets in the producer's state.
+            // A concurrent append would make these offsets wrong, so the high watermark must be unchanged.
             update.when(ItemCondition.atMost(PartitionHead.HIGH, high));
         }
-        // the first batch is enough: all batches were checked against this head, so they have the same leader
+        // all batches in the plan have the same leader, so use the leader of the first batch
         batches.get(0)
                 .lead()
                 .ifPresent(lead -> update.when(ItemCondition.equal(PartitionHead.LEAD, ItemValue.of(lead))));

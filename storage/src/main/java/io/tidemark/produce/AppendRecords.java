@@ -59,7 +59,7 @@ public final class AppendRecords {
     public List<ResultOrError<RecordAppendResult>> produce(ProduceRecordsRequest request) {
         Set<Integer> named = new HashSet<>();
         request.records().forEach(entry -> entry.partition().ifPresent(named::add));
-        // an error concerns all partitions of the topic, so the log message may name any of them
+        // guard() needs a partition only for its message; any partition will do, because the whole topic fails
         int anyPartition = named.isEmpty() ? 0 : Collections.min(named);
         ResultOrError<Topic> topic = PartitionErrorConverter.guard(
                 new TopicPartition(request.topic(), anyPartition), () -> partitions.topic(request.topic(), named));

@@ -122,7 +122,7 @@ final class AppendStages {
      * Answers duplicates and batches with invalid sequence numbers, before anything is stored. If a transaction writes
      * to new partitions, asks the coordinator to add all of them with one write.
      *
-     * <p>Skips a batch if earlier batches of its producer are pending, because the answer depends on them.
+     * <p>Skips a batch if earlier batches of its producer are pending, because the answer depends on their outcome.
      */
     private void checkProducers(List<PendingBatch> batches) {
         List<PendingBatch> first = new ArrayList<>(batches);
@@ -144,8 +144,8 @@ final class AppendStages {
     }
 
     /**
-     * Prepares a batch for its append. Reads what is missing for the decision, and answers the batch if it must not be
-     * appended.
+     * Prepares a batch for its append. Loads the state that {@link AppendDecision} needs, and answers a duplicate or
+     * rejected batch.
      *
      * @return present if the coordinator must add the partition to the transaction before the append
      */
@@ -232,8 +232,8 @@ final class AppendStages {
     }
 
     /**
-     * Tries once to append the batches that have the same partition as the first batch. Each batch that gets no answer
-     * here is left to the thread of its own request.
+     * Tries once to append the batches that have the same partition as the first batch. If a batch is neither appended
+     * nor rejected here, its request thread appends it later.
      */
     private void appendTogether(List<PendingBatch> stored) {
         PartitionId partition = stored.get(0).partition();
@@ -262,7 +262,10 @@ final class AppendStages {
         }
     }
 
-    /** Commits batches of one partition together. If some need a retry, retries the first alone, and then the rest. */
+    /**
+     * Commits batches of one partition as a group. If batches remain unanswered, retries the oldest batch alone, and
+     * then the others as a group.
+     */
     private void commit(List<PendingBatch> batches) {
         for (PendingBatch batch : batches) {
             batch.place().ifPresent(place -> place.followPrevious(environment.sleeper()::await));
@@ -313,14 +316,14 @@ final class AppendStages {
         } else if (batch.content().producer().isEmpty() || batch.lead().isPresent()) {
             batch.answer(ResultOrError.failure(BatchAppendResult.OUTCOME_UNKNOWN));
         } else {
-            // Try again. The producer's state in the current head then shows whether the batch was appended.
+            // The caller retries. This is safe, because a duplicate of an idempotent batch is detected.
             batch.setOutcomeUnknown();
         }
     }
 
     /**
-     * Schedules maintenance, and seals the tail if it is long. If one head update has appended several batches, does
-     * this only for the first of them.
+     * Schedules maintenance, and seals the tail if it is long. Runs once per head update: for all batches except the
+     * update's first one, it does nothing.
      */
     private void finishAppend(Outcome.Appended appended, PendingBatch batch) {
         if (appended.added() == 0) {
@@ -328,8 +331,8 @@ final class AppendStages {
         }
         TopicName topic = batch.name().topic();
         if (isLate(batch)) {
-            // Only schedule maintenance, because no later append would do this. There is no time left to seal the tail,
-            // but a later append can seal it.
+            // The deadline has passed, so leave the seal to a later append. Still schedule maintenance, because only
+            // the first append to an empty tail schedules it.
             tails.scheduleIfBegun(topic, batch.partition(), appended.head(), appended.added());
         } else {
             tails.appended(topic, batch.partition(), appended.head(), appended.added());

@@ -31,10 +31,10 @@ final class BatchGroupAppender {
     /** Maximum number of batches in one head update, because the size of an update expression is limited. */
     static final int MAX_GROUP = 32;
 
-    /** A group of batches gives up after this number of failed store calls. */
+    /** Maximum number of failed store calls while appending one group of batches. */
     static final int MAX_FAILURES = 6;
 
-    /** A group of batches gives up after this number of head updates that failed because the head had changed. */
+    /** Maximum number of attempts to update the head for one group of batches. */
     private static final int MAX_ROUNDS = 200;
 
     private static final int MAX_CACHED_PARTITIONS = 1_000;
@@ -135,9 +135,8 @@ final class BatchGroupAppender {
         private int fullTails;
 
         /**
-         * Maximum number of batches of one producer in a head update. Starts at the number that the head keeps to
-         * detect duplicates. Drops to 1 after a conflict, because any concurrent append fails an update with several
-         * batches of one producer.
+         * Maximum number of batches of one producer in a head update. Drops to 1 after a conflict, because an update
+         * with several batches of one producer conflicts with every concurrent append.
          */
         private int maxPerProducer = ProducerState.MAX_BATCHES;
 
@@ -154,7 +153,7 @@ final class BatchGroupAppender {
                     removeDone();
                 }
             } catch (RuntimeException | Error e) {
-                // batches of earlier rounds may already be in the log, so only the remaining batches fail
+                // fail only the batches without an outcome: earlier head updates may have appended the others
                 removeDone();
                 left.forEach(batch -> outcomes.put(batch, () -> {
                     throw e;
@@ -191,7 +190,7 @@ final class BatchGroupAppender {
             }
         }
 
-        /** Plans an update of this head. Batches that do not fit into it stay for the next round. */
+        /** Plans the next head update. Batches that do not fit wait for a later update. */
         private AppendPlan plan(CachedHead head) {
             AppendPlan plan = new AppendPlan(head, environment.clock().instant(), maxPerProducer);
             for (PendingBatch batch : left) {
@@ -210,8 +209,7 @@ final class BatchGroupAppender {
 
         private void send(AppendPlan plan, PartitionHead before) {
             try {
-                // If a condition of the update is false, the cache now has the current head, and the next round uses
-                // this head.
+                // If a condition fails, update() caches the current head, which the next attempt uses.
                 if (heads.update(partition, plan.update())
                         instanceof ConditionalWriteResult.Applied<PartitionHead> applied) {
                     PartitionHead head = applied.item();
@@ -250,7 +248,10 @@ final class BatchGroupAppender {
             }
         }
 
-        /** Answers the batches at once, because the next group may contain later batches of their producers. */
+        /**
+         * Gives each appended batch its answer. This must happen before the next group starts, because a producer's
+         * next batch needs the previous batch to be answered.
+         */
         private void appended(List<PendingBatch> batches, long baseOffset, PartitionHead head) {
             long offset = baseOffset;
             int added = batches.size();

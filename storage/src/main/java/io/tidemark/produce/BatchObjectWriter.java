@@ -21,19 +21,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores batches in objects. Requests that arrive while the maximum number of objects is being written share the next
+ * Stores batches in objects. The number of parallel writes is limited. Requests that must wait are combined into one
  * object. Thread-safe.
  */
 final class BatchObjectWriter {
     /**
-     * Maximum number of objects that are written at the same time. A local store gets one at a time, because larger
-     * groups need fewer syncs.
+     * Maximum number of objects that are written at the same time. For a local store the limit is 1, because fewer,
+     * larger objects need fewer disk syncs.
      */
     private static final int MAX_PARALLEL = 3;
 
     private static final int MAX_SIZE_BYTES = 8 << 20;
 
-    /** Maximum number of tries to write an object, if the store rejects requests because it gets too many. */
+    /** Maximum number of tries to write an object, if the store throttles requests. */
     private static final int MAX_TRIES = 4;
 
     private static final Duration THROTTLED_PAUSE = Duration.ofMillis(50);
@@ -100,8 +100,8 @@ final class BatchObjectWriter {
     }
 
     /**
-     * Returns an id with the current time for a new object. If the clock of this process is slow, the id gets a later
-     * time. Otherwise, partitions would reject the object because it seems too old.
+     * Returns an id for a new object. The id contains the current time, raised above the highest known cutoff time of
+     * the partitions if necessary. This prevents rejected objects when the local clock is behind.
      */
     private ObjectId newId() {
         long timeMs = Math.max(environment.clock().millis(), heads.highestFloorMs() + 1);

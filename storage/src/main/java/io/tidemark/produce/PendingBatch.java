@@ -76,8 +76,8 @@ final class PendingBatch {
     private record ConfirmedTransaction(ProducerTransaction transaction, long turn, long highWatermark) {
         /**
          * Returns whether the transaction may have ended in this partition since the coordinator was asked. This is
-         * possible if the fencing counter {@code turn} was raised. It is also possible if producers were moved out of
-         * the head, because their stored epoch may have been deleted since.
+         * possible if the fencing counter {@code turn} was raised. It is also possible if producers were parked,
+         * because a parked state with a newer epoch may have expired since.
          */
         boolean mayHaveEnded(PartitionHead now) {
             return now.guards().turn() != turn || now.guards().parked() > highWatermark;
@@ -255,7 +255,7 @@ final class PendingBatch {
         place.ifPresent(taken -> taken.leave(refusal));
     }
 
-    /** Answers with this error. But if the batch may already be in the log, the answer says that instead. */
+    /** Answers with this error, or with {@code OUTCOME_UNKNOWN} if the batch may already be in the log. */
     void fail(KafkaErrorDetails error) {
         answer(ResultOrError.failure(outcomeUnknown ? BatchAppendResult.OUTCOME_UNKNOWN : error));
     }

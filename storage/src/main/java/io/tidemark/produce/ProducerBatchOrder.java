@@ -12,8 +12,7 @@ import java.util.function.Consumer;
 
 /**
  * Keeps the batches of each producer in the order in which they arrived. A client can send several requests without
- * waiting for answers. Their objects are stored at the same time, but their batches must get offsets in this
- * order. Thread-safe.
+ * waiting for answers. The batches are stored in parallel, but must get their offsets in arrival order. Thread-safe.
  */
 final class ProducerBatchOrder {
     private final Map<Sender, Place> last = new HashMap<>();
@@ -21,7 +20,7 @@ final class ProducerBatchOrder {
     /**
      * The sender of batches.
      *
-     * @param id the producer id, or the source of requests without a producer id
+     * @param id the producer id; for batches without one, the source of the request, such as a connection
      */
     private record Sender(PartitionId partition, Object id) {}
 
@@ -29,8 +28,8 @@ final class ProducerBatchOrder {
      * Adds each batch to the end of its producer's queue. Adds all batches of a request atomically, because two
      * requests could otherwise wait for each other.
      *
-     * @param source the source of the request, such as a connection. Its batches keep their order even without a
-     *     producer id. If it is empty, such batches have no order.
+     * @param source the source of the request, such as a connection. Batches without a producer id are ordered per
+     *     source. They are not ordered if {@code source} is empty.
      */
     synchronized void enter(List<PendingBatch> batches, Optional<Object> source, long moment) {
         for (PendingBatch batch : batches) {
@@ -91,8 +90,8 @@ final class ProducerBatchOrder {
         }
 
         /**
-         * Waits until the previous batch of the sender is ready for its head update. Then lets the next batch continue.
-         * So one update can append several of them.
+         * Waits until the previous batch of the sender is ready for its head update. Then marks this batch as ready.
+         * This lets one head update append several batches of the sender.
          */
         void followPrevious(Consumer<CompletableFuture<?>> waiter) {
             previous.map(Progress::ready).ifPresent(waiter);
@@ -127,9 +126,7 @@ final class ProducerBatchOrder {
                                             + " both again.")));
         }
 
-        /**
-         * Allows the next batch of the sender to continue, if the request has ended without an answer for this batch.
-         */
+        /** Leaves the queue when the request ends. If this batch has no answer yet, it counts as timed out. */
         void leave() {
             leave(Optional.of(new KafkaErrorDetails(KafkaError.REQUEST_TIMED_OUT, "")));
         }

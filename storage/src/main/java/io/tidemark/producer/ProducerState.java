@@ -35,10 +35,7 @@ public record ProducerState(short epoch, int nextSequence, int minute, List<Batc
         }
     }
 
-    /**
-     * Returns the minute of this time, from 0 to 255. After 255 it begins at 0 again, so that the value fits into one
-     * byte.
-     */
+    /** Returns the minutes since 1970 modulo 256, so that the value fits into one byte. */
     public static int minuteOf(Instant time) {
         return (int) Math.floorMod(TimeUnit.SECONDS.toMinutes(time.getEpochSecond()), (long) MINUTES);
     }

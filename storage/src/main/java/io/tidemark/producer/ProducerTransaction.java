@@ -4,7 +4,7 @@ package io.tidemark.producer;
  * A transaction of a producer. The number makes it unique, because clients before Kafka 4.0 use one epoch for many
  * transactions.
  *
- * @param number counts the transactions of the transactional id
+ * @param number sequential number of this transaction within its transactional id
  */
 public record ProducerTransaction(ProducerEpoch producer, long number) {
     private static final char SEPARATOR = '.';

@@ -19,8 +19,8 @@ import org.apache.kafka.common.utils.ByteBufferOutputStream;
  * marker. As in Kafka, the header contains the delete horizon instead of the base timestamp, and attribute bit 6 is set
  * (KIP-534).
  *
- * <p>Kafka's implementation is {@code org.apache.kafka.common.record.MemoryRecords.filterTo}. Unlike this class, it has
- * all records in memory and rejects negative timestamps.
+ * <p>Kafka's implementation is {@code org.apache.kafka.common.record.MemoryRecords.filterTo}. That method keeps all
+ * records in memory and rejects negative timestamps.
  */
 public final class BatchCompactor {
     private final StoredBatch batch;

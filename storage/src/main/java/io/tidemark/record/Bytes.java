@@ -78,7 +78,7 @@ public final class Bytes implements Comparable<Bytes> {
         return new Bytes(array, from + position, length);
     }
 
-    /** Returns at most {@code length} bytes from the index {@code position} on; none if it is past the end. */
+    /** Returns at most {@code length} bytes, starting at {@code position}. The result is empty past the end. */
     public Bytes part(long position, int length) {
         int from = (int) Math.min(position, size());
         return slice(from, Math.min(length, size() - from));

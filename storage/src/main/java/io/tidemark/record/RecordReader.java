@@ -146,8 +146,8 @@ final class RecordReader implements AutoCloseable {
     }
 
     /**
-     * Returns the timestamp of all records if the batch uses LogAppendTime. This is the time of the append. Returns
-     * null for other batches, because their records have their own timestamps.
+     * Returns the append time of a LogAppendTime batch, which is the timestamp of all its records. Returns null for
+     * other batches, because their records have their own timestamps.
      */
     private @Nullable Long logAppendTimeMs() {
         boolean isLogAppendTime = batch.kafka().timestampType() == TimestampType.LOG_APPEND_TIME.kafka();

@@ -39,8 +39,8 @@ public record ItemKey(String partitionKey, String sortKey) implements Comparable
     }
 
     /**
-     * Compares two texts by their UTF-8 bytes, as DynamoDB does. This is the order of Java's chars, with one exception:
-     * surrogates (chars of rare characters, such as emoji) come after all others.
+     * Compares two texts by their UTF-8 bytes, as DynamoDB does. Unlike {@link String#compareTo}, it sorts surrogate
+     * pairs (such as emoji) after all other characters.
      */
     private static int compareUtf8(String left, String right) {
         int common = Math.min(left.length(), right.length());

@@ -48,7 +48,7 @@ public final class ItemSize {
             if (unit >= 0x800 && !Character.isSurrogate(unit)) {
                 bytes += 2;
             } else if (unit >= 0x80) {
-                // count the second byte of this char. A 4-byte character is two Java chars, with 2 bytes each
+                // this char needs 2 bytes; each half of a surrogate pair (4 bytes) also counts as 2
                 bytes++;
             }
         }

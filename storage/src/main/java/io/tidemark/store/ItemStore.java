@@ -31,8 +31,8 @@ public interface ItemStore {
     Map<ItemKey, Item> getAll(Set<ItemKey> keys);
 
     /**
-     * Returns the first items of the range, at most as many as the range's limit. Can return fewer items, because their
-     * total size is at most {@link ItemSize#MAX_PAGE_BYTES}. Use {@link ItemIterator} to read the whole range.
+     * Returns one page of items from the start of the range, up to the range's limit. The page ends earlier if its size
+     * would exceed {@link ItemSize#MAX_PAGE_BYTES}. Use {@link ItemIterator} to read the whole range.
      */
     ItemQueryResult query(ItemRangeQuery range);
 
@@ -64,8 +64,8 @@ public interface ItemStore {
     ConditionalWriteResult<Item> update(ItemKey key, ItemUpdate update);
 
     /**
-     * Returns the current time of the store. All processes get the time of the same clock. So they can use this time to
-     * decide whether data is old enough to be deleted. For this, the clock of a process is not reliable enough.
+     * Returns the current time of the store. All processes share the store's clock, while their own clocks may be
+     * wrong. Use the store's time to decide whether data is old enough to be deleted.
      *
      * @param processClock the clock of the calling process. A store that only one process can use returns the time of
      *     this clock.

@@ -10,8 +10,8 @@ import java.util.regex.Pattern;
  * Thread-safe.
  *
  * <p>Readers see a whole object or nothing. After {@link #putIfAbsent} or {@link ObjectWriter#commitIfAbsent} has
- * returned, all later calls see the object. The object is durable once the item store has confirmed its next write, or
- * earlier. So an item can refer to all objects that existed before it was written.
+ * returned, all later calls see the object. The object is durable at the latest when the item store confirms its next
+ * write. So an item can safely refer to any object that was created before the item was written.
  *
  * <p>A key is a path such as {@code data/0f/name.log}. It consists of names with one {@code /} between them. A name has
  * letters, digits, {@code .}, {@code _} and {@code -}. If {@code a/b} is a key, {@code a} must not be a key, because a

@@ -228,9 +228,9 @@ public final class SubscriptionStore {
     }
 
     /**
-     * Starts delivery for all subscriptions of a partition. For this, changes the partition's head, because each change
-     * of a subscribed head is reported and starts delivery. Also marks the head as subscribed. Does nothing if the
-     * partition was deleted.
+     * Starts delivery for all subscriptions of a partition. Marks the partition's head as subscribed, and writes a
+     * random number into it. Every change of a subscribed head triggers delivery. Does nothing if the partition was
+     * deleted.
      */
     public void wake(PartitionId partition) {
         ItemUpdate update = ItemUpdate.builder()

@@ -42,9 +42,9 @@ public final class DeletedTopicPurge {
 
     /**
      * Cleans up each topic that has a purge entry (a stored cleanup request). If this fails for one topic, continues
-     * with the next one. Stops when the time of the maintenance run is over.
+     * with the next one. Stops at the deadline of the maintenance run.
      *
-     * @param isOver returns whether the time of the maintenance run is over
+     * @param isOver returns whether the deadline has passed
      */
     public TopicPurgeResult run(Instant now, BooleanSupplier isOver) {
         Run run = new Run(now.truncatedTo(ChronoUnit.MILLIS), isOver);
@@ -98,8 +98,8 @@ public final class DeletedTopicPurge {
         }
 
         /**
-         * Deletes the subscriptions of the topic, and all items of its partitions. Returns false if the time was over
-         * before all items were deleted.
+         * Deletes the subscriptions of the topic, and all items of its partitions. Returns false if the maintenance run
+         * reached its deadline before all items were deleted.
          *
          * <p>Deletes the heads first, so that no process can read or write the partitions any more.
          */

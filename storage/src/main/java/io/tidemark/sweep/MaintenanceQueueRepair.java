@@ -117,7 +117,7 @@ final class MaintenanceQueueRepair {
                 || head.guards().parked() > 0;
     }
 
-    /** Adds transactional ids to the maintenance queue, if their entry is missing or due too late. */
+    /** Adds a maintenance queue entry for each transactional id that has none, or whose entry is scheduled too late. */
     void restoreTransactions() {
         for (ItemRangeQuery range : TransactionItem.ranges(ENTRIES_PER_QUERY)) {
             ItemIterator stored = new ItemIterator(items, range);

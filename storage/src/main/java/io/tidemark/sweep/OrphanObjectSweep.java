@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * Deletes orphan objects, which are objects that no item refers to. The package documentation explains why this never
  * deletes an object that is still needed.
  *
- * <p>A sweep starts once a day. If the time of a maintenance run is over, the next run continues the sweep. Two runs
+ * <p>A sweep starts once a day. If a maintenance run reaches its deadline, the next run continues the sweep. Two runs
  * may sweep at the same time. Thread-safe.
  */
 public final class OrphanObjectSweep {
@@ -32,8 +32,8 @@ public final class OrphanObjectSweep {
     public static final Duration MIN_GRACE = Duration.ofHours(1);
 
     /**
-     * The sweep keeps unused segment objects for this additional time, because a slow merge may still commit them.
-     * Batch objects do not need it: the heads reject late commits of old batch objects.
+     * Additional grace period for unreferenced segment objects, because a slow merge may still commit them. Batch
+     * objects need no additional time, because a partition head rejects the commit of an old batch object.
      */
     public static final Duration SEGMENT_GRACE = Duration.ofHours(24);
 
@@ -87,8 +87,8 @@ public final class OrphanObjectSweep {
     }
 
     /**
-     * Returns a sweep that keeps orphans only for seconds. No other process may use the stores, and no merge or
-     * compaction may run at the same time: the sweep would delete their new segments.
+     * Returns a sweep that deletes orphan objects after a few seconds. Use it only if no other process uses the stores.
+     * Never run it during a merge or compaction: the sweep would delete their new segments.
      */
     public static OrphanObjectSweep ofOnlyProcess(
             ObjectStore objects, ItemStore items, RuntimeEnvironment environment) {
@@ -99,7 +99,7 @@ public final class OrphanObjectSweep {
      * Continues an unfinished sweep, or starts a new sweep if one is due.
      *
      * @param atOnce if true, starts a new sweep even if none is due
-     * @param isOver returns whether the time of the maintenance run is over
+     * @param isOver returns whether the maintenance run has reached its deadline
      * @return empty if no sweep was unfinished or due
      */
     public Optional<OrphanSweepResult> run(Instant now, boolean atOnce, BooleanSupplier isOver) {
@@ -143,15 +143,16 @@ public final class OrphanObjectSweep {
         }
 
         /**
-         * Deletes the objects that no item refers to. Handles one range of slices after the other. A slice is a group
-         * of object ids, see {@link ObjectId#SLICES}. Each range has as many slices as fit into memory.
+         * Deletes the objects that no item refers to. The object ids are divided into {@link ObjectId#SLICES} groups,
+         * called slices. Each pass of the loop handles as many slices as fit into memory.
          */
         OrphanSweepResult sweep(OrphanSweepCursor begin) {
             OrphanSweepCursor cursor = begin;
             while (!cursor.done() && !isOver.getAsBoolean()) {
                 ReferencedObjectIds referenced = new ReferencedObjectIds(maxIds, cursor.fromSlice(), cursor.toSlice());
                 if (!finder.findAll(floorMs, referenced, onChecked(cursor), isOver)) {
-                    // the ids that were found are only in memory, so the next run must read all partitions again
+                    // the collected object ids are not stored, so the next maintenance run must read all partitions
+                    // again
                     LOG.warn(
                             "no time to read all partitions, so the sweep deletes nothing, partitions={}",
                             partitionsRead);
@@ -188,7 +189,8 @@ public final class OrphanObjectSweep {
 
         /**
          * Lists all objects in the cursor's range of object ids, and deletes those that no item refers to. Returns the
-         * cursor for the next range. Returns empty if the time is over, or if another run has continued the same sweep.
+         * cursor for the next range. Returns empty if the deadline has passed, or if another maintenance run has
+         * continued the same sweep.
          */
         private Optional<OrphanSweepCursor> deleteOrphans(OrphanSweepCursor begin, ReferencedObjectIds referenced) {
             OrphanSweepCursor cursor = begin;

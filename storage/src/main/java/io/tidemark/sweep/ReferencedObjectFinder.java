@@ -25,8 +25,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Finds all objects that heads, pages and segments refer to. The sweep keeps these objects and deletes all others. If
- * an item cannot be read, throws an exception. Otherwise, the sweep would delete the objects of this item. Thread-safe.
+ * Finds all objects that heads, pages and segments refer to. The sweep keeps these objects and deletes all others. An
+ * unreadable item causes an exception, because skipping it would make the sweep delete objects that are still needed.
+ * Thread-safe.
  */
 final class ReferencedObjectFinder {
     private static final int TOPICS_PER_QUERY = 500;
@@ -66,7 +67,7 @@ final class ReferencedObjectFinder {
      * @param floorMs the new floor; after this call, no batch object that is older can be committed
      * @param referenced the set to which the ids are added
      * @param onChecked gets each partition after all its objects were added
-     * @return false if the time was over before all partitions were handled
+     * @return false if the deadline passed before all partitions were handled
      */
     boolean findAll(
             long floorMs,

@@ -72,8 +72,8 @@ public final class ReferencedObjectIds {
     }
 
     /**
-     * Returns the end of the range of slices that this set covers, exclusive. The range can become shorter when ids are
-     * added.
+     * Returns the end of the range of slices that this set covers, exclusive. The end decreases if the added ids do not
+     * fit into the set.
      */
     public synchronized int toSlice() {
         return toSlice;

@@ -13,14 +13,14 @@ enum TopicPurgePlan {
     /** Delete only the purge entry, because the topic exists and is in use. */
     DELETE_ENTRY,
     /**
-     * Delete all items of the topic, but keep the purge entry. A slow process may still write items of this topic,
-     * so a later run must delete them again.
+     * Delete all items of the topic, but keep the purge entry. A slow process may still write items of this topic, so a
+     * later maintenance run must repeat the deletion.
      */
     DELETE_ITEMS,
     /** Delete all items of the topic and the purge entry. No process can write items of this topic any more. */
     DELETE_ITEMS_AND_ENTRY;
 
-    /** Time to wait after the creation or deletion of a topic began, until all writes in progress have ended. */
+    /** How long the purge waits after a topic's creation or deletion began, so that writes in progress can finish. */
     static final Duration SETTLE_TIME = Duration.ofHours(1);
 
     /**
@@ -34,7 +34,8 @@ enum TopicPurgePlan {
         boolean settled = !now.isBefore(entry.since().plus(SETTLE_TIME));
         Optional<Topic> same = topic.filter(found -> found.id().equals(entry.topic()));
         if (same.isPresent() && !same.get().deleting()) {
-            // a young entry may belong to a deletion that has not marked the topic as deleting yet
+            // keep a recent purge entry: a running deletion may have written it, but not yet marked the topic as
+            // deleting
             return settled ? DELETE_ENTRY : WAIT;
         }
         return switch (entry.cause()) {

@@ -197,8 +197,8 @@ public final class TopicConfig {
     }
 
     /**
-     * Returns {@code min.cleanable.dirty.ratio}, a number from 0 to 1. As in Kafka, the value can also be NaN. Then
-     * compaction never starts because of this ratio.
+     * Returns {@code min.cleanable.dirty.ratio}, a number from 0 to 1. As in Kafka, the value can also be NaN. With
+     * NaN, the dirty ratio never triggers compaction.
      */
     public double minCleanableDirtyRatio() {
         return Double.parseDouble(value(TopicConfigKeys.MIN_CLEANABLE_DIRTY_RATIO));

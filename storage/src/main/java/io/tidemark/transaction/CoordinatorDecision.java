@@ -5,7 +5,7 @@ import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
 
 /**
- * Says how a request changes the item of a transactional id. The classes with rules decide this, for example
+ * Says how a request changes the item of a transactional id. Returned by rule classes such as
  * {@link EndTransactionRules}.
  */
 sealed interface CoordinatorDecision {
@@ -16,10 +16,7 @@ sealed interface CoordinatorDecision {
     /** Change nothing, because the item already has the requested state. */
     record AlreadyDone(TransactionItem item) implements CoordinatorDecision {}
 
-    /**
-     * First write the missing markers of the last transaction: the decision to commit or abort is stored, but the
-     * transaction is not complete. Then decide again.
-     */
+    /** Write the missing commit or abort markers of the previous transaction, and then evaluate the request again. */
     record FinishFirst(TransactionItem item) implements CoordinatorDecision {}
 
     /** Change nothing, and answer the request with this error. */

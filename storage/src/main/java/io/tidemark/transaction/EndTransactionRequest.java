@@ -11,7 +11,7 @@ package io.tidemark.transaction;
 public record EndTransactionRequest(
         String transactionalId, long producerId, int producerEpoch, boolean committed, boolean newEpoch) {
 
-    /** Creates the request of a producer that gets a new epoch. */
+    /** Creates a request with {@code newEpoch} set to true, as for clients since Kafka 4.0. */
     public EndTransactionRequest(String transactionalId, long producerId, int producerEpoch, boolean committed) {
         this(transactionalId, producerId, producerEpoch, committed, true);
     }

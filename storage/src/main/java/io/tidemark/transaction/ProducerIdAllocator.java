@@ -47,7 +47,7 @@ final class ProducerIdAllocator {
         if (outcome instanceof ConditionalWriteResult.Applied<Item> applied) {
             return ProducerIdBlock.decode(applied.item());
         }
-        // if the counter exists, the update has failed because of its layout version: decode then throws an exception
+        // Either the counter item is missing, or its format version is unsupported. In the second case, decode throws.
         ((ConditionalWriteResult.ConditionFailed<Item>) outcome).current().ifPresent(ProducerIdBlock::decode);
         ProducerIdBlock first = ProducerIdBlock.first();
         if (items.put(ProducerIdBlock.key(), first.encode(), List.of(ItemFormatVersion.absentCondition()))

@@ -34,7 +34,7 @@ public final class TransactionCoordinator {
     /** Maximum number of transactional ids in one answer of {@link #list}. */
     private static final int PAGE_SIZE = 100;
 
-    /** Maximum number of partitions in one answer of {@link #list}, because the answer over HTTP can have 6 MB. */
+    /** Maximum number of partitions in one answer of {@link #list}. Keeps the HTTP response below its limit of 6 MB. */
     private static final int MAX_PAGE_PARTITIONS = 10_000;
 
     private final TransactionalIdStore store;

@@ -132,8 +132,8 @@ record TransactionEndPlan(ProducerTransaction transaction, BatchReference.Marker
                 throw new IllegalStateException("cannot commit transaction " + transaction
                         + ": its abort marker is at offset " + markerOffset.get());
             }
-            // the last stable offset is unknown (0), because other transactions may have ended since the marker was
-            // written
+            // Pass 0 for "unknown" as the last stable offset. Its value at the time of the marker cannot be computed,
+            // because other transactions may have ended since then.
             return closeAborted(head, markerOffset.get(), 0);
         }
         if (head.transactions().firstOffset(transaction).isEmpty()) {

@@ -24,12 +24,12 @@ final class TransactionExpiryRules {
     static final Duration EXPIRATION = Duration.ofDays(7);
 
     /**
-     * Time between two checks whether a transactional id has expired. This is long, so that a frequently used id needs
-     * few entries in the maintenance queue.
+     * Expiry checks are rounded up to steps of this length. The step is long, so that a frequently used transactional
+     * id needs few entries in the maintenance queue.
      */
     private static final Duration EXPIRY_STEP = Duration.ofDays(1);
 
-    /** Large prime number that spreads hash codes over the day. */
+    /** Large prime multiplier for hash codes, which spreads the expiry checks of transactional ids over the day. */
     private static final long MIX = 2_654_435_761L;
 
     private TransactionExpiryRules() {}
@@ -50,7 +50,10 @@ final class TransactionExpiryRules {
         return item.deadline().orElseGet(() -> expiryCheck(item));
     }
 
-    /** Each id has its own time of the day, so that maintenance does not have to check all ids at midnight. */
+    /**
+     * Returns when to check whether the transactional id has expired. The id's hash code selects the time of day, so
+     * that the checks do not all happen at midnight.
+     */
     private static Instant expiryCheck(TransactionItem item) {
         long stepMs = EXPIRY_STEP.toMillis();
         long timeOfDayMs = Math.floorMod(item.id().hashCode() * MIX, stepMs);

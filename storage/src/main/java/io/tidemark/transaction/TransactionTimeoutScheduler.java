@@ -59,12 +59,11 @@ final class TransactionTimeoutScheduler {
     }
 
     /**
-     * Adds a new queue entry for this transactional id if the last one is already due. Call this after the item of the
-     * id was stored.
+     * Adds a new queue entry for this transactional id if its previous entry may already be due. Call this after the
+     * item of the id was stored.
      *
-     * <p>If storing the item took very long, maintenance may have handled the last entry too early, and found nothing
-     * to do. The new entry is due a little later than the last entry, so that it has another key. Otherwise,
-     * maintenance could delete the new entry together with the last one.
+     * <p>Maintenance may have handled the previous entry before the item was stored, and found nothing to do. The new
+     * entry gets a later time, and so a different key. With the same key, maintenance could delete it by mistake.
      */
     void rescheduleIfDue(TransactionalId id) {
         Instant latestHandled = environment.clock().instant().plus(MAX_CLOCK_SKEW);

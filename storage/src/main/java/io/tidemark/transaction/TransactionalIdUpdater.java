@@ -94,8 +94,8 @@ final class TransactionalIdUpdater {
     }
 
     /**
-     * Returns whether another request has ended the transaction or changed the epoch. If so, the rule must not decide
-     * again. The request may be outdated, and must not change the next transaction.
+     * Returns whether another request has ended the transaction or changed the epoch. In that case, the caller must not
+     * retry the current request, because it could change the next transaction by mistake.
      */
     private static boolean hasMovedOn(Optional<TransactionItem> before, Optional<TransactionItem> current) {
         return !before.map(TransactionItem::openOrNext).equals(current.map(TransactionItem::openOrNext));
@@ -103,8 +103,8 @@ final class TransactionalIdUpdater {
 
     /**
      * Stores the item of a transactional id. If the item is new or opens a transaction, first adds an entry to the
-     * maintenance queue. So maintenance can abort the transaction after its timeout, or delete the id when it has
-     * expired.
+     * maintenance queue. The entry lets maintenance abort the transaction after its timeout, or delete the id when it
+     * has expired.
      */
     private ConditionalWriteResult<TransactionItem> write(Optional<TransactionItem> expected, TransactionItem item) {
         boolean wasOpen = expected.filter(TransactionalIdUpdater::isOpen).isPresent();

@@ -59,7 +59,7 @@ final class ConcurrentTopicChangesTest {
     }
 
     @Test
-    void storedTopicMatchesResultsOfConcurrentCreationsAndDeletions() throws InterruptedException {
+    void concurrentCreatesAndDeletesLeaveOnlyTheTopicThatWasNotDeleted() throws InterruptedException {
         for (long seed : seeds()) {
             TopicAdminEnvironment env = new TopicAdminEnvironment(seed);
             Topic first = given(env.topics().create(request("a.b", 2)));
@@ -128,10 +128,7 @@ final class ConcurrentTopicChangesTest {
         return () -> keep(topics.delete(NAME), deleted);
     }
 
-    /**
-     * Deletes the results of the previous seed. Tests call this method before they start the operations of the next
-     * seed.
-     */
+    /** Clears the recorded results. Call this before repeating a test with the next random seed. */
     private synchronized void clear() {
         created.clear();
         deleted.clear();

@@ -77,9 +77,8 @@ final class PartitionCountIncreaseTest {
             if (call == GROW_CALLS && stop == Stop.AFTER) {
                 assertThat(error(again)).as(description).isEqualTo(KafkaError.INVALID_PARTITIONS);
             } else {
-                // The crash may have left heads of new partitions behind. A head rejects batches that were uploaded
-                // before its "floor" time. Sweeps do not update leftover heads, so the second request must raise that
-                // time.
+                // A head rejects batches that were uploaded before its floorMs. The sweep does not raise floorMs in
+                // heads that the crashed request has left behind, so the repeated request must raise it.
                 long floorMs = crashed.now().minusSeconds(300).toEpochMilli();
                 assertThat(crashed.head(given(again).partition(2)).floorMs())
                         .as(description)

@@ -98,9 +98,9 @@ final class TopicAdminEnvironment extends TestEnvironment {
     }
 
     /**
-     * Checks that the stored items of this topic fit together. An existing topic must have the head of each partition.
-     * A half-deleted topic must have a purge entry, so that maintenance deletes the rest. No head may be left without a
-     * topic or a purge entry.
+     * Checks that the stored items of this topic are consistent. An existing topic must have the head of each
+     * partition. A half-deleted topic must have a purge entry, so that maintenance completes the deletion. No head may
+     * be left without a topic or a purge entry.
      */
     void assertConsistent(String name, String description) {
         Optional<Topic> stored = stored(name);

@@ -171,7 +171,7 @@ final class TopicAdminTest {
     }
 
     @Test
-    void createTopicCompletesUnfinishedDeletionOfTopicWithSimilarName() {
+    void createTopicCompletesUnfinishedDeletionOfTopicWithCollidingName() {
         Topic old = given(topics.create(request("a.b", 2)));
         markDeleting(old.name());
 
@@ -183,7 +183,7 @@ final class TopicAdminTest {
     }
 
     @Test
-    void listRequestsWithCursorReturnAllTopics() {
+    void listingTopicsPageByPageReturnsAllTopicsInOrder() {
         List<String> names = new ArrayList<>();
         for (int i = 0; i < UncachedTopicReader.PAGE_SIZE + 1; i++) {
             names.add(String.format("t%04d", i));

@@ -60,7 +60,7 @@ final class TopicConfigAlterationTest {
     }
 
     @Test
-    void alterConfigsValidatesTheCombinationOfAllConfigs() {
+    void alterConfigsIsRefusedIfMinCompactionLagWouldExceedMax() {
         given(topics.alterConfigs(ORDERS, List.of(set("max.compaction.lag.ms", "5"))));
 
         assertThat(error(topics.alterConfigs(ORDERS, List.of(set("min.compaction.lag.ms", "6")))))
@@ -116,10 +116,7 @@ final class TopicConfigAlterationTest {
         }
     }
 
-    /**
-     * Changes a config of a topic, while other requests change the same topic. So the first {@code conflicts} attempts
-     * to store the change fail.
-     */
+    /** Changes a topic config, while competing changes make the first {@code conflicts} write attempts fail. */
     private ResultOrError<Topic> alterAgainst(int conflicts) {
         FaultInjector faults = new FaultInjector().beforeEach((call, number) -> {
             boolean isUpdate = number % 2 == 0;

@@ -48,7 +48,7 @@ final class TopicCreationTest {
     }
 
     @Test
-    void createTopicSucceedsEvenIfCrashCleanupCannotBeCancelled() {
+    void createTopicSucceedsEvenIfItsPurgeEntryCannotBeDeleted() {
         FaultInjector store =
                 new FaultInjector().fail(call -> env.stored("orders").isPresent());
 
@@ -105,8 +105,8 @@ final class TopicCreationTest {
     }
 
     /**
-     * Creates a topic. Before each of the first {@code conflicts} attempts, another process creates a topic with the
-     * same name and begins to delete it. So these attempts fail, and Tidemark repeats them.
+     * Creates a topic, and makes the first {@code conflicts} attempts fail. Before each of these attempts, another
+     * process creates a topic with the same name and marks it as being deleted.
      */
     private ResultOrError<Topic> createAgainst(int conflicts) {
         int[] commits = {-1};

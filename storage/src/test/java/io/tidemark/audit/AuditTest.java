@@ -228,7 +228,7 @@ final class AuditTest extends AuditTestLog {
     }
 
     @Test
-    void auditWithTooManyProblemsListsTheFirstAndCountsTheRest() {
+    void auditListsFindingsUpToTheLimitAndOnlyCountsFurtherFindings() {
         for (int i = 0; i < AuditReport.MAX_FINDINGS + 5; i++) {
             ItemKey key = DuePartitionEntry.notBefore(topic.name(), partition, Instant.ofEpochSecond(600L * i))
                     .key();

@@ -56,8 +56,8 @@ abstract class AuditTestLog {
     }
 
     /**
-     * Runs an audit, which must report at least one error. All errors must be about this rule and this place. Orphan
-     * objects are ignored, because most kinds of damage also create orphans.
+     * Checks that an audit reports at least one error, and that all errors have the given rule and location. Ignores
+     * errors about orphan objects, because most kinds of damage also create orphans.
      */
     void assertFound(AuditScope scope, AuditRule rule, String where) {
         assertThat(env.audit(scope).findings())

@@ -33,7 +33,7 @@ final class CompactionPassOffsetsTest {
         "151, 300, 200, 151",
         "199, 300, 200, 199",
     })
-    void compactionContinuesWhereThePreviousRunEnded(long low, long to, long mapTo, long next) {
+    void interruptedCompactionContinuesFromItsStoredCursor(long low, long to, long mapTo, long next) {
         assertThat(start(low, 100, to)).isEqualTo(new CompactionPassOffsets(mapTo, next, PRODUCERS, true));
     }
 
@@ -44,8 +44,8 @@ final class CompactionPassOffsetsTest {
     }
 
     /**
-     * Returns where an interrupted compaction continues. Before the interruption, it had read the keys of the offsets
-     * 100 to 199, and had rewritten the segments below offset 150.
+     * Returns the offsets at which an interrupted compaction continues. Its stored cursor says that the keys of offsets
+     * 100 to 199 were read, and the segments below offset 150 were rewritten.
      */
     private static CompactionPassOffsets start(long low, long cleaned, long to) {
         CompactionInput task = task(low, cleaned);

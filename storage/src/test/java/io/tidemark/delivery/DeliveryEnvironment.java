@@ -32,8 +32,8 @@ import java.util.Random;
 import java.util.function.Function;
 
 /**
- * Topic {@code orders} with a subscription, whose function remembers its calls. Each change of a partition head starts
- * deliveries. On AWS, the stream of the DynamoDB table starts them.
+ * Test environment with the topic {@code orders} and a subscription whose function records its calls. Simulates the
+ * DynamoDB stream, which starts deliveries when a partition head changes.
  */
 final class DeliveryEnvironment {
     static final TopicName TOPIC = TopicEnvironment.TOPIC;
@@ -112,7 +112,7 @@ final class DeliveryEnvironment {
                 BatchWriter.write(records, CompressionCodec.UNCOMPRESSED, Optional.empty(), false)));
     }
 
-    /** Starts and runs deliveries for all changed heads, until no head changes any more. */
+    /** Runs deliveries for each partition whose head has changed. Repeats until there are no new changes. */
     void deliver() {
         while (!changed.isEmpty()) {
             List<PartitionId> heads = changed.stream().distinct().toList();
@@ -123,9 +123,7 @@ final class DeliveryEnvironment {
         }
     }
 
-    /**
-     * Handles all changed heads, but does not run the deliveries. This simulates that their start requests are lost.
-     */
+    /** Simulates lost start requests: requests deliveries for all changed partitions, but never runs them. */
     void loseStarts() {
         process.subscriptions().wake(changed.stream().distinct().toList(), lost -> {});
         changed.clear();

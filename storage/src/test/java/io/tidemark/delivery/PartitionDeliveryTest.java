@@ -30,7 +30,7 @@ final class PartitionDeliveryTest {
     private final DeliveryEnvironment env = new DeliveryEnvironment(2);
 
     @Test
-    void newRecordsReachTheFunctionInOrderAndInBatches() {
+    void newRecordsAreDeliveredToTheFunctionInOrderAndInBatches() {
         env.append(0, "old");
         env.subscribe();
         env.deliver();
@@ -188,7 +188,7 @@ final class PartitionDeliveryTest {
     }
 
     @Test
-    void callsThatDoNotReachTheFunctionDoNotCountAsTries() {
+    void throttledFunctionCallsDoNotCountTowardsTheRetryLimit() {
         env.subscribe();
         env.answer(values -> new Answer.Unavailable("throttled", false));
         env.append(0, "a", "b");

@@ -136,7 +136,7 @@ final class SubscriptionServiceTest {
     }
 
     @Test
-    void newSettingsDoNotResumeASubscriptionThatIsPausedMeanwhile() {
+    void settingsUpdateDoesNotUndoAConcurrentPause() {
         env.subscribe();
         FaultInjector changing = new FaultInjector()
                 .beforeFirst(

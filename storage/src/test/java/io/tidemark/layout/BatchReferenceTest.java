@@ -124,7 +124,7 @@ final class BatchReferenceTest {
     }
 
     @Test
-    void batchReferenceWithInvalidNumberIsRejected() {
+    void batchReferenceWithInvalidPositionOrSizeOrOffsetDeltaIsRejected() {
         assertThatThrownBy(() -> reference(-1, 1, 0)).hasMessageContaining("position -1");
         assertThatThrownBy(() -> reference(0, 0, 0)).hasMessageContaining("size 0");
         assertThatThrownBy(() -> reference(0, 1, -1)).hasMessageContaining("last offset delta -1");

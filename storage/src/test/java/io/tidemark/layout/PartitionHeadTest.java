@@ -54,7 +54,7 @@ final class PartitionHeadTest {
     }
 
     @Test
-    void newestBatchesGetConsecutiveOffsetsAfterOlderBatches() {
+    void tailBatchesGetConsecutiveOffsetsAfterSealedBatches() {
         assertThat(HEAD.placedTail())
                 .containsExactly(
                         new BatchReferenceAtOffset(42, SMALL),

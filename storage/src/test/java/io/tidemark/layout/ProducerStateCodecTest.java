@@ -57,7 +57,7 @@ final class ProducerStateCodecTest {
     }
 
     @Test
-    void typicalEntryOfAProducerHasAtMost35Bytes() {
+    void typicalProducerStateIsEncodedInAtMost35Bytes() {
         long offset = 10_000_000_000L;
         ProducerState typical = new ProducerState(
                 (short) 0,

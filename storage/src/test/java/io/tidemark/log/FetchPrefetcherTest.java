@@ -73,7 +73,7 @@ final class FetchPrefetcherTest {
     }
 
     @Test
-    void fetchReturnsBatchesAppendedAfterPrefetchOfLogEnd() {
+    void fetchAlsoReturnsBatchesAppendedAfterThePrefetch() {
         FetchRequest request = request(PARTITION, 0, FetchPrefetcher.MAX_ANSWER_BYTES);
         append(PARTITION, 2);
         prefetch(request);
@@ -96,7 +96,7 @@ final class FetchPrefetcherTest {
     }
 
     @Test
-    void prefetchAtTheLimitStartsOnlyAfterAnAnswerIsFetchedOrExpired() {
+    void fullPrefetchCacheSkipsPrefetchesUntilAnAnswerIsFetchedOrExpires() {
         int limit = FetchPrefetcher.MAX_ANSWERS;
         append(PARTITION, limit + 3);
         for (int offset = 0; offset <= limit; offset++) {
@@ -115,7 +115,7 @@ final class FetchPrefetcherTest {
     }
 
     @Test
-    void failedPrefetchesDoNotCountTowardsTheLimit() {
+    void failedPrefetchesDoNotFillThePrefetchCache() {
         append(PARTITION, 2);
         for (int i = 0; i < FetchPrefetcher.MAX_ANSWERS; i++) {
             prefetch(oneBatch(100L + i));

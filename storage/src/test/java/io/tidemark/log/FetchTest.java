@@ -93,7 +93,7 @@ final class FetchTest {
         }
         int twoPages = 32 * fetched(0, 1).sizeBytes();
 
-        // after the page with the offset, the fetch reads 2 estimated pages and 4 spare pages
+        // The larger fetch reads 6 more pages: 2 that it expects to need for its size limit, and 4 as a reserve.
         assertThat(itemReads(1, twoPages).returned() - itemReads(1, 1).returned())
                 .isEqualTo(2 + 4);
         assertThat(fetched(15, Integer.MIN_VALUE).batches()).hasSize(1);
@@ -109,7 +109,7 @@ final class FetchTest {
         assertThat(itemReads(10_000, 100_000).queries()).isEqualTo(3);
     }
 
-    /** Returns the reads of one fetch, without those of batches. */
+    /** Runs one fetch, and returns its reads from the item store. Reads of batch data are not counted. */
     private StoreUsage.ItemReads itemReads(long offset, int sizeBytes) {
         StoreMeter meter = new StoreMeter();
         Tidemark metered = new Tidemark(env.objects(), new MeteredItemStore(env.items(), meter), env.environment());
@@ -144,7 +144,7 @@ final class FetchTest {
     }
 
     @Test
-    void waitingFetchReturnsNewBatch() {
+    void longPollingFetchReturnsBatchAppendedWhileItWaits() {
         List<Duration> pauses = new ArrayList<>();
         Tidemark waiting = env.process(StoreInterceptor.NONE, environment(pauses, 3));
 

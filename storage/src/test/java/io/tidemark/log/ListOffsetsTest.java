@@ -201,8 +201,8 @@ final class ListOffsetsTest {
         StoreInterceptor counting = new FaultInjector().beforeEach((call, number) -> {
             seen.add(offered.size());
         });
-        // This executor only collects its tasks in a list, so that the test can count them. The calling thread must
-        // then run all tasks itself.
+        // This executor never runs a task. It only collects the tasks, so that the test can count them. The calling
+        // thread does all lookups itself.
         RuntimeEnvironment alone = new RuntimeEnvironment(
                 env.clock(), env.environment().random(), env.environment().sleeper(), offered::add);
 

@@ -25,8 +25,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Tests READ_COMMITTED fetches while maintenance deletes the fetched records, and the items that list the aborted
- * transactions. Even then, a consumer must never see an aborted record.
+ * Tests that a READ_COMMITTED consumer never sees an aborted record while maintenance deletes data. Maintenance deletes
+ * both the fetched records and the items that list the aborted transactions.
  */
 final class ReadCommittedDuringMaintenanceTest {
     @ParameterizedTest
@@ -94,8 +94,8 @@ final class ReadCommittedDuringMaintenanceTest {
     }
 
     /**
-     * While one maintenance run removes deleted data, another run merges pages into a segment. So the removing run
-     * works with a stale head. It must still keep the item that marks the remaining record as aborted.
+     * Maintenance run A deletes data below the log start. Meanwhile, run B merges pages, which makes A's copy of the
+     * partition head stale. Run A must keep the aborted-transaction item of the record that is still in the log.
      */
     @Test
     void abortedRecordStaysHiddenIfPagesAreMergedWhileOldDataIsDeleted() {

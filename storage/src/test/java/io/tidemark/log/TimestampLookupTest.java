@@ -129,7 +129,7 @@ class TimestampLookupTest {
     }
 
     @Test
-    void lookupReturnsMatchFromFirstPageWithMatchingBatch() {
+    void lookupInSeveralPagesReturnsFirstRecordAtOrAfterTimestamp() {
         pages(100, 150, 200);
         assertThat(log.indexEntries()).hasSize(3);
         assertThat(log.offsetAt(1)).isZero();

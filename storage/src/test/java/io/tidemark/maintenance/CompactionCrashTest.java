@@ -21,8 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Tests maintenance runs that merge and compact. At each store call in turn, the run crashes or another process changes
- * the log. No record may be lost, and later runs must complete the work.
+ * Tests a crash or a concurrent change while maintenance merges and compacts a log. Each test is repeated for different
+ * store calls. No record may be lost, and later maintenance runs must complete the work.
  */
 final class CompactionCrashTest {
     private static final int KEYS = 4;
@@ -119,7 +119,7 @@ final class CompactionCrashTest {
      * lookup must be correct for the log before or after these changes.
      */
     @Test
-    void timeLookupDuringMaintenanceIsCorrectForOldOrNewLog() {
+    void timestampLookupMatchesTheLogBeforeOrAfterConcurrentMaintenance() {
         for (long asked : new long[] {-3, 0, 40, T, 900, 1_050}) {
             for (int at = 1; at <= 12; at++) {
                 CompactedTopicEnvironment compacted = filled(at);

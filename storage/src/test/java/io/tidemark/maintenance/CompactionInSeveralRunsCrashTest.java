@@ -40,8 +40,8 @@ final class CompactionInSeveralRunsCrashTest {
     }
 
     /**
-     * Compaction that another process runs on the same partition during the tested compaction. Each constant is a case
-     * with little time, little memory, or more new records.
+     * Concurrent compaction of the same partition by another process. It has a short time limit or a small key map, or
+     * it appends more records first.
      */
     @SuppressWarnings("ImmutableEnumChecker") // the lambdas have no state
     enum OtherCompaction {

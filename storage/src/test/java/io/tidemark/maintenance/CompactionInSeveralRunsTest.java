@@ -124,8 +124,8 @@ final class CompactionInSeveralRunsTest {
     }
 
     /**
-     * One run compacts the segment with the records of a transaction, and the next run the segment with its marker. The
-     * next run must still know that the records exist. Otherwise it would schedule the marker for removal.
+     * One maintenance run compacts the segment with a transaction's records. A second run compacts the segment with its
+     * marker. The second run must not schedule the marker for removal, because the records still exist.
      */
     @Test
     void transactionMarkerIsKeptWhileItsRecordsExist() {
@@ -153,8 +153,8 @@ final class CompactionInSeveralRunsTest {
     }
 
     /**
-     * A slow process stores the progress of a compaction after this compaction is complete. The next compaction must
-     * ignore this progress, and must not skip any segment because of it.
+     * A slow process stores a stale compaction cursor after another process has completed the compaction. The next
+     * compaction must ignore the stale cursor, and must not skip any segment.
      */
     @Test
     void outdatedCompactionProgressIsIgnored() {

@@ -11,8 +11,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Another process changes a partition during a maintenance run, before each store call in turn. Its changes must not
- * get lost. If the run skips a step because of them, later runs must complete this step.
+ * Tests that a maintenance run keeps the changes that another process makes to a partition. Each test is repeated with
+ * the change before each store call. Later runs must complete any step that was skipped.
  */
 final class ConcurrentChangeDuringMaintenanceTest {
     /** What another process does to the partition while the maintenance run is active. */
@@ -64,8 +64,8 @@ final class ConcurrentChangeDuringMaintenanceTest {
     }
 
     /**
-     * Concurrent appends may make maintenance skip only the seal step, because an append can seal the tail first. All
-     * other steps must succeed.
+     * During concurrent appends, all maintenance steps must succeed, except the seal step. Maintenance may skip that
+     * step, because an append can seal the tail first.
      */
     @ParameterizedTest
     @EnumSource(

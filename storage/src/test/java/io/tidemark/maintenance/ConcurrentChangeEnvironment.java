@@ -124,8 +124,8 @@ final class ConcurrentChangeEnvironment extends SweepEnvironment {
     }
 
     /**
-     * Returns the first offset from which no record may be missing. On a compacted topic, only the last {@code KEYS}
-     * records must exist. Each of them is the newest one of its key.
+     * Returns the offset from which all records must still exist. On a compacted topic, only the last {@code KEYS}
+     * records must exist, because they hold the newest value of each key.
      */
     private long firstRequiredOffset(PartitionHead.Offsets offsets) {
         return topic.config().isCompacted() ? Math.max(offsets.low(), offsets.high() - KEYS) : offsets.low();

@@ -29,8 +29,8 @@ final class DeleteOldItemsStepTest {
 
         StoreUsage cost = log.costOf(new DeleteOldItemsStep(log.items()));
 
-        // the step may read the removed segments and their index entries, and a few items to find the first remaining
-        // one
+        // The step may read the segments that it deletes, and their time index entries. It may also read a few items to
+        // find the first segment to keep.
         assertThat(cost.itemReads().returned()).isLessThanOrEqualTo(3L * removed + 4);
         assertThat(cost.itemWrites().deletes()).isEqualTo(2L * removed + 1);
         assertThat(offsets(log)).isEqualTo(LogWithStoreCallCounter.begins(removed + 1, PARTS));
@@ -60,9 +60,8 @@ final class DeleteOldItemsStepTest {
     }
 
     /**
-     * 1. All records are deleted. 2. New records with lower timestamps are appended. The time index is sorted by
-     * timestamp, so entries of deleted and new records are mixed. The step must delete only the entries of deleted
-     * records.
+     * All records are deleted, and then records with lower timestamps are appended. The time index is sorted by
+     * timestamp, so its old and new entries are mixed. Maintenance must delete only the old entries.
      */
     @Test
     void timeIndexCleanupKeepsEntriesOfNewRecordsWithOldTimestamps() {
@@ -85,7 +84,7 @@ final class DeleteOldItemsStepTest {
      * when it next deletes data.
      */
     @Test
-    void nextCleanupRemovesLateTimeIndexEntryForDeletedPage() {
+    void timeIndexEntryWrittenAfterItsPageWasDeletedIsRemovedByNextCleanup() {
         LogWithStoreCallCounter log = new LogWithStoreCallCounter(0, 5);
         log.set(LogStartUpdateBuilder.move(log.head(), LogWithStoreCallCounter.begin(5)));
         log.env.run(new DeleteOldItemsStep(log.items()), log.head());

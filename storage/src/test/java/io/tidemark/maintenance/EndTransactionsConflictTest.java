@@ -113,8 +113,8 @@ final class EndTransactionsConflictTest {
     }
 
     /**
-     * The same store call fails each time that maintenance tries it. A single failure is not enough, because the
-     * transaction coordinator repeats the call. Maintenance must report the error, and abort the other transactions.
+     * A store call for one transaction fails, and all retries of that call fail too. Maintenance must report the error,
+     * and abort the other transactions.
      */
     @Test
     void storeFailureForOneTransactionIsReportedAndOthersAreAborted() {
@@ -161,7 +161,10 @@ final class EndTransactionsConflictTest {
         return faults.calls();
     }
 
-    /** Starts three transactions, one in each partition, and writes one record in each. Then their timeout passes. */
+    /**
+     * Starts one transaction with one record in each of the three partitions. Then moves the clock past the transaction
+     * timeout.
+     */
     private void prepare() {
         env = new SweepEnvironment(93);
         topic = env.create("orders", TRANSACTIONS);

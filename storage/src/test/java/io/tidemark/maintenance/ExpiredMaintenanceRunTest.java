@@ -19,8 +19,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * A maintenance run pauses until its time limit has passed. After the pause, the run must not write anything. The test
- * tries a pause each time the run reads the clock, except at its start.
+ * Tests that a maintenance run writes to no partition after a pause that exceeds its time limit. The test is repeated
+ * with the pause at different points where the run reads the clock.
  */
 final class ExpiredMaintenanceRunTest {
     private static final Duration TOO_LONG = Maintenance.MAX_RUN_TIME.plusMillis(1);
@@ -52,8 +52,8 @@ final class ExpiredMaintenanceRunTest {
     }
 
     /**
-     * A maintenance run that pauses when it reads the clock for the {@code pauseAt}th time. This object is the clock of
-     * the run, and records what the run writes too late. Not thread-safe.
+     * Clock and store interceptor for one maintenance run. Simulates a long pause at clock read number {@code pauseAt},
+     * and records all later writes to partitions. Not thread-safe.
      */
     private static final class Paused extends Clock implements StoreInterceptor {
         private final MaintenanceStepConflict conflict;

@@ -18,8 +18,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Creates pages for tests of the merge step. All pages have the same size. Two pages together are larger than 1 MiB,
- * the lowest value of {@code segment.bytes}. So a test can choose how many pages fit into a segment.
+ * Creates large pages of equal size, so that a merge test can limit the pages per segment with {@code segment.bytes}.
+ * Two pages together exceed 1 MiB, the minimum of that config.
  */
 final class LargePageBuilder {
     private static final int PAGE = 16;

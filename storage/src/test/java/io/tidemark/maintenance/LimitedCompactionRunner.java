@@ -54,8 +54,8 @@ record LimitedCompactionRunner(CompactedTopicEnvironment compacted, int mapSizeB
     }
 
     /**
-     * Repeats the compaction step until it has no work left, and returns how often it had work. Fails if a run makes no
-     * progress.
+     * Repeats the compaction step until it is idle, and returns the number of repetitions that did work. Fails if one
+     * of these repetitions makes no progress.
      */
     int runUntilIdle(int calls) {
         for (int runs = 0; ; runs++) {

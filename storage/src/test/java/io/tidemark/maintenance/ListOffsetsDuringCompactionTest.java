@@ -51,8 +51,8 @@ final class ListOffsetsDuringCompactionTest {
     }
 
     /**
-     * While a lookup by timestamp is running, a transaction ends that has blocked compaction. Compaction then removes
-     * the matching record. The lookup must return this record, or a later one that also matches.
+     * An open transaction blocks compaction. During a lookup by timestamp, the transaction ends, and compaction removes
+     * the matching record. The lookup must return the removed record or a later match.
      */
     @Test
     void lookupFindsRecordIfTransactionEndsAndCompactionRemovesTheMatch() {

@@ -68,8 +68,8 @@ final class LookupDuringMaintenanceTest {
     }
 
     /**
-     * Maintenance makes one write while a lookup is running, and the lookup must still be correct. The test tries each
-     * write of a maintenance run, before each store call of the lookup.
+     * A lookup must be correct if one write of maintenance happens just before one of the lookup's store calls. The
+     * test tries every combination of write and store call.
      */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})

@@ -41,7 +41,7 @@ final class MaintenanceQueueHandlingTest {
     private final SweepEnvironment env = new SweepEnvironment(37);
     private final Topic topic = env.create("orders", PARTITIONS);
 
-    /** Appends a batch to each partition, and moves the clock. So maintenance must seal the tail of each partition. */
+    /** Appends a batch to each partition, and moves the clock forward until all tails are due for sealing. */
     private void appendEverywhere() {
         env.swept();
         IntStream.range(0, PARTITIONS).forEach(i -> env.append(topic, i, 5));

@@ -26,10 +26,7 @@ import java.util.function.Predicate;
  */
 @SuppressWarnings("ImmutableEnumChecker") // the lambdas have no state
 enum MaintenanceStepConflict {
-    /**
-     * A producer appends until the tail is full. So its last append moves the tail into a page (seals it) before
-     * maintenance does.
-     */
+    /** A producer fills the tail. Its last append seals the tail (moves it into a page) before maintenance can. */
     SEAL(
             MaintenanceStepName.SEAL,
             (env, partition) -> env.append(partition, 5, 1),
@@ -182,8 +179,8 @@ enum MaintenanceStepConflict {
     }
 
     /**
-     * Returns whether the maintenance step takes effect with this store call. For {@link #COMPACT_REMOVED_DATA}, this
-     * is the write of the segment item: data that is deleted later does not disturb the compaction any more.
+     * Returns whether the store call is the write that commits the maintenance step. For {@link #COMPACT_REMOVED_DATA},
+     * the write of the segment item counts as the commit, because a later deletion causes no conflict.
      */
     boolean isCommit(StoreCall call, ConcurrentChangeEnvironment env) {
         String key = PartitionHead.key(env.contested).partitionKey();

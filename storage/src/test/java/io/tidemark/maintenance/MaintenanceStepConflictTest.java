@@ -53,8 +53,7 @@ final class MaintenanceStepConflictTest {
                 assertThat(skipped.topic()).isEqualTo("orders");
                 assertThat(skipped.partition()).isEqualTo(ConcurrentChangeEnvironment.CONTESTED);
             });
-            // The same conflict can make maintenance skip earlier steps, too. So the tested step is the last one in the
-            // list.
+            // The conflict can also make maintenance skip earlier steps, so only the last skipped step is checked.
             assertThat(report.skipped())
                     .as(where)
                     .last()
@@ -103,8 +102,8 @@ final class MaintenanceStepConflictTest {
     }
 
     /**
-     * Runs the test for each store call at which a conflict is possible: after the step has read its data, and until it
-     * takes effect.
+     * Runs {@code test} once for each store call after the maintenance step has read its data, up to and including the
+     * step's commit.
      */
     private static void eachCallBeforeTheCommit(MaintenanceStepConflict conflict, IntConsumer test) {
         ConcurrentChangeEnvironment dry = conflict.prepared();
@@ -149,8 +148,8 @@ final class MaintenanceStepConflictTest {
     }
 
     /**
-     * Returns the fields of the partition head that a test can compare. Leaves out the field {@code floor}, because a
-     * sweep in the same run can change it.
+     * Returns the fields of the partition head that tests compare. Leaves out {@code floorMs}, because the orphan sweep
+     * of the same maintenance run can change it.
      */
     private static List<Object> withoutFloor(PartitionHead head) {
         return List.of(head.offsets(), head.sealedMax(), head.tail(), head.producers(), head.sizeBytes());

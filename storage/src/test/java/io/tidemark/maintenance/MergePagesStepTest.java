@@ -183,12 +183,12 @@ final class MergePagesStepTest {
     }
 
     /**
-     * The log has two new pages. The setting {@code segment.bytes} is {@code more} bytes larger than both together. The
-     * step must merge the offsets below {@code merged}.
+     * Merges a log with two new pages. Columns: {@code segment.bytes} minus the total size of both pages; expected end
+     * offset of the merged data (0: nothing is merged).
      */
     @ParameterizedTest
     @CsvSource({"-1, 16", "0, 32", "1, 0"})
-    void newPagesAreMergedAtOnceIfTheyFillASegment(int more, long merged) {
+    void newPagesAreMergedImmediatelyIfTheyFillASegment(int more, long merged) {
         LargePageBuilder large = new LargePageBuilder();
         large.create(2 * large.pageSizeBytes() + more);
         large.append(2);

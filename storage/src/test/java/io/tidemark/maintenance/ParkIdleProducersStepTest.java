@@ -193,7 +193,7 @@ final class ParkIdleProducersStepTest {
                 .isEqualTo(2);
     }
 
-    /** An append is retried. Its first attempt reaches the store after the producer's state has left the head. */
+    /** The delayed first attempt of a retried append reaches the store after maintenance has parked the producer. */
     @Test
     void delayedDuplicateAppendIsRejectedAfterProducerStateLeftTheHead() {
         AppendLosingItemStore losing = new AppendLosingItemStore(heads.items());
@@ -204,8 +204,8 @@ final class ParkIdleProducersStepTest {
     }
 
     /**
-     * The first append of a transaction reaches the store late. By then, the transaction has ended, and the producer's
-     * state has left the head.
+     * The first append of a transaction reaches the store late. By then, the transaction has ended, and maintenance has
+     * parked the producer.
      */
     @Test
     void delayedAppendIsRejectedAfterItsTransactionHasEnded() {
@@ -235,8 +235,8 @@ final class ParkIdleProducersStepTest {
     }
 
     /**
-     * Appends these batches, and waits until all producers in the head are idle. Then adds eight active producers, so
-     * that maintenance moves all idle ones out of the head.
+     * Appends the batches, and makes maintenance move all producers out of the partition head. Maintenance leaves eight
+     * producers in the head, so this method temporarily adds eight dummy producers.
      */
     private void parkAll(Bytes... batches) {
         for (Bytes batch : batches) {

@@ -70,7 +70,7 @@ final class PartitionWithWorkStaysQueuedTest {
     }
 
     /**
-     * Only the DeleteRecords request gives this partition work for maintenance: all pages are merged, and no record has
+     * Before the DeleteRecords request, the partition needs no maintenance: all pages are merged, and no record has
      * expired.
      */
     @Test

@@ -149,9 +149,8 @@ final class RandomCompactionTest {
         }
 
         /**
-         * Runs scheduled maintenance for several days, which must complete all work. The daily sweep adds missing
-         * entries to the maintenance queue. This method deletes them again, because maintenance must not depend on
-         * them.
+         * Runs scheduled maintenance for several days, and checks that no work is left. Deletes the maintenance queue
+         * entries that the daily sweep adds, because they would hide a bug that loses queue entries.
          */
         private void completeWithScheduledRuns() {
             for (int day = 0; day < 6; day++) {

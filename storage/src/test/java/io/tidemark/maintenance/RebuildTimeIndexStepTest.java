@@ -119,8 +119,9 @@ final class RebuildTimeIndexStepTest {
     }
 
     /**
-     * While the time index is rebuilt, the log start passes the page with the next largest timestamp. So the step must
-     * rebuild the index again at once. A later run would see no reason for it, because the page is deleted by then.
+     * During a rebuild of the time index, the log start moves past the page with the largest remaining timestamp. The
+     * same maintenance run must rebuild the index again. A later run could not detect the problem, because the page is
+     * deleted by then.
      */
     @Test
     void timeIndexIsRebuiltAgainIfRecordsAreDeletedDuringRebuild() {
@@ -156,8 +157,8 @@ final class RebuildTimeIndexStepTest {
     }
 
     /**
-     * If all records are deleted, the largest timestamp in the head is reset. The deleted pages have larger timestamps
-     * than the new ones. This must not cause a rebuild of the time index.
+     * Deleting all records resets the largest timestamp in the partition head. So the time index needs no rebuild, even
+     * if the deleted pages have larger timestamps than the pages appended later.
      */
     @Test
     void deletingAllRecordsCausesNoTimeIndexRebuild() {
@@ -226,7 +227,7 @@ final class RebuildTimeIndexStepTest {
         LogWithStoreCallCounter log = logWithLargestTimestampFirst();
         log.moveLow(1);
         int runs = 0;
-        // each run can read three pages, but the first of them is the last page of the previous run
+        // Each maintenance run has time to read three pages. It first rereads the last page of the previous run.
         while (runWithTimeFor(log, 3) instanceof MaintenanceStepResult.Unfinished) {
             runs++;
             assertThat(runs).isLessThan(PARTS);

@@ -78,7 +78,7 @@ final class RetentionStepTest {
     }
 
     @Test
-    void recordOlderThanTimeLimitIsDeleted() {
+    void recordOlderThanRetentionTimeIsDeleted() {
         append(1);
         env.passes(LIMIT);
 

@@ -133,8 +133,8 @@ final class TimeIndexMergeTest {
     }
 
     /**
-     * Merges three pages with very different timestamps. In the time index, about 300 entries of other pages are
-     * between the entries of these pages. The merge must not read those 300 entries.
+     * Merges three pages with very different timestamps. About 300 time index entries of other pages lie between these
+     * timestamps. The merge must not read those entries.
      */
     @Test
     void mergeOfThreePagesReadsAtMostFourTimeIndexEntries() {

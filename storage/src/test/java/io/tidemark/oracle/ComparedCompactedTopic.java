@@ -75,8 +75,8 @@ final class ComparedCompactedTopic {
     }
 
     /**
-     * Compacts all batches that both logs have so far. For this, appends {@code next}, which starts a new segment,
-     * because a broker never compacts its newest segment.
+     * Compacts all existing batches in both logs. First appends {@code next} to start a new segment, because a broker
+     * never compacts its newest segment.
      */
     void compactBefore(Bytes next) {
         merge();

@@ -55,7 +55,7 @@ class FetchMatchesKafkaIT {
 
     @Tag("D77")
     @Test
-    void fetchAtTheHighWatermarkReturnsNothingAndBeyondItFails() {
+    void fetchAtHighWatermarkIsEmptyAndFetchOutsideTheLogFails() {
         String topic = tenPairs();
         assertThat(both.fetch(topic, 0, 20, MANY_BYTES)).isEqualTo(new Read(Errors.NONE, 20, 20, 0, List.of()));
         assertThat(both.fetch(topic, 0, 21, MANY_BYTES)).isEqualTo(Read.refused(Errors.OFFSET_OUT_OF_RANGE));

@@ -18,7 +18,8 @@ final class IntendedDifferenceFilter {
     private IntendedDifferenceFilter() {}
 
     /**
-     * Returns the broker's answer to ListOffsets, unless Tidemark differs on purpose. Then returns {@code right}.
+     * Returns {@code right} if Tidemark differs from Kafka on purpose for this ListOffsets request. Otherwise returns
+     * the broker's {@code answer}.
      *
      * @param asked timestamp in the request
      * @param right the answer that Tidemark must give
@@ -31,8 +32,8 @@ final class IntendedDifferenceFilter {
     }
 
     /**
-     * Sets the clock of the test to the append time in the broker's answers. So all logs store the same time. Ignores a
-     * time in the past, because a broker returns such a time for a duplicate batch.
+     * Sets the test clock to the broker's append time, so that all compared logs store the same time. Ignores append
+     * times in the past, which a broker returns for duplicate batches.
      */
     static void follow(SortedMap<Integer, Appended> answers, ManualClock clock) {
         answers.values().stream()

@@ -165,8 +165,8 @@ final class KafkaAndTidemarkProducer {
     }
 
     /**
-     * Returns a copy of a broker's marker with this base timestamp, so that tests can compare it with Tidemark's
-     * marker. On a LogAppendTime topic, only a broker writes a base timestamp before the append time.
+     * Returns a copy of a broker's marker with {@code timeMs} as base timestamp, for comparison with Tidemark's marker.
+     * On a LogAppendTime topic, the broker's base timestamp can be earlier than the append time, but Tidemark's cannot.
      */
     private static Bytes madeAt(Bytes marker, long timeMs) {
         byte[] batch = marker.toByteArray();

@@ -30,8 +30,8 @@ import org.apache.kafka.common.protocol.Errors;
  */
 final class LogWithRandomMaintenance implements ComparedLog {
     /**
-     * Maintenance steps that this class runs. Their clock is two days ahead, so that they also handle new data.
-     * Retention and similar steps are left out, because they would then delete data that the test still needs.
+     * Maintenance steps that run with a clock that is two days ahead, so that they also handle new data. The orphan
+     * sweep is not in this list, because it runs with a different clock.
      */
     private static final List<MaintenanceStepName> STEPS = List.of(
             MaintenanceStepName.SEAL,

@@ -31,7 +31,7 @@ class ProduceMatchesKafkaIT {
 
     @Tag("D39")
     @Test
-    void produceRejectsEverythingButOneCompleteBatchOfFormat2() {
+    void produceAcceptsOnlyASingleCompleteBatchOfFormatVersion2() {
         String topic = both.topic();
         Bytes one = RawBatch.of(1).bytes();
         rejects(topic, Bytes.concat(List.of(one, one)), Errors.INVALID_RECORD);
@@ -168,7 +168,7 @@ class ProduceMatchesKafkaIT {
 
     @Tag("D50")
     @Test
-    void batchMayHaveExactlyTheSizeLimitAndSizeIsCheckedBeforeTheChecksum() {
+    void batchAtSizeLimitIsAcceptedAndLargerBatchIsRejectedBeforeChecksumCheck() {
         Bytes batch = RawBatch.of(1).bytes();
         Bytes damaged = RawBatch.of(1).damaged(bytes -> bytes.putInt(RawBatch.CRC, 1));
         String fits = both.topic("max.message.bytes", Integer.toString(batch.size()));
@@ -235,7 +235,7 @@ class ProduceMatchesKafkaIT {
 
     @Tag("D56")
     @Test
-    void invalidTimestampAndMissingKeyAreBothReportedAsInvalidTimestamp() {
+    void batchWithInvalidTimestampAndMissingKeyFailsWithInvalidTimestamp() {
         String topic = both.topic("cleanup.policy", "compact", "message.timestamp.before.max.ms", "1000");
         Bytes sent = RawBatch.of(both.nowMs(), 5).keyed(null, "k").bytes();
         rejects(topic, sent, Errors.INVALID_TIMESTAMP, 0, 1);

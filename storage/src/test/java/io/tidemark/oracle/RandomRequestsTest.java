@@ -29,8 +29,8 @@ class RandomRequestsTest {
     }
 
     /**
-     * Repeats random tests that failed in an earlier version of Tidemark. It returned an error to an idempotent
-     * producer, although it had stored the batch. Now the tests must succeed.
+     * Regression test with seeds that once found a bug: Tidemark stored a batch, but returned an error to its
+     * idempotent producer.
      */
     @ParameterizedTest
     @ValueSource(longs = {5007, 5012, 5139, 5242})

@@ -30,8 +30,8 @@ final class RandomTimeIndexLoss {
     }
 
     /**
-     * Deletes a random time-index entry, or stores a deleted entry again. The old entry may then replace a newer one
-     * with the same key. A very late store call would do the same.
+     * Deletes a random time index entry, or restores a deleted one. Like a delayed write, the restored entry may
+     * overwrite a newer entry with the same key.
      */
     void disturb() {
         if (!lost.isEmpty() && random.nextBoolean()) {

@@ -66,8 +66,8 @@ final class RandomTransactionalProducer {
     }
 
     /**
-     * Sends InitProducerId to both logs. Sometimes the request contains the previous epoch, like a late retry. This
-     * never happens during an open transaction, because only a broker would then abort the transaction.
+     * Sends InitProducerId to both logs. If no transaction is open, sometimes sends the previous epoch, like a late
+     * retry. In an open transaction, that epoch would cause an abort in the broker, but not in Tidemark.
      *
      * @param named whether the request contains a producer id and an epoch
      */
@@ -100,9 +100,8 @@ final class RandomTransactionalProducer {
     }
 
     /**
-     * Sends a request that may end a transaction, so that both logs write markers with the same timestamp. 1. Sends it
-     * to the broker. 2. If the broker writes a marker, sets Tidemark's clock to the time of the marker. 3. Sends the
-     * request to Tidemark.
+     * Sends a request that may end a transaction, first to the broker and then to Tidemark. If the broker writes a
+     * marker, sets Tidemark's clock to its timestamp, so that both markers have the same timestamp.
      */
     private RequestWithAnswers ended(String request, Function<KafkaOrTidemarkProducer, Given> call) {
         long high = both.broker().listOffset(topic, LATEST).offset();

@@ -69,8 +69,8 @@ record TestStores(ObjectStore objects, ItemStore items, Function<Tidemark, Compa
     }
 
     /**
-     * Damages a stored batch in Tidemark. For this, replaces the object that contains only {@code batch} with an object
-     * that contains {@code damaged}.
+     * Damages a stored batch: finds the object that contains only {@code batch}, and replaces its content with
+     * {@code damaged}.
      */
     void overwrite(Bytes batch, Bytes damaged) {
         Bytes stored = RawBatch.placedAt(batch, 0);

@@ -111,8 +111,8 @@ class TransactionalProducerMatchesKafkaIT {
         sends(Errors.NONE, 0, 1);
         sends(Errors.NONE, 0, 0);
         ends("same id, epoch 1", 0, true);
-        // The broker answers this request only after it has written the marker. From then on, it also rejects the old
-        // epoch 0, which the next request checks.
+        // The next request waits until the broker has written the commit marker. Only after that does the broker reject
+        // the old epoch 0.
         sends(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, 1, 2);
         sends(Errors.INVALID_PRODUCER_EPOCH, 0, 2);
         sends(Errors.NONE, 1, 0);
@@ -154,7 +154,7 @@ class TransactionalProducerMatchesKafkaIT {
     }
 
     @Test
-    void firstBatchWithWrongSequenceAndEpochIsRejectedForItsSequence_differsFromKafka() {
+    void firstBatchWithWrongSequenceAndEpochFailsWithOutOfOrderSequence_differsFromKafka() {
         begins("new id, epoch 0");
         differ(
                 "INVALID_PRODUCER_EPOCH",
@@ -170,8 +170,8 @@ class TransactionalProducerMatchesKafkaIT {
         begins("same id, epoch 2");
         sends(Errors.NONE, 2, 0);
         initsAgain("PRODUCER_FENCED", 0);
-        // The broker aborts the open transaction only some time after its last answer. Until then, it still accepts
-        // this batch. So the test sends the batch until the broker rejects it.
+        // The broker aborts the open transaction asynchronously, and accepts batches until the abort is done. So the
+        // test resends the batch until the broker rejects it.
         differ(
                 "INVALID_PRODUCER_EPOCH",
                 "NONE",

@@ -20,7 +20,10 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Tests a process that seals in the background. Its background tasks run only when the test or an append waits. */
+/**
+ * Tests sealing of the tail in background tasks. The tasks are queued, and run only when the test starts them or an
+ * append waits for them.
+ */
 final class BackgroundSealTest {
     private final TopicEnvironment env = TopicEnvironment.inMemory(1);
     private final FaultInjector faults = new FaultInjector();

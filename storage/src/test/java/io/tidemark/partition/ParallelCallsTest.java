@@ -48,9 +48,8 @@ final class ParallelCallsTest {
     }
 
     /**
-     * Makes 7 calls in groups of 3. For each group, the first call stays on the test's thread, and 2 tasks go to the
-     * executor. Each call records how many tasks the executor has got so far: this must be 2 during the whole first
-     * group.
+     * Makes 7 calls in groups of 3. A full group submits 2 calls to the executor, and runs 1 on the calling thread.
+     * Each call records the number of submitted tasks, which shows whether the next group has started.
      */
     @Test
     void nextGroupOfParallelCallsStartsAfterPreviousGroupHasEnded() {

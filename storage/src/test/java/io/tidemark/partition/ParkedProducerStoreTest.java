@@ -103,7 +103,10 @@ final class ParkedProducerStoreTest {
         assertThat(env.head(0).guards().parked()).isEqualTo(100);
     }
 
-    /** Another process appends the same batch first, and then parks the producer. */
+    /**
+     * During a slow append, another process appends the same batch, and moves the producer's state out of the partition
+     * head.
+     */
     @Test
     void repeatedBatchOfAParkedProducerIsADuplicate() {
         Bytes batch = idempotent(stamp(5, 0, 0), "a", 1);
@@ -117,7 +120,10 @@ final class ParkedProducerStoreTest {
         assertThat(env.head(0).offsets().high()).isEqualTo(1);
     }
 
-    /** Another process appends the same batch first, ends the transaction, and parks the producer. */
+    /**
+     * During a slow append, another process appends the same batch and commits the transaction. It then moves the
+     * producer's state out of the partition head.
+     */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void slowAppendDoesNotReopenTheTransactionOfAParkedProducer(boolean parkedStateIsDeleted) {

@@ -15,7 +15,7 @@ final class RecentObjectCacheTest {
     private final ObjectStore cache = new RecentObjectCache(objects, 10);
 
     @Test
-    void newestObjectsAreReadFromMemoryUpToTheSizeLimit() {
+    void fullCacheEvictsOldestObjectAndKeepsNewerObjects() {
         for (String key : List.of("a", "b", "c")) {
             assertThat(cache.putIfAbsent(key, Bytes.utf8(key.repeat(5)))).isTrue();
         }

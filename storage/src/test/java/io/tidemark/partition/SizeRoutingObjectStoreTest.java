@@ -58,7 +58,7 @@ class SizeRoutingObjectStoreTest extends SizeRoutingObjectStoreContract {
     }
 
     @Test
-    void putFailsAfterThreeLostRepliesOrOneErrorThatIsNotTemporary() {
+    void putFailsAfterThreeLostRepliesOrOnePermanentError() {
         LostReplies outage = new LostReplies(3, Kind.OUTAGE);
         LostReplies denied = new LostReplies(1, Kind.DENIED);
         for (ItemStore items : List.of(outage, denied)) {

@@ -29,7 +29,7 @@ final class TopicCacheTest {
     private final TopicCache reader = new TopicCache(items, clock.withZone(ZoneOffset.UTC));
 
     @Test
-    void topicIsFoundIfItWasCreatedAfterAFailedCacheLookup() {
+    void topicIsFoundIfItWasCreatedAfterALookupFoundNothing() {
         assertThat(reader.cachedOrRead(ORDERS)).isEmpty();
 
         Topic topic = put("orders");

@@ -117,8 +117,7 @@ final class AppendDecisionTest {
         PartitionHead head = head(Map.of());
         PendingBatch batch = transactional(0, 0);
         batch.transactionConfirmed(TRANSACTION, head, ARRIVED);
-        // In this head, the fencing counter "turn" has increased. So the head rejects all appends that were planned
-        // before.
+        // This head has a higher fencing counter ("turn"), so it rejects appends planned with the old value.
         PartitionHead nextTurn = new PartitionHead(
                 head.offsets(),
                 head.tail(),

@@ -93,8 +93,8 @@ final class AppendRecordsTest {
     }
 
     /**
-     * A batch error lists at most 10,000 invalid records. So Tidemark must remove these records and validate the batch
-     * again.
+     * One validation reports at most 10,000 invalid records. To find more, Tidemark must remove the reported records
+     * and validate the batch again.
      */
     @Test
     void validRecordsAreAppendedEvenIfManyOthersAreInvalid() {

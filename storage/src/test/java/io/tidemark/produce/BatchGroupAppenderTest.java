@@ -149,7 +149,7 @@ final class BatchGroupAppenderTest {
     }
 
     @Test
-    void batchesOfAProducerAreAppendedAlthoughAnotherProcessAppendsBeforeEachUpdate() throws InterruptedException {
+    void batchesOfAProducerAreAppendedDespiteCompetingAppends() throws InterruptedException {
         faults.beforeEach((call, number) -> {
             if (call.isHeadUpdate()) {
                 value(produce(env.process(), 0, plain("other", 1)));

@@ -34,8 +34,7 @@ final class ConcurrentAppendTest {
 
     @Test
     void appendSucceedsDespiteRepeatedHeadUpdateConflicts() {
-        // Increases the fencing counter "turn" of the partition head. After that, the head rejects all appends that
-        // were planned before.
+        // Increases the head's fencing counter ("turn"), so the head rejects appends planned with the old value.
         ItemUpdate nextTurn = ItemUpdate.builder().add(PartitionHead.TURN, 1).build();
         FaultInjector gate = new FaultInjector().beforeEach((call, number) -> {
             if (call.isHeadUpdate() && env.head(0).guards().turn() < TIMES) {

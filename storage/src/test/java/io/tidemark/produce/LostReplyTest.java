@@ -89,10 +89,7 @@ final class LostReplyTest {
         }
     }
 
-    /**
-     * Makes the head update of the append fail. Also makes the later updates fail that should find out whether the
-     * append took effect.
-     */
+    /** Appends a batch whose head update fails. All attempts to find out whether that update took effect fail too. */
     private static ResultOrError<BatchAppendResult> appendWithUnclearOutcome(Bytes batch, Loss loss) {
         Trial trial = new Trial(3, true);
         FaultInjector gate = new FaultInjector().lose(StoreCall::isHeadUpdate, 1, loss);

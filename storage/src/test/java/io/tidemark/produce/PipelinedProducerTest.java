@@ -97,7 +97,7 @@ final class PipelinedProducerTest {
         assertThat(env.head(0).offsets().high()).isZero();
     }
 
-    /** The third batch must fail like the second. Otherwise, it would be appended before the first one. */
+    /** Batch 2 fails while batch 1 is pending. Batch 3 must fail too, or it would be appended before batch 1. */
     @Test
     void thirdBatchFailsIfSecondFailedWhileFirstIsStillPending() {
         CountDownLatch othersFailed = new CountDownLatch(1);
@@ -174,7 +174,7 @@ final class PipelinedProducerTest {
         return new ProduceRequest(Optional.empty(), List.of(new PartitionBatch(TopicEnvironment.partition(0), batch)));
     }
 
-    /** Delays each put for a random time. So objects are stored in another order than sent. */
+    /** Delays each put for a random time, so that objects are stored out of order. */
     private static final class ReorderedPuts implements StoreInterceptor {
         private final Random random = new Random(3);
 

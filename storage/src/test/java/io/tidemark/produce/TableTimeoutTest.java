@@ -24,7 +24,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
-/** Tests what happens if the table answers writes too late for one minute, while 64 producers append. */
+/** Tests a one-minute outage in which writes to the table time out, while 64 producers append. */
 final class TableTimeoutTest {
     private static final int PRODUCERS = 64;
     private static final Duration USUAL_CALL = Duration.ofMillis(50);
@@ -85,7 +85,7 @@ final class TableTimeoutTest {
             assertThat(TopicEnvironment.readFrom(process, 0, 0)).hasSizeGreaterThanOrEqualTo(acknowledged.size());
         }
         late = false;
-        // requests that have begun during the minute may still wait for a late answer
+        // requests that began during the outage may still be waiting for their timeout
         time.sleep(CALL_TIMEOUT.multipliedBy(2));
         over = true;
         time.sleep(Duration.ofSeconds(1));

@@ -77,8 +77,8 @@ final class KafkaSequenceRulesTest {
     private record Sent(ProducerIdAndSequence stamp, int count) {}
 
     /**
-     * Returns a random batch. Usually it continues the sequence, often it repeats an earlier batch, and sometimes it
-     * has any other sequence number. All numbers are near the largest one, after which they begin at 0 again.
+     * Returns a random batch: usually the next in sequence, often a duplicate, and sometimes one out of order. The
+     * sequence numbers are near the point where they wrap around to 0.
      */
     private static Sent next(Random random, Optional<ProducerState> known, List<Sent> sent) {
         int choice = random.nextInt(100);

@@ -52,7 +52,7 @@ final class SequenceRulesTest {
     }
 
     @Test
-    void repeatOfABatchBeforeTheLastFiveIsOutOfOrder() {
+    void duplicateOlderThanTheLastFiveBatchesIsRejectedAsOutOfOrder() {
         Verdict sixth = decide(FIVE, 4, 22, 1);
         ProducerState after =
                 new ProducerState((short) 4, 23, 1, ((Verdict.Next) sixth).kept()).withNewest(new Batch(1, 1_000));
@@ -96,7 +96,7 @@ final class SequenceRulesTest {
     }
 
     @Test
-    void sequenceAfterTheLargestNumberIsZero() {
+    void sequenceWrapsAroundToZeroAfterItsMaximum() {
         ProducerState full = new ProducerState((short) 0, MAX, 1, List.of(new Batch(10, 50)));
 
         assertThat(decide(full, 0, MAX, 1)).isEqualTo(new Verdict.Next(full.batches(), 0));

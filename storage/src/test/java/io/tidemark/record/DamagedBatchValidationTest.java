@@ -164,10 +164,7 @@ class DamagedBatchValidationTest {
                 .build();
     }
 
-    /**
-     * Checks that the validator rejects the batch. If not, all records of the accepted batch must be readable and match
-     * its header.
-     */
+    /** Checks that the batch is either rejected, or has only readable records that match its header. */
     private static void assertRejectedOrReadable(Bytes raw) {
         ResultOrError<ValidatedBatch> answer = lenient().answer(raw);
         if (answer instanceof ResultOrError.Success<ValidatedBatch> success) {

@@ -293,8 +293,7 @@ public final class FaultInjector implements StoreInterceptor {
             try {
                 Object unused = call.action().get();
             } catch (StoreUnavailableException lostAgain) {
-                // The delayed call also passes through a second fault injector, which has made it fail again. So it
-                // never takes effect.
+                // A second fault injector has made the delayed call fail, so the call never takes effect.
             }
         }
     }

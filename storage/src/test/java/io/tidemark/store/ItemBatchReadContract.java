@@ -45,7 +45,7 @@ interface ItemBatchReadContract extends ItemStoreTestMethods {
         assertThat(items().getAll(Set.of(key("a"), key("b")))).isEmpty();
     }
 
-    /** A reply of DynamoDB has at most 16 MB, and leaves out all other items. These items must not count as missing. */
+    /** DynamoDB omits the items that do not fit into a 16 MB reply. The store must still return those items. */
     @Test
     default void getAllReturnsAllItemsEvenIfTheyDoNotFitIntoOneReply() {
         Item large = item(Map.of("b", ItemValue.of(Bytes.wrap(new byte[400_000]))));

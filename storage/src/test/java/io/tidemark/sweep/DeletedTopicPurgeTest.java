@@ -99,8 +99,8 @@ final class DeletedTopicPurgeTest {
     }
 
     /**
-     * The creation or deletion of a topic has crashed and left a purge entry, which asks maintenance to delete the rest
-     * of the topic. But the topic still exists. After one hour, the purge must delete only this entry.
+     * A crashed topic creation or deletion has left a cleanup request for a topic that still exists. After one hour,
+     * the purge must delete the request and keep the topic.
      */
     @Test
     void cleanupRequestIsDroppedAfterOneHourIfTopicStillExists() {
@@ -166,7 +166,7 @@ final class DeletedTopicPurgeTest {
 
     @ParameterizedTest
     @EnumSource(Stop.class)
-    void nextRunCompletesCrashedTopicPurge(Stop stop) {
+    void nextMaintenanceRunCompletesCrashedTopicPurge(Stop stop) {
         int calls = callsOfOnePurge();
         for (int at = 1; at <= calls; at++) {
             String where = stop + " call " + at;
@@ -231,7 +231,7 @@ final class DeletedTopicPurgeTest {
     }
 
     @Test
-    void unfinishedTopicPurgeContinuesInNextRun() {
+    void unfinishedTopicPurgeContinuesInNextMaintenanceRun() {
         Topic topic = filled("orders");
         env.process().topics().delete(topic.name());
         int[] left = {2};

@@ -180,7 +180,7 @@ final class OrphanObjectSweepTest {
     }
 
     @Test
-    void nextRunContinuesUnfinishedSweep() {
+    void nextMaintenanceRunContinuesUnfinishedSweep() {
         Topic topic = env.create("orders", 1);
         env.append(topic, 0, 5);
         env.passes(DAY);

@@ -100,7 +100,7 @@ final class EndTransactionRulesTest {
 
     @ParameterizedTest
     @CsvSource({"32765, 7.32766", "32766, 900.0"})
-    void endTransactionAtLastEpochReturnsNewProducerId(int epoch, String next) {
+    void endTransactionAtMaximumEpochReturnsNewProducerId(int epoch, String next) {
         EndTransactionRequest request = request(7, epoch, true);
         TransactionItem decided = written(EndTransactionRules.decide(
                 request, Optional.of(item(epoch(7, epoch), TransactionItemSamples.ongoing())), NEW_PRODUCER_ID));

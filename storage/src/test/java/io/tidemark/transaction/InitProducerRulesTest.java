@@ -115,7 +115,7 @@ final class InitProducerRulesTest {
 
     @ParameterizedTest
     @CsvSource({"32765, Empty 7.32766", "32766, Empty 900.0", "32767, Empty 900.0"})
-    void producerGetsANewIdAfterTheLastEpoch(int epoch, String decision) {
+    void producerGetsANewIdWhenItsEpochIsExhausted(int epoch, String decision) {
         TransactionItem item = item(epoch(7, epoch), TransactionItemSamples.empty());
 
         assertThat(summary(InitProducerRules.decide(ID, newProducer(), Optional.of(item), NEW_PRODUCER_ID, NOW)))

@@ -173,7 +173,7 @@ final class OlderClientTest {
         assertThat(visible(process, 0)).containsExactly("b.0", "b.1", "c.0");
     }
 
-    /** CI runs more transactions than there are epochs, because an epoch has only 16 bits. */
+    /** In CI, this test runs more transactions than a 16-bit producer epoch could count. */
     @Test
     void manyTransactionsUseOnlyOneEpoch() {
         int transactions = SeededTestRunner.THOROUGH ? 40_000 : 1_000;

@@ -150,7 +150,7 @@ final class TransactionCoordinatorTest {
     }
 
     @Test
-    void producerContinuesWithNewProducerIdAfterTheLastEpoch() {
+    void producerContinuesWithNewProducerIdWhenItsEpochIsExhausted() {
         TestTransactionalProducer client = TestTransactionalProducer.started(process);
         setEpoch(ProducerEpoch.LAST);
         TestTransactionalProducer last = new TestTransactionalProducer(env.process());

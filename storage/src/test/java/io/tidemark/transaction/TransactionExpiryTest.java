@@ -112,8 +112,8 @@ final class TransactionExpiryTest {
     }
 
     /**
-     * The client gets its answer when the decision to commit or abort is stored. A marker may then still be missing.
-     * The next maintenance run must write this marker.
+     * EndTxn can succeed although a marker is missing, because the decision to commit or abort is already stored. The
+     * next maintenance run must write the missing marker.
      */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})

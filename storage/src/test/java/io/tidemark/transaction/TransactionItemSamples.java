@@ -31,7 +31,7 @@ final class TransactionItemSamples {
     /** Source of new producer ids, for rules that need one. It always returns 900. */
     static final LongSupplier NEW_PRODUCER_ID = () -> 900;
 
-    /** Source of new producer ids, for rules that must not take one. If a rule does, the test fails. */
+    /** Source of producer ids that fails the test if it is called. For cases that must not allocate a new id. */
     static final LongSupplier NO_NEW_PRODUCER_ID = () -> {
         throw new AssertionError("a producer id was taken");
     };

@@ -19,9 +19,8 @@ import java.util.function.Consumer;
 /**
  * Lambda handler that starts the function {@code deliver} for each partition with new records.
  *
- * <p>DynamoDB Streams calls this handler when partition heads have changed. A partition head is the item with the
- * partition's offsets. A schedule also calls this handler every minute, to start deliveries again that have stopped,
- * for example after a failure or a crash.
+ * <p>DynamoDB Streams calls this handler when a partition head (the item with the partition's offsets) changes. A
+ * schedule also calls it every minute, to restart stopped deliveries, for example after a crash.
  */
 @Named(WakeHandler.NAME)
 public final class WakeHandler implements RequestHandler<Map<String, Object>, Map<String, Object>> {

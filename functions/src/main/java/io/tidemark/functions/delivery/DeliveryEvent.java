@@ -23,8 +23,8 @@ public final class DeliveryEvent {
     }
 
     /**
-     * Returns the partition whose records must be delivered. Returns empty if the event has no fields: a schedule sends
-     * such events, only to keep the function active.
+     * Returns the partition whose records must be delivered; empty if the event has no fields. A schedule sends empty
+     * events so that Lambda does not deactivate the function.
      */
     public static Optional<SubscribedPartition> read(Map<String, Object> event) {
         if (!event.containsKey(TOPIC_ID)) {

@@ -22,8 +22,8 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls functions that answer at a URL, as Lambda's runtime interface emulator does. The body of the request is the
- * event, and the body of the answer is the result of the function. Thread-safe.
+ * Calls the function of a subscription at an HTTP URL, for example in Lambda's runtime interface emulator. The request
+ * body is the event, and the response body is the function's result. Thread-safe.
  */
 public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoCloseable {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
@@ -62,8 +62,8 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
             if (closed) {
                 cancellation.run();
             }
-            // The timeout of the HttpRequest ends when the headers of the answer arrive. The timeout here also includes
-            // the body of the answer.
+            // The timeout of HttpRequest covers only the wait for the response headers. The timeout of get() also
+            // covers the response body.
             return answer(call.get(timeout.toMillis(), TimeUnit.MILLISECONDS), records);
         } catch (TimeoutException e) {
             call.cancel(true);

@@ -47,7 +47,7 @@ public final class LambdaSubscriberInvoker implements SubscriberInvoker, AutoClo
     /**
      * Creates the {@code DeliveryAccess} that Tidemark's handlers use on AWS Lambda.
      *
-     * @param calls whether this Tidemark function calls other functions, which only {@code wake} and {@code deliver} do
+     * @param calls true for the handlers that invoke other Lambda functions: {@code wake} and {@code deliver}
      */
     public static DeliveryAccess access(DeliverySettings settings, boolean calls) {
         Function<String, Optional<String>> refusal = DeliveryAccess.onlyListed(settings.allowed());

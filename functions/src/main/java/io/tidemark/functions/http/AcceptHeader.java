@@ -10,8 +10,8 @@ final class AcceptHeader {
     private AcceptHeader() {}
 
     /**
-     * Returns the type in {@code offers} that the Accept header prefers; absent if the header accepts none of them. If
-     * the header prefers several types equally, returns the first of these.
+     * Returns the type in {@code offers} that the Accept header prefers; absent if the header accepts none of them. In
+     * a tie, the type that comes first in {@code offers} wins.
      */
     static Optional<MediaType> choose(String header, List<MediaType> offers) {
         MediaType best = offers.get(0);

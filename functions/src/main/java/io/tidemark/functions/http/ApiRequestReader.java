@@ -66,10 +66,10 @@ final class ApiRequestReader {
     }
 
     /**
-     * Returns the decoded parts of the path between its slashes. If the event names a route, API Gateway has already
-     * decoded the path. Otherwise, this method decodes it.
+     * Returns the percent-decoded segments of the path. If API Gateway has matched a route, it has already decoded the
+     * path. Otherwise, this method decodes it.
      *
-     * <p>The path must not be decoded twice. It could then match another route, for which the caller has no permission.
+     * <p>A path that is decoded twice could match another route, for which the caller has no permission.
      */
     private static List<String> segments(APIGatewayV2HTTPEvent event) {
         String path = Optional.ofNullable(event.getRawPath()).orElse("");

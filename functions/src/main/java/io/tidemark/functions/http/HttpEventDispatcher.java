@@ -132,8 +132,7 @@ public final class HttpEventDispatcher {
     /**
      * Returns the answer if it fits into Lambda's size limit.
      *
-     * @throws HttpErrorException if the answer is too large. The message names the limit, which Lambda's own error does
-     *     not
+     * @throws HttpErrorException if the answer is too large; unlike Lambda's own error, the message states the limit
      */
     private static ApiReply checkSize(ApiReply reply) {
         if (reply.carriedBytes() > HttpLimits.MAX_CARRIED_BYTES) {

@@ -14,8 +14,8 @@ public final class HttpLimits {
     public static final int MAX_BINARY_BYTES = MAX_CARRIED_BYTES / 4 * 3;
 
     /**
-     * Maximum number of records in a produce request that has one JSON object for each record. The answer has a report
-     * for each record, and all reports must fit into Lambda's size limit.
+     * Maximum number of records in a produce request that is a stream of JSON objects. The answer has one result for
+     * each record, and must fit into Lambda's size limit.
      */
     public static final int MAX_RECORDS = 5_000;
 

@@ -36,9 +36,9 @@ public final class KafkaToHttpError {
     /**
      * Returns the value if the produce request succeeded.
      *
-     * <p>Two errors have another status than in other requests. CORRUPT_MESSAGE has status 422 and not 503, because the
-     * client's own batch is corrupt and a retry would fail again. If it is unknown whether the batch was appended, the
-     * status is 504. After 503, HTTP clients may repeat the request, and could write the batch twice.
+     * <p>Two produce errors do not get the usual status 503, which HTTP clients may retry. CORRUPT_MESSAGE gets 422,
+     * because the client's batch is corrupt and a retry would fail again. An append with an unknown outcome gets 504,
+     * because a retry could write the batch twice.
      *
      * @throws HttpErrorException with the HTTP error for Kafka's error, if the request failed
      */
@@ -57,11 +57,11 @@ public final class KafkaToHttpError {
     }
 
     /**
-     * Returns the five-digit HTTP error code for one of Kafka's errors, as in Confluent's REST v3. Temporary errors
-     * begin with 503, so that HTTP clients retry.
+     * Returns the five-digit HTTP error code for one of Kafka's errors, as in Confluent's REST v3. The codes of
+     * temporary errors begin with 503, so that HTTP clients retry.
      *
-     * <p>An unknown topic is a temporary error in Kafka, because a broker may not know a new topic yet. Here it is not
-     * temporary, so HTTP clients must not retry.
+     * <p>"Unknown topic" is temporary in Kafka, because a broker may not know a new topic yet. In Tidemark, the topic
+     * really does not exist, so HTTP clients must not retry.
      */
     private static int errorCode(KafkaError error) {
         return switch (error) {

@@ -66,8 +66,7 @@ public final class QueryParameters {
     }
 
     /**
-     * Returns the element of {@code choices} whose key is the value of the parameter; absent if the parameter is
-     * missing.
+     * Looks up the parameter's value in {@code choices} and returns the result; absent if the parameter is missing.
      *
      * @throws HttpErrorException 400 if {@code choices} has no such key
      */
@@ -79,7 +78,7 @@ public final class QueryParameters {
     }
 
     /**
-     * Returns the element of {@code choices} whose key is the value of the parameter.
+     * Looks up the parameter's value in {@code choices} and returns the result.
      *
      * @throws HttpErrorException 400 if the parameter is missing, or if {@code choices} has no such key
      */

@@ -8,10 +8,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Adds the id and function of the current invocation to log lines. Prints the metrics of each invocation at its end.
+ * Adds the request id and the function name to log lines. Prints the metrics when an invocation ends.
  *
- * <p>Use this class only if the process runs one invocation at a time, as on Lambda: it counts all store calls of the
- * process for the current invocation.
+ * <p>All store calls of the process count towards the current invocation. Use this class only if the process runs one
+ * invocation at a time, as on Lambda.
  */
 public final class InvocationLogger implements InvocationObserver {
     private final Clock clock;

@@ -24,8 +24,8 @@ public enum InvocationMetric {
     /** Number of writes to DynamoDB that were rejected because their condition was false. */
     CONFLICTS("Conflicts", Unit.COUNT),
     /**
-     * Number of batches in the longest tail, which is the list of the newest batches in a partition's head item. If
-     * this number grows, appends do not move batches out of the tail fast enough.
+     * Number of batches in the longest tail. A tail is the list of the newest batches in a partition's head item. A
+     * growing value means that sealing, which moves batches out of the tail, is too slow.
      */
     SEAL_LAG("SealLag", Unit.COUNT),
     MAINTENANCE_SKIPPED("MaintenanceSkipped", Unit.COUNT),

@@ -18,7 +18,7 @@ public final class InvocationRunner {
     /**
      * Creates a runner.
      *
-     * @param commitMargin time before Lambda's timeout in which no new commit may start
+     * @param commitMargin no commit starts if less than this time is left until Lambda's timeout
      */
     public InvocationRunner(Clock clock, Duration commitMargin, InvocationObserver observer) {
         this.clock = clock;

@@ -21,8 +21,8 @@ public final class JsonLogFormatter extends ExtFormatter {
     private static final int MAX_STACK_LENGTH = 16_000;
 
     /**
-     * Finds pairs such as {@code topic=orders} in a log message. The log line gets a field for each pair. Such a field
-     * replaces the topic or partition of the request, because the message is more precise.
+     * Matches pairs such as {@code topic=orders} in a log message. Each pair becomes a JSON field of the log line. A
+     * topic or partition in the message overrides the topic or partition of the request.
      */
     private static final Pattern PAIR = Pattern.compile("[ ,](topic|partition|step)=([^ ,]+)");
 
@@ -36,7 +36,7 @@ public final class JsonLogFormatter extends ExtFormatter {
         current = Optional.empty();
     }
 
-    /** Sets this format for a log handler, and for all log handlers inside it. */
+    /** Installs this formatter in a log handler and in all its nested handlers. */
     public void useIn(Handler handler) {
         handler.setFormatter(this);
         if (handler instanceof ExtHandler parent) {

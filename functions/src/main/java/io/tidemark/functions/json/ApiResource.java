@@ -30,7 +30,7 @@ public record ApiResource(String path, String name) {
         return listAt(CLUSTERS, "KafkaClusterList", Optional.empty(), List.of(only));
     }
 
-    /** Returns a resource inside this one, such as a topic inside a cluster. The id is percent-encoded. */
+    /** Returns a child resource, such as a topic of a cluster. Percent-encodes {@code id}. */
     public ApiResource child(String collection, String kind, String id) {
         String encoded = encode(id);
         return new ApiResource(path + "/" + collection + "/" + encoded, name + "/" + kind + "=" + encoded);
@@ -51,15 +51,15 @@ public record ApiResource(String path, String name) {
         return json;
     }
 
-    /** Adds a link to the resources inside this one, such as the partitions of a topic. */
+    /** Adds a link to a collection of child resources, such as the partitions of a topic. */
     public void putRelated(ObjectNode json, String collection) {
         json.putObject(collection).put("related", path + "/" + collection);
     }
 
     /**
-     * Returns the JSON for a list of resources inside this one, such as the topics of a cluster.
+     * Returns the JSON for a list of child resources, such as the topics of a cluster.
      *
-     * @param next the query string for the next part of the list; absent if the list is complete
+     * @param next the query string for the next page; absent on the last page
      */
     public ObjectNode list(String collection, String kind, Optional<String> next, List<ObjectNode> members) {
         return listAt(path + "/" + collection, kind, next, members);

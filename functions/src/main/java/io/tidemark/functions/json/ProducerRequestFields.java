@@ -73,10 +73,10 @@ public record ProducerRequestFields(
     }
 
     /**
-     * Returns the values of an idempotent producer; absent if the request is not idempotent.
+     * Returns the producer id, epoch and base sequence; absent if the request has no idempotent producer.
      *
-     * @throws HttpErrorException 400 if only some of the three values are given; INVALID_RECORD, as from a Kafka
-     *     broker, if one is negative
+     * @throws HttpErrorException 400 if only some of the three values are given, or if one is negative. A negative
+     *     value causes INVALID_RECORD, as in Kafka
      */
     private static Optional<ProducerIdAndSequence> stamp(
             Optional<Long> id, Optional<Long> epoch, Optional<Long> sequence) {
@@ -101,8 +101,8 @@ public record ProducerRequestFields(
     }
 
     /**
-     * Returns the transactional id of a request with a binary batch; absent if there is none. It can be in a header.
-     * Ids with characters that are not allowed in headers must be in the query.
+     * Returns the transactional id of a request with a binary batch; absent if there is none. The id is in a header or
+     * in the query string. The query string also allows characters that are invalid in headers.
      */
     public static Optional<String> transactionalId(ApiRequest request) {
         return either(

@@ -88,8 +88,8 @@ public enum RecordDataFormat {
     }
 
     /**
-     * Returns whether this character occurs only in binary data, and not in text. The escape character is allowed in
-     * text, because it sets colours in a terminal.
+     * Returns whether the character is a control character that indicates binary data. Tabs, line breaks and ESC (used
+     * for terminal colours) count as text.
      */
     private static boolean isUnreadable(int character) {
         return character < ' ' && "\t\n\r\u001b".indexOf(character) < 0;

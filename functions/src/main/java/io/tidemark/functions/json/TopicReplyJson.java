@@ -32,7 +32,7 @@ public final class TopicReplyJson {
     /**
      * Returns the JSON for a list of topics.
      *
-     * @param next the page token for the next part of the list; absent if the list is complete
+     * @param next the token for the next page; absent on the last page
      */
     public ObjectNode topics(List<Topic> topics, Optional<String> next) {
         return ApiResource.cluster(clusterId)

@@ -28,8 +28,8 @@ public final class TransactionJson {
     private static final String TRANSACTIONS = "transactions";
 
     /**
-     * Transactional ids that must be in the query. In a path, HTTP clients would remove these segments before they send
-     * the request (RFC 3986, 5.2.4).
+     * Transactional ids that must be sent in the query string, because HTTP clients remove "." and ".." from a path
+     * (RFC 3986, 5.2.4).
      */
     private static final Set<String> DOT_SEGMENTS = Set.of(".", "..");
 

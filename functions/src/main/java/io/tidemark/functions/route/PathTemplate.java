@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * A path with variables in OpenAPI's notation, such as {@code /v3/clusters/{cluster_id}/topics}. A variable matches the
- * text between two slashes. A verb can follow it: {@code /transactions/{transactional_id}:end}.
+ * A path with variables in OpenAPI's notation, such as {@code /v3/clusters/{cluster_id}/topics}. A variable matches one
+ * path segment. A variable can have a suffix such as {@code :end}, which is called a verb.
  *
  * @param parts the text between the slashes
  */
@@ -36,14 +36,14 @@ public record PathTemplate(String text, List<String> parts) {
     }
 
     /**
-     * Splits a decoded path at its slashes, into at most 17 parts. No route has that many, so a longer path matches no
-     * route.
+     * Splits a decoded path at its slashes, into at most 17 segments. The limit does not affect routing, because every
+     * route has fewer segments.
      */
     public static List<String> split(String path) {
         return List.of(path.split("/", MAX_SEGMENTS + 1));
     }
 
-    /** Returns whether the parts of a request's path match this path. */
+    /** Returns whether the path segments of a request match this template. */
     boolean matches(List<String> segments) {
         if (parts.size() != segments.size()) {
             return false;
@@ -65,7 +65,7 @@ public record PathTemplate(String text, List<String> parts) {
         return segment.length() > verb.length() && segment.endsWith(verb);
     }
 
-    /** Returns the values of the variables, by name; absent if the parts of a request's path do not match this path. */
+    /** Returns the values of the variables, by name; absent if {@code segments} do not match this template. */
     public Optional<Map<String, String>> match(List<String> segments) {
         if (!matches(segments)) {
             return Optional.empty();

@@ -35,7 +35,7 @@ class DeliveryAccessTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"http://127.0.0.1:9000/", "https://example.com/a?b=c"})
-    void urlIsAllowedOnTheLocalServer(String function) {
+    void localServerAcceptsHttpUrlAsSubscriptionFunction(String function) {
         assertThat(DeliveryAccess.refuseUnlessUrl(function)).isEmpty();
     }
 

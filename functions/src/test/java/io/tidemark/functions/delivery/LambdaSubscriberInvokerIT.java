@@ -91,7 +91,7 @@ class LambdaSubscriberInvokerIT {
     @ParameterizedTest
     @CsvSource({"429,TooManyRequestsException,false", "404,ResourceNotFoundException,false", "500,ServiceException,true"
     })
-    void errorOfLambdaItselfIsReportedAsUnavailableWithoutARetry(int status, String type, boolean mayRun) {
+    void lambdaServiceErrorIsReportedAsUnavailableAndNotRetried(int status, String type, boolean mayRun) {
         answer(status, Map.of("X-Amzn-ErrorType", type), "{\"Message\":\"no\"}");
         assertThat(call())
                 .isInstanceOfSatisfying(

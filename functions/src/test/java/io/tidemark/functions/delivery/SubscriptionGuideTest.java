@@ -25,7 +25,7 @@ class SubscriptionGuideTest {
     private static final Path GUIDE = Path.of("..", "docs", "subscriptions.md");
 
     @Test
-    void javaFunctionOfTheGuideHandlesAnEvent(@TempDir Path directory) throws Exception {
+    void javaExampleInSubscriptionGuideCompilesAndHandlesAnEvent(@TempDir Path directory) throws Exception {
         Matcher code = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL).matcher(Files.readString(GUIDE));
         assertThat(code.find()).isTrue();
         Path source = Files.writeString(directory.resolve("Billing.java"), code.group(1));

@@ -67,7 +67,7 @@ class KafkaToHttpErrorTest {
     }
 
     @Test
-    void successReturnsItsValueAndKafkaErrorThrowsHttpError() {
+    void valueOfReturnsValueOnSuccessAndThrowsHttpErrorOnFailure() {
         assertThat(KafkaToHttpError.valueOf(ResultOrError.of(7))).isEqualTo(7);
         assertThatThrownBy(() -> KafkaToHttpError.valueOf(ResultOrError.failure(KafkaError.INVALID_RECORD, "bad")))
                 .isInstanceOf(HttpErrorException.class)

@@ -20,7 +20,7 @@ class TerraformRoutesTest {
         assertThat(deployed())
                 .containsExactlyInAnyOrderElementsOf(RouteTable.ALL.stream()
                         .collect(Collectors.toMap(
-                                // for API Gateway, paths that differ only in a verb such as :pause are the same
+                                // Paths that differ only in a suffix such as :pause share one API Gateway route.
                                 route -> route.method() + route.path().deployed(),
                                 TerraformRoutesTest::described,
                                 (first, sameRoute) -> first))

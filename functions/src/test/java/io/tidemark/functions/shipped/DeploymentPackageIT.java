@@ -212,7 +212,7 @@ class DeploymentPackageIT {
     }
 
     @Test
-    void warmupRunsBeforeSnapshotAndFunctionIsRestoredOnce() throws InterruptedException {
+    void snapStartFunctionLogsSuccessfulWarmupAndIsRestoredOnce() throws InterruptedException {
         PackagedFunction function = function(FROM_SNAPSHOT);
         assertThat(function.restores()).isOne();
         String message = "\"all calls before the snapshot succeeded\"";
@@ -304,8 +304,8 @@ class DeploymentPackageIT {
     }
 
     /**
-     * Returns the batch without its first fields. Tests cannot compare these fields, because the log changes the base
-     * offset and the leader epoch in them.
+     * Returns the batch without the header fields up to the leader epoch. The log overwrites the base offset and the
+     * leader epoch, so tests cannot compare them.
      */
     private static String withoutOffsetAndEpoch(byte[] batch) {
         return Base64.getEncoder().encodeToString(Arrays.copyOfRange(batch, 16, batch.length));

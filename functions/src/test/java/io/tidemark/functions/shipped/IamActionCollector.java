@@ -50,10 +50,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Calls all HTTP routes and runs all maintenance steps. Records which IAM actions each function needs for this.
+ * Calls all HTTP routes, runs all maintenance steps, and records which IAM actions each function needs.
  *
- * <p>Some maintenance steps only handle old data. To make stored data seem old, this class moves the clock of the
- * handlers forward. So all handlers run in this process.
+ * <p>The handlers run in this process, so that this class can advance their clock. Some maintenance steps only handle
+ * old data.
  */
 final class IamActionCollector {
     private static final String TOPICS = "/v3/clusters/roles/topics";
@@ -213,8 +213,8 @@ final class IamActionCollector {
     }
 
     /**
-     * Sends all records of a topic to a function that fails for the first record. This record is large, so its copy in
-     * the dead letter topic is stored in the bucket. That topic was deleted, so the delivery creates it again.
+     * Delivers a topic's records to a function that fails for the first record. The delivery must recreate the deleted
+     * dead letter topic and copy the failed record there. The record is large, so the copy is written to S3.
      */
     private void deliver() {
         call("DELETE", TOPICS + "/kept.roles.dead", "");
@@ -247,7 +247,7 @@ final class IamActionCollector {
         }
     }
 
-    /** Takes the place of the subscription's function. It fails for large records only. */
+    /** Stub for the subscription's function. It fails for large records only. */
     private static SubscriberInvoker.Answer answer(String function, List<DeliveredRecord> records) {
         for (int i = 0; i < records.size(); i++) {
             if (records.get(i).record().value().orElseThrow().size() >= LARGE_VALUE.length()) {

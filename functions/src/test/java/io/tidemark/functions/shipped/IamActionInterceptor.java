@@ -21,7 +21,7 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
  */
 public final class IamActionInterceptor implements ExecutionInterceptor {
     /**
-     * The IAM actions for those S3 calls that need an action with another name. For example, HeadObject needs
+     * Maps S3 operations to their IAM actions, where the names differ. For example, HeadObject needs
      * {@code s3:GetObject}.
      */
     private static final Map<String, String> S3_ACTIONS = Map.of(

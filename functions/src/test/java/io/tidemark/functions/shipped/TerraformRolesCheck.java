@@ -64,8 +64,8 @@ public final class TerraformRolesCheck {
                 Set<Action> actions = called.getOrDefault(handler, Set.of());
                 roles.checkCalled(handler, function.role(), actions);
                 roles.checkAllowed(handler, function.role(), actions);
-                // The role must also allow the calls that a function makes before a SnapStart snapshot. The check for
-                // unused permissions above ignores these calls, because they are no reason to keep a permission.
+                // The role must also allow the SnapStart warmup calls. They run after the check for unused permissions,
+                // so that a permission that only the warmup needs is reported as unused.
                 SnapStartWarmup.storeCalls(handler, stores.objects(), stores.items())
                         .forEach(Runnable::run);
                 roles.checkAllowed(handler, function.role(), IamActionInterceptor.take());

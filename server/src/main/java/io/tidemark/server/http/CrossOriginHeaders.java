@@ -8,7 +8,7 @@ import io.vertx.core.http.HttpServerResponse;
 import java.util.Optional;
 import java.util.Set;
 
-/** CORS headers, which tell browsers the web sites whose pages may read the answers of the API. */
+/** CORS headers, which tell browsers which origins may read the answers of the API. */
 record CrossOriginHeaders(Set<String> allowedOrigins) {
     private static final String METHODS = "GET, HEAD, POST, PUT, PATCH, DELETE";
     private static final String MAX_AGE_SECONDS = "600";

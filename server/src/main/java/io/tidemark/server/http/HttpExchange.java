@@ -139,7 +139,7 @@ final class HttpExchange {
         }
     }
 
-    /** Sends the answer, if the client is still there. */
+    /** Sends the answer, unless the client has disconnected. */
     void send(HttpReply reply) {
         try {
             context.runOnContext(ready -> write(reply));

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /** The HTTP server. When it is stopping, it rejects new requests. */
 public final class HttpListener {
-    /** Addresses that mean all network interfaces. Clients cannot use them. */
+    /** Wildcard addresses, which listen on all network interfaces. Clients cannot connect to these addresses. */
     private static final Set<String> WILDCARDS = Set.of("0.0.0.0", "::");
 
     private static final int EVENT_LOOPS = 2;
@@ -29,12 +29,12 @@ public final class HttpListener {
     /** Maximum number of new connections that wait until the server accepts them. */
     private static final int BACKLOG = 1_024;
 
-    /** A connection is closed after this time without traffic. A fetch can wait for new records for 20 seconds. */
+    /** Idle timeout of a connection. It must be longer than the 20 seconds that a fetch can wait for new records. */
     private static final Duration MAX_IDLE = Duration.ofSeconds(60);
 
     /**
-     * If the headers are larger, the server closes the connection without an answer. {@link RequestHeadValidator} has a
-     * lower limit, above which the client gets an error.
+     * Hard limit for the size of request headers: above it, the server closes the connection without an answer. Headers
+     * that exceed only the lower limit of {@link RequestHeadValidator} get an error answer.
      */
     private static final int MAX_HEADER_BYTES = 64 * 1024;
 

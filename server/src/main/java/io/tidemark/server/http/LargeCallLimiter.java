@@ -11,7 +11,7 @@ import java.util.function.BooleanSupplier;
  */
 public final class LargeCallLimiter {
     private final Semaphore free;
-    /** Tells whether the client of this thread's call has disconnected. Set by {@link #run}. */
+    /** The {@code isAbandoned} argument of the {@link #run} call that is active on the current thread. */
     private final ThreadLocal<Optional<BooleanSupplier>> current = ThreadLocal.withInitial(Optional::empty);
 
     public LargeCallLimiter(int maxCalls) {
@@ -21,9 +21,10 @@ public final class LargeCallLimiter {
     /**
      * Waits for a permit, and then runs the call.
      *
-     * @param isAbandoned returns whether the client has disconnected; present only for a call that can wait for new
-     *     records. Such a call releases its permit while it sleeps, and is interrupted after the sleep if its client
-     *     has disconnected. Any other call keeps its permit while it sleeps, because running calls can wait for it.
+     * @param isAbandoned returns whether the client has disconnected; present only for a long poll (a fetch that waits
+     *     for new records). A long poll releases its permit while it sleeps, and is interrupted afterwards if its
+     *     client has disconnected. Any other call keeps its permit, because other permit holders may wait for that
+     *     call.
      */
     void run(Optional<BooleanSupplier> isAbandoned, Runnable call) {
         free.acquireUninterruptibly();

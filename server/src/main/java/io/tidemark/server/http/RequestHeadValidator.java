@@ -62,8 +62,8 @@ final class RequestHeadValidator {
     }
 
     /**
-     * Returns whether a web page of another site tries to change data. Browsers do not prevent this: they send some of
-     * these requests, and only hide the answer from the page.
+     * Returns whether a web page of another site tries to change data (cross-site request forgery). Browsers send some
+     * of these requests without a CORS preflight, and only hide the answer from the page.
      */
     private static boolean isChangeByOtherSite(HttpServerRequest request, HttpAccessSettings access) {
         boolean isRead = READS.contains(request.method().name());

@@ -23,11 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers complete HTTP requests. They are requests to Tidemark's HTTP API, or calls of functions with Lambda's Invoke
- * API. Thread-safe.
+ * Answers fully received HTTP requests, both for Tidemark's HTTP API and for Lambda's Invoke API. Thread-safe.
  *
- * <p>Requests with small and with large bodies have their own threads, so that small ones are always fast. Fetches that
- * wait for new records have their own threads, too.
+ * <p>Small requests, large requests and long polls use separate thread pools, so that small requests stay fast.
  */
 public final class RequestProcessor implements AutoCloseable {
     /** Maximum number of fetches that wait for new records. Each one needs a thread, but almost no memory. */
@@ -62,7 +60,7 @@ public final class RequestProcessor implements AutoCloseable {
         this.largeCalls = largeCalls;
         this.invoke = invoke;
         this.gateway = gateway;
-        // Keep idle threads. Waiting without a time limit needs less processor time.
+        // Keep idle threads alive: a thread uses less CPU if it waits for tasks without a timeout.
         small.allowCoreThreadTimeOut(false);
     }
 

@@ -30,7 +30,7 @@ final class ServerSentEventStream {
     private static final List<String> OWN_PARAMETERS = List.of("offset", "from", "limit", "max_wait_ms");
 
     private static final int MAX_FETCHED_RECORDS = 500;
-    /** Replaces a limit that is not a number. With this value, the first fetch returns an error to the client. */
+    /** Used if the query parameter {@code limit} is not a valid number. It makes the first fetch return an error. */
     private static final long INVALID = -1;
 
     private static final int UNAVAILABLE = 503;
@@ -77,8 +77,8 @@ final class ServerSentEventStream {
     }
 
     /**
-     * Returns whether the client asks for an event stream. This type must be the first one in the Accept header,
-     * because generated clients accept all types but put JSON first.
+     * Returns whether the client asks for an event stream. The Accept header must begin with {@code text/event-stream}.
+     * A later position does not count, because generated clients list all media types, with JSON first.
      */
     static boolean isAskedFor(HttpRequest request) {
         return request.method().equals("GET")

@@ -48,9 +48,7 @@ public final class KafkaServer implements AutoCloseable {
 
     private static final int MAX_APPENDS = 256;
 
-    /**
-     * Maximum number of new connections that wait until the server accepts them. Other clients retry after a second.
-     */
+    /** Size of the TCP accept backlog. If the backlog is full, new clients retry after a second. */
     private static final int MAX_UNACCEPTED = 1_024;
 
     private static final Duration ACCEPT_PAUSE = Duration.ofMillis(200);
@@ -154,7 +152,7 @@ public final class KafkaServer implements AutoCloseable {
             } catch (ClosedChannelException e) {
                 LOG.debug("the server stops", e);
             } catch (IOException e) {
-                // For example, the process has too many open files. The error ends when other connections are closed.
+                // Accepting can fail temporarily, for example while the process has too many open files.
                 LOG.warn("a connection cannot be accepted", e);
                 LockSupport.parkNanos(ACCEPT_PAUSE.toNanos());
             }

@@ -61,7 +61,7 @@ import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.OffsetsForLeaderEpochRequest;
 import org.apache.kafka.common.requests.ProduceRequest;
 
-/** Connects each kind of request with the class that answers it. */
+/** Creates the registry that maps each Kafka request type to its handler. */
 record RequestHandlerRegistryFactory(
         Tidemark tidemark,
         LiveServers servers,
@@ -121,7 +121,7 @@ record RequestHandlerRegistryFactory(
                 ApiKeys.FIND_COORDINATOR,
                 FindCoordinatorRequest.class,
                 new FindCoordinatorApi(servers.self(), groups::coordinatorOf)::answer);
-        // MirrorMaker asks for ACLs, and continues without them after this answer
+        // MirrorMaker asks for ACLs. If it gets SECURITY_DISABLED, it continues without copying ACLs.
         served.addBlocking(
                 ApiKeys.DESCRIBE_ACLS,
                 DescribeAclsRequest.class,

@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 /**
  * Converts HTTP requests to API Gateway events (payload format 2.0).
  *
- * <p>The events have no route key, as if API Gateway had found no route. API Gateway does not decode the path of such
- * an event. So a transactional id in the path can contain a slash.
+ * <p>The events look as if no route had matched, because API Gateway leaves the path of such events percent-encoded.
+ * This allows an encoded slash in a transactional id.
  */
 final class GatewayEventConverter {
     private static final String NO_ROUTE = "$default";

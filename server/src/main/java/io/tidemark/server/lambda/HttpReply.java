@@ -68,8 +68,8 @@ public record HttpReply(int status, Map<String, List<String>> headers, Bytes bod
     }
 
     /**
-     * Returns this answer with a newline at the end of its body, if the body is JSON. If a user calls {@code curl} in a
-     * shell, the next prompt is then on a new line.
+     * Returns this answer with a newline at the end of its body, if the body is JSON. The newline separates the output
+     * of {@code curl} from the next shell prompt.
      */
     public HttpReply endingWithNewline() {
         Map<String, List<String>> byName = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);

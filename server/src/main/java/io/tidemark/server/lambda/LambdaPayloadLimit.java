@@ -13,8 +13,8 @@ public final class LambdaPayloadLimit {
     public static final int LIMIT_BYTES = HttpLimits.MAX_CARRIED_BYTES;
 
     /**
-     * Up to this size, a text always fits into the limit, because escapes make it at most six times longer. So there is
-     * no need to compute its escaped size.
+     * A body up to this size always fits into {@link #LIMIT_BYTES}, because JSON escaping makes it at most six times
+     * longer.
      */
     private static final int ALWAYS_ADMITTED_BYTES = LIMIT_BYTES / 6;
 
@@ -24,8 +24,8 @@ public final class LambdaPayloadLimit {
     private LambdaPayloadLimit() {}
 
     /**
-     * Returns whether the body of a request is small enough. Lambda counts the size of a text with its JSON escapes.
-     * This server does not escape texts, so it counts them without escapes.
+     * Returns whether the body of a request is within the size limit. Unlike Lambda, measures a text body without JSON
+     * escapes, because the local server does not escape it.
      */
     public static boolean admits(HttpRequest request) {
         if (request.body().size() <= ALWAYS_ADMITTED_BYTES) {

@@ -56,8 +56,8 @@ public record PathAndQuery(String rawPath, String rawQuery) {
     }
 
     /**
-     * Percent-encodes all characters that are not ASCII. Each of them is one byte of the URL, because the HTTP
-     * server does not decode UTF-8.
+     * Percent-encodes all non-ASCII characters. The HTTP server does not decode UTF-8, so each character of
+     * {@code text} represents one byte of the URL.
      */
     private static String ascii(String text) {
         StringBuilder encoded = new StringBuilder(text.length());

@@ -52,8 +52,8 @@ class HttpLimitsIT {
     }
 
     /**
-     * Answers a request when the test opens {@link #release}, or when the client has disconnected. Until then, it
-     * pauses again and again, like a fetch that waits for records.
+     * Simulates a long poll: sleeps until the test counts down {@link #release} or the client disconnects. Answers the
+     * path {@code /quick} at once.
      */
     private APIGatewayV2HTTPResponse answer(APIGatewayV2HTTPEvent event) {
         if (!event.getRawPath().equals("/quick")) {

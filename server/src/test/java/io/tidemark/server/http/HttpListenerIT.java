@@ -135,8 +135,7 @@ class HttpListenerIT {
 
     @Test
     void headersAboveApiGatewaysLimitAreRejected() throws IOException {
-        // The limit includes the request line and all headers. This is their size without the value of the header
-        // X-Long.
+        // Size of the request's path and headers, without the value of X-Long. These bytes also count toward the limit.
         int others = "/aHostlocalhostConnectioncloseX-Long".length();
 
         assertThat(longHeader(RequestHeadValidator.MAX_HEAD_BYTES - others).status())

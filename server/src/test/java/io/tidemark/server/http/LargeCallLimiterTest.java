@@ -29,9 +29,7 @@ final class LargeCallLimiterTest {
         waiting.join();
     }
 
-    /**
-     * Releasing the permit could cause a deadlock: other calls may wait for the sleeping call to append their records.
-     */
+    /** A sleeping append that released its permit could deadlock with calls that hold permits and wait for it. */
     @Test
     void sleepingCallKeepsItsPermitUnlessItIsALongPoll() throws InterruptedException {
         AtomicBoolean otherHasRun = new AtomicBoolean();

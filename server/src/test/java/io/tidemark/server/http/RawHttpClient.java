@@ -41,7 +41,7 @@ public final class RawHttpClient {
         return send(latin1, TIMEOUT_MS, true);
     }
 
-    /** Sends bytes that may be no complete request. Reads until the server sends nothing more for a moment. */
+    /** Sends a request that may be invalid or incomplete. Reads the answer with a short read timeout. */
     public Answer sendDamaged(String latin1) throws IOException {
         return send(latin1, SILENCE_MS, false);
     }

@@ -119,7 +119,7 @@ final class AdminRequestsIT {
 
     @Test
     void streamsGroupIsDescribedWithItsMemberAndTopology() throws Exception {
-        // The admin client also waits here until the coordinator has loaded the groups.
+        // As a side effect, this call waits until the coordinator has loaded the groups.
         assertThatThrownBy(() -> describeStreamsGroup("app")).hasCauseInstanceOf(GroupIdNotFoundException.class);
         Subtopology source = new Subtopology().setSubtopologyId("0").setSourceTopics(List.of("orders"));
         StreamsGroupHeartbeatRequestData join = new StreamsGroupHeartbeatRequestData()

@@ -84,7 +84,7 @@ final class AlterConfigsIT {
     }
 
     @Test
-    void alterConfigsReplacesAllConfigsUnlessItOnlyValidates() throws Exception {
+    void alterConfigsReplacesAllConfigsUnlessValidateOnlyIsSet() throws Exception {
         create(Map.of("retention.ms", "5000"));
 
         replace("segment.ms", "7000", true);

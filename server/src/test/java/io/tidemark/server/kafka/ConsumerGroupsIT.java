@@ -103,7 +103,7 @@ final class ConsumerGroupsIT {
 
             server.restart();
             try (Admin admin = server.admin()) {
-                // This call does not wait for the transaction. So the new coordinator loads the group before the abort.
+                // Make sure that the restarted coordinator has loaded the group while the transaction is still open.
                 ListConsumerGroupOffsetsResult loaded = admin.listConsumerGroupOffsets("copiers");
                 assertThat(loaded.partitionsToOffsetAndMetadata().get())
                         .containsEntry(INPUT, new OffsetAndMetadata(10));

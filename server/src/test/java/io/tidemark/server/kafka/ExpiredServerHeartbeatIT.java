@@ -71,7 +71,7 @@ final class ExpiredServerHeartbeatIT {
                 assertThat(errors(toSilent, end(producer, false))).containsExactly(Errors.NOT_COORDINATOR);
                 assertThat(errors(toSilent, init())).containsExactly(Errors.NOT_COORDINATOR);
 
-                // Sequence 1 was not stored, and the transaction is still open.
+                // The rejected requests changed nothing: sequence number 1 is missing, and the transaction is open.
                 assertThat(errors(toHealthy, produce(producer, 2)))
                         .containsExactly(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
                 assertThat(errors(toHealthy, end(producer, true))).containsExactly(Errors.NONE);

@@ -50,7 +50,7 @@ final class GroupLagIT {
     }
 
     @Test
-    void groupWithLagAndNoNewCommitForFiveMinutesIsLoggedOnce() throws Exception {
+    void groupThatIsStuckForFiveMinutesCausesOneWarning() throws Exception {
         ManualClock clock = ManualClock.atSystemTime();
         List<String> lines = new CopyOnWriteArrayList<>();
         Logger logger = Logger.getLogger(LagMonitor.class.getName());

@@ -58,7 +58,7 @@ final class JavaClientIT {
     void consumerReadsRecordsOfEachCodecInOrder(String codec) throws Exception {
         String topic = "codec-" + codec;
         List<Future<RecordMetadata>> sent = new ArrayList<>();
-        // small batches, so that the producer has several requests on the way at once
+        // small batches, so that the producer has several requests in flight
         try (KafkaProducer<String, String> producer =
                 server.producer(Map.of("compression.type", codec, "batch.size", 200))) {
             for (int i = 0; i < 500; i++) {
@@ -76,7 +76,7 @@ final class JavaClientIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"0", "1", "all"})
-    void recordsArriveWithEachKindOfAcks(String acks) {
+    void recordsProducedWithAnyAcksSettingCanBeConsumed(String acks) {
         String topic = "acks-" + acks;
         Map<String, Object> configs = Map.of("acks", acks, "enable.idempotence", acks.equals("all"));
         try (KafkaProducer<String, String> producer = server.producer(configs)) {

@@ -139,7 +139,7 @@ final class MirrorMakerIT {
         }
     }
 
-    /** Checks that the copy has all records, and that the group reads only those that it has not read in the source. */
+    /** Checks that the mirrored topic has all records, and that the group resumes where it stopped in the source. */
     private static void checkCopy(Cluster source, Cluster target) throws Exception {
         target.awaitCommitted(source.group(), source.copy(), BEFORE);
         source.write(BEFORE, AFTER);

@@ -57,8 +57,8 @@ public final class TestServer implements AutoCloseable {
     }
 
     /**
-     * Starts a server with settings of Kafka's brokers. Ignores those that Tidemark does not have. Group members learn
-     * about changes only in answers to their heartbeats, so short intervals make tests faster.
+     * Starts a server with the given Kafka broker configs, and ignores unsupported configs. Group heartbeat intervals
+     * are short by default, so that rebalances in tests are fast.
      */
     public static TestServer withBrokerConfigs(Map<String, String> configs) {
         Map<String, String> groups = new HashMap<>(Map.of(

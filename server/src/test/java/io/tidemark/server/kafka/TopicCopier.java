@@ -123,7 +123,7 @@ public final class TopicCopier implements AutoCloseable {
         }
     }
 
-    /** Repeats a call until it gets an answer in time. Kafka's clients allow such retries. */
+    /** Retries a call after each timeout. Kafka's clients allow such retries. */
     private static void untilAnswered(Runnable call) {
         while (true) {
             try {

@@ -118,7 +118,7 @@ public final class TopicCopyChecker implements AutoCloseable {
         committed.put(partition, offset.offset());
     }
 
-    /** Waits until this number of further records was copied, or until a copier fails. */
+    /** Waits until {@code count} more records are copied, or until a copier fails. */
     public void awaitCopies(int count, List<TopicCopier> copiers) {
         awaitTotal(copied.size() + count, copiers);
     }

@@ -73,7 +73,7 @@ class GatewayEventConverterTest {
     }
 
     @Test
-    void missingRequestValuesAreNullInApiGatewayEvent() {
+    void missingBodyCookiesAndParametersAreNullInApiGatewayEvent() {
         APIGatewayV2HTTPEvent event = event(LambdaTestSamples.request("GET", "/", Map.of(), Bytes.EMPTY));
 
         assertThat(event.getCookies()).isNull();

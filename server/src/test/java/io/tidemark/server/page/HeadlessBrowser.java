@@ -83,7 +83,7 @@ final class HeadlessBrowser implements AutoCloseable {
                 .join();
     }
 
-    /** Returns the browser of this machine. The variable CHROMIUM can name another one. */
+    /** Finds the browser's executable: first in the environment variable CHROMIUM, then on the PATH. */
     static Optional<Path> find() {
         Stream<Path> chosen = Optional.ofNullable(System.getenv("CHROMIUM")).map(Path::of).stream();
         Stream<Path> onPath = Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
@@ -236,7 +236,7 @@ final class HeadlessBrowser implements AutoCloseable {
             if (!process.waitFor(ConditionWaiter.PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
                 process.destroyForcibly();
             }
-            // The children write to the profile until they end, so the test could not delete it.
+            // Kill the child processes too. While they write to the profile directory, the test cannot delete it.
             children.forEach(ProcessHandle::destroyForcibly);
             children.forEach(child -> child.onExit().join());
         } catch (InterruptedException e) {

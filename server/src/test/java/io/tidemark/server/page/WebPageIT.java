@@ -73,7 +73,7 @@ class WebPageIT {
     }
 
     @Test
-    void topicsAreListedWithTheirRecords() {
+    void topicListShowsRecordCounts() {
         open("/");
         String row = ".topics tr:has(a[href='#/topics/packages'])";
         browser.await("document.querySelector(`" + row + " .newest`).textContent !== '…'");
@@ -105,7 +105,7 @@ class WebPageIT {
     }
 
     @Test
-    void recordsOfADayAreFoundEvenIfNewerRecordsComeBeforeThem() {
+    void searchByDayFindsRecordsWithOutOfOrderTimestamps() {
         open("/#/topics/packages");
         browser.await("document.querySelector('.bars button')");
         browser.run("(field => { field.value = '2026-05-20'; field.dispatchEvent(new Event('change')); })"
@@ -173,7 +173,7 @@ class WebPageIT {
     }
 
     @Test
-    void subscriptionIsMovedToTheSelectedTime() {
+    void resettingSubscriptionToSelectedTimeUpdatesDisplayedLag() {
         String subscription = "/topics/sales/subscriptions/billing";
         createTopic("sales");
         send("PUT", subscription, "{function: 'http://127.0.0.1:1/', start: 'earliest'}");
@@ -197,7 +197,7 @@ class WebPageIT {
         }
     }
 
-    /** Selects the last record on the time line, and moves the only consumer of the topic there. */
+    /** Selects the last record on the time line, and resets the offset of the topic's only consumer to that record. */
     private static void moveConsumerToLastRecord(String topic, String lagBefore) {
         String row = "document.querySelector('" + CONSUMER + "').textContent";
         open("/#/topics/" + topic);

@@ -72,8 +72,8 @@ final class AwsErrorConverter {
     }
 
     /**
-     * Creates the exception for a request to delete several objects, if S3 could not delete one of them. S3 may have
-     * deleted the remaining objects.
+     * Creates the exception for one object that S3 could not delete in a DeleteObjects request. S3 may have deleted the
+     * other objects of the request.
      */
     static StoreUnavailableException ofOneKey(String code, String message, AwsCall awsCall) {
         Kind kind = kind(code, 0);

@@ -60,8 +60,8 @@ final class AwsRequestSender {
     /**
      * Sends a request to AWS, and returns its result.
      *
-     * @param request the request that {@code send} builds and sends. This method first adds a counter to it, which
-     *     counts how often the SDK sends the request.
+     * @param request the request that {@code send} builds and sends. This method attaches a counter for the SDK's
+     *     attempts to it.
      * @throws StoreUnavailableException if the SDK throws an exception
      */
     <R> R call(AwsCall awsCall, AwsRequest.Builder request, Supplier<R> send) {

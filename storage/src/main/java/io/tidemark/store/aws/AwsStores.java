@@ -35,8 +35,8 @@ public final class AwsStores implements AutoCloseable {
         // By default, the JDK keeps only 5 idle connections to each host. A request with many parallel calls needs
         // more. Otherwise it would have to open new connections each time.
         setIfMissing(IDLE_CONNECTIONS, "64");
-        // By default, the JDK closes idle connections after 5 seconds. S3 closes them at about the same time. Then a
-        // put could fail, because S3 has just closed its connection. So the JDK must close them earlier.
+        // By default, the JDK closes idle connections after 5 seconds. S3 does so at about the same time, so a put
+        // could fail on a connection that S3 has just closed. A shorter timeout avoids this race.
         setIfMissing(IDLE_SECONDS, "4");
     }
 
@@ -70,9 +70,8 @@ public final class AwsStores implements AutoCloseable {
                         // do not wait for S3's reply "100 Continue" before sending an object: this would cost a round
                         // trip, and even more time if a store never sends this reply
                         .expectContinueEnabled(false)
-                        // Send the checksum before the content, in a header. Chunked encoding would send it after the
-                        // content. Then a request would fail if the store replies early. Also, some stores with S3's
-                        // API do not support this encoding.
+                        // Send the checksum in a header. Chunked encoding sends it after the content, which fails if
+                        // the store replies early. Also, some S3-compatible stores do not support chunked encoding.
                         .chunkedEncodingEnabled(false)
                         .build())
                 .build();

@@ -50,8 +50,8 @@ final class DynamoItemStore implements ItemStore {
             ReturnValuesOnConditionCheckFailure.ALL_OLD;
 
     /**
-     * How many requests {@link #getAll} sends at most for the same keys. Three are enough for 100 items of the maximum
-     * size, because a reply has up to 16 MB.
+     * Maximum number of requests for one call of {@link #getAll}. Without throttling, three requests are enough even
+     * for 100 items of the maximum size, because a reply holds up to 16 MB.
      */
     private static final int MAX_BATCH_READS = 10;
 
@@ -215,9 +215,9 @@ final class DynamoItemStore implements ItemStore {
     }
 
     /**
-     * Returns the DynamoDB client for a put or delete. It repeats a failed request only if the write has no conditions.
-     * A conditional write may have been applied, although its reply was lost. Then the condition could be false for the
-     * second request, and the caller would believe that nothing was written.
+     * Returns the DynamoDB client for a put or delete. Conditional writes get the client without retries. A conditional
+     * write may have been applied, although its reply was lost. A retry could then fail the condition, and the caller
+     * would believe that nothing was written.
      */
     private DynamoDbClient client(List<ItemCondition> conditions) {
         return conditions.isEmpty() ? retryingClient : client;

@@ -107,8 +107,8 @@ final class S3ObjectCreation {
     }
 
     /**
-     * Returns whether this error only means that an earlier request has completed the upload, and that its reply was
-     * lost. S3 then says that the upload does not exist any more.
+     * Returns whether S3 reports an unknown upload only because an earlier attempt has already completed it. The SDK
+     * gets this error if it retries after a lost reply.
      */
     private boolean isUploadCompletedBefore(S3Exception failure) {
         return failure.statusCode() == NOT_FOUND

@@ -14,8 +14,9 @@ import org.h2.store.fs.FileBaseDefault;
  * The file of the embedded database MVStore. If a crash interrupts a sync, the file later contains all changes of this
  * sync or none. Thread-safe. Reads do not wait for a running sync.
  *
- * <p>A sync first writes all changes as one entry into a {@link Journal}, and then changes the file. If a crash
- * interrupts it, the next start repeats the changes of this entry. If the disk is full, the next sync repeats them.
+ * <p>A sync first writes all changes as one entry into a {@link Journal}, and then changes the file. After a crash, the
+ * next start replays the journal entry. If a sync fails because the disk is full, the next sync writes the changes
+ * again.
  *
  * <p>Without this class, a power failure could damage the database. For example, only the first and the last sector of
  * a commit may have reached the disk. MVStore would treat such a commit as complete.

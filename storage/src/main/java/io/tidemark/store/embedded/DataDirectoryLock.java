@@ -20,8 +20,8 @@ final class DataDirectoryLock implements AutoCloseable {
     private static final String LOCK_FILE = "lock";
 
     /**
-     * The data directories that this process has locked. It must not open the lock file of such a directory again: on
-     * Linux and macOS, closing the second file would release the lock.
+     * The data directories that this process has locked. Their lock files must not be opened a second time. On Linux
+     * and macOS, closing any handle of a file releases the process's lock on that file.
      */
     private static final Set<Path> OPEN = ConcurrentHashMap.newKeySet();
 

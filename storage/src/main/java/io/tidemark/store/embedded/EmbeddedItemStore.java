@@ -73,8 +73,8 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
         this.files = files;
         this.memory = memory;
         this.store = builder.autoCommitDisabled().open();
-        // By default, MVStore keeps the space of deleted data for some time: newer data may not be on the disk yet.
-        // Here it can reuse the space at once, because each checkpoint is synced before the next one.
+        // By default, MVStore waits before it overwrites obsolete data, because the newer data may not be on the disk
+        // yet. This store needs no delay, because it syncs each checkpoint before the next one.
         store.setRetentionTime(0);
         checkVersion();
         this.items = store.openMap(MAP, MvStoreItemTypes.map());
@@ -206,7 +206,7 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
         if (closed) {
             throw new StoreUnavailableException(Effect.NONE, "the item store is closed");
         }
-        // until the end of this call, MVStore does not overwrite data that the reader can still see
+        // pin the current version of the data, so that MVStore does not overwrite it during the read
         MVStore.TxCounter usage = store.registerVersionUsage();
         try {
             return reader.apply(items);
@@ -233,7 +233,7 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
         try {
             changes.apply();
         } catch (RuntimeException | Error e) {
-            // perhaps only a part of this group was applied in memory. Opening the store again restores all of it
+            // The writes may be only partly applied in memory. The next start restores all of them from the journal.
             closeImmediately();
             return failures(group, new StoreUnavailableException(Effect.UNKNOWN, "the item store has failed", e));
         }
@@ -241,9 +241,9 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
     }
 
     /**
-     * Evaluates a write after the earlier writes in its group, so that it sees their changes. Returns a function that
-     * the writer calls later, when the changes are on the disk. This function returns the result of the write, or
-     * throws an exception if the write is not valid.
+     * Evaluates one write of a group commit. The write sees the changes of earlier writes in the group. The writer
+     * calls the returned supplier after the commit. The supplier returns the result of the write, or throws an
+     * exception if the write is not valid.
      */
     private static Supplier<ConditionalWriteResult<Item>> evaluate(Write write, ItemChanges changes) {
         ConditionalWriteResult<Item> outcome;
@@ -339,7 +339,7 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
     }
 
     /**
-     * A write that waits until the next group of writes is stored.
+     * A write that waits for the next group commit.
      *
      * @param deletes whether this write deletes the item
      * @param evaluate checks the conditions for the current item, and computes the result of the write

@@ -43,7 +43,7 @@ final class ItemChanges {
         return changed.isEmpty();
     }
 
-    /** Returns about how much more memory the changed items need than before. */
+    /** Estimates by how many bytes these changes increase the memory use. */
     long addedBytes() {
         return changed.entrySet().stream()
                 .mapToLong(change ->

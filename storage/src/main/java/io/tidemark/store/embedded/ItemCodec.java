@@ -153,8 +153,8 @@ final class ItemCodec {
     }
 
     /**
-     * Reads the length of a text, or the number of elements in a list. Fails if this number is larger than the number
-     * of remaining bytes. Then the item is damaged, because each element needs at least one byte.
+     * Reads the length of a text, or the number of elements in a list. Each element needs at least one byte. So a
+     * length above the number of remaining bytes means that the item is damaged, and the call fails.
      */
     static int readLength(ByteBuffer in) {
         long length = readVarint(in);

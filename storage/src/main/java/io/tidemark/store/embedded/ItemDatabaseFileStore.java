@@ -31,8 +31,8 @@ final class ItemDatabaseFileStore extends SingleFileStore {
     }
 
     /**
-     * Does nothing. MVStore calls this method between two writes, so that the first write reaches the disk first. This
-     * is not necessary here, because {@link #flush} writes all changes together.
+     * Does nothing. MVStore calls this method between two writes, so that the first write reaches the disk first. The
+     * order does not matter here, because {@link #flush} writes all changes together.
      */
     @Override
     public void sync() {}

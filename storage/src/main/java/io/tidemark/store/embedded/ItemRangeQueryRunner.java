@@ -37,7 +37,7 @@ final class ItemRangeQueryRunner {
             }
             entries.add(new ItemQueryResult.Entry(key, item));
             if (entries.size() == range.limit()) {
-                // say that there may be more items, even if this was the last one: DynamoDB does the same at the limit
+                // like DynamoDB, always return a query for the next page at the limit, even if no items are left
                 return pageWithNext(entries, range);
             }
         }

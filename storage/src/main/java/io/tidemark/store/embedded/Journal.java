@@ -32,7 +32,7 @@ final class Journal implements Closeable {
     /** Maximum size of the journal. A single entry may be larger, if the journal is empty. */
     static final int MAX_BYTES = 16 * 1024 * 1024;
 
-    /** The file grows in steps of this size, because a sync takes twice as long if the length has changed. */
+    /** The file grows in steps of this size, not with each entry. A sync takes twice as long if the file has grown. */
     private static final int GROWTH_BYTES = 64 * 1024;
 
     private static final int MAGIC = 0x74_64_6A_31;
@@ -47,8 +47,8 @@ final class Journal implements Closeable {
     private long fileBytes;
 
     /**
-     * Whether {@link #clear} has failed. Then the first entry may be missing, and a crash would lose all entries after
-     * it. So the next write must clear the journal first.
+     * Whether the last {@link #clear} has failed, so that the next write must repeat it. The failed call may have
+     * erased the first journal entry, and crash recovery would not find any entry after it.
      */
     private boolean mustClear;
 
@@ -57,7 +57,7 @@ final class Journal implements Closeable {
         this.maxBytes = maxBytes;
     }
 
-    /** Gets the content of each entry that {@link #readAll} reads. */
+    /** Callback that receives the content of each journal entry from {@link #readAll}. */
     interface EntryReader {
         void read(ByteBuffer content) throws IOException;
     }
@@ -86,7 +86,7 @@ final class Journal implements Closeable {
         return isEmpty() || position + HEADER_BYTES + content.size() <= maxBytes;
     }
 
-    /** Writes an entry. It is part of the journal only after {@link #sync}. Until then, the next entry replaces it. */
+    /** Writes a journal entry. Call {@link #sync} to commit it; otherwise the next write overwrites it. */
     void write(Bytes content) throws IOException {
         if (mustClear) {
             clear();
@@ -111,8 +111,8 @@ final class Journal implements Closeable {
     /** Removes all entries. */
     void clear() throws IOException {
         mustClear = true;
-        // Delete the first entry, so that the journal is empty after a crash from now on. Otherwise, a new entry could
-        // overwrite only some of the old entries. After a crash, the rest of them would restore old data.
+        // Erase the header of the first entry, so that crash recovery finds an empty journal. Otherwise, a crash during
+        // the next write could leave only some old entries readable, and they would restore stale data.
         file.write(0, Bytes.wrap(new byte[HEADER_BYTES]));
         file.sync();
         position = 0;

@@ -110,8 +110,8 @@ final class DeliverySimulation {
     }
 
     /**
-     * Delivers the remaining records after all simulated clients have finished. Handles the remaining head changes, but
-     * drops the deliveries that they start. This tests that the scheduled function starts them again.
+     * Delivers the remaining records after all simulated clients have finished. Drops the deliveries that the change
+     * stream triggers, to test that the periodic check restarts lost deliveries.
      */
     private void deliverTheRest() {
         Tidemark process = env.process();
@@ -125,8 +125,8 @@ final class DeliverySimulation {
             starts.forEach(start -> process.subscriptions()
                     .deliver(start, (name, records) -> function.handle(records), CommitDeadline.NONE));
             if (minutes == MAX_MINUTES / 2 && status(process).state() == State.WAITING) {
-                // After ten dead letters in a row, delivery waits until the next record is handled. The function may
-                // always fail for this record, so only a resume request continues the delivery.
+                // After ten dead letters in a row, delivery stays at the next record until the function succeeds. If
+                // the function always fails for that record, only a resume request unblocks the delivery.
                 value(process.subscriptions().resume(TopicEnvironment.TOPIC, NAME));
             }
         }

@@ -50,8 +50,8 @@ record SubscriptionUser(SimulatedProcess process, SimulatedFunction function, To
     private void grow() {
         int partitions = env.partitionCount();
         if (partitions < MAX_PARTITIONS) {
-            // If the reply to a request is lost, the partition may already exist. Tidemark would refuse a second
-            // request, so this actor does not send it.
+            // A request whose reply was lost may have added the partition. Checks the partition count first, because
+            // Tidemark would reject a retry in that case.
             repeat(log -> env.partitionCount() > partitions
                     ? ResultOrError.of(partitions)
                     : log.topics().grow(TOPIC, partitions + 1, false));

@@ -59,7 +59,8 @@ final class IdempotentProducer implements Runnable {
 
     @Override
     public void run() {
-        // The first batch goes alone, because a partition accepts any sequence number from an unknown producer.
+        // Sends the first batch alone. A later batch could overtake it, because a partition accepts any sequence number
+        // from an unknown producer.
         sendNext(1);
         while (acknowledged.size() < BATCHES) {
             sendOldBatchAgain();

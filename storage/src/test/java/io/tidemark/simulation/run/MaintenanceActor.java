@@ -26,8 +26,8 @@ import java.util.Set;
 
 /**
  * Simulated client that runs maintenance. In random order, it deletes records, removes pages of deleted records, seals
- * the tail, moves producer states out of the head, and deletes orphan objects. Before it deletes orphans, some hours
- * pass. So it also deletes the objects of requests that are still running.
+ * the tail, moves producer states out of the head, and deletes orphan objects. It advances the clock by hours before it
+ * deletes orphans, so even the objects of running requests look like old orphans.
  */
 record MaintenanceActor(
         SimulatedProcess process,

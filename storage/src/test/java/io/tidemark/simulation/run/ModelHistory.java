@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * All states that a model of the log has had, in order. The log can change during a request. So an answer is right if
- * it fits one of the states during the request.
+ * History of the states of a log model. The log can change during a request, so an answer is correct if it matches any
+ * state between the start and the end of the request.
  */
 public final class ModelHistory<M> {
     private final List<M> moments = new ArrayList<>();

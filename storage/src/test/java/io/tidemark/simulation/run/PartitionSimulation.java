@@ -17,7 +17,8 @@ import java.util.Random;
  */
 final class PartitionSimulation {
     /**
-     * Possible fault rates, one for each simulation. With 60, about one of 60 store calls fails. With 0, none fails.
+     * Each simulation picks one of these fault rates. 60 means that about one store call in 60 fails; 0 means no
+     * faults.
      */
     private static final int[] FAULTS_ONE_IN = {0, 60, 25, 10};
 

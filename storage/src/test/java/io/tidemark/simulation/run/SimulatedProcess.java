@@ -83,8 +83,8 @@ public final class SimulatedProcess {
     }
 
     /**
-     * Runs maintenance with a clock that is ahead by this duration. So maintenance also handles new data, which it
-     * would otherwise ignore. Returns an empty result if the process crashed.
+     * Runs maintenance with a clock that is ahead by this duration, so that new data looks old enough to be processed.
+     * Returns an empty result if the process crashed.
      */
     public <T> Optional<T> maintainAhead(Duration ahead, Function<Maintenance, T> steps) {
         return run(running -> {

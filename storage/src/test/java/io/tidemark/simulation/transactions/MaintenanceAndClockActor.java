@@ -93,8 +93,8 @@ final class MaintenanceAndClockActor implements Runnable {
     }
 
     /**
-     * Returns the report of a maintenance run, and checks that no maintenance step failed. If a store call failed
-     * during the run, steps may fail, too. In this case, checks nothing and returns an empty result.
+     * Checks that no maintenance step failed, and returns the report. If a store call failed during the maintenance
+     * run, skips the check and returns an empty result.
      */
     private Optional<MaintenanceReport> reportWithoutFaults(Optional<Optional<MaintenanceReport>> report) {
         if (process.wasFaulty()) {

@@ -30,14 +30,12 @@ import java.util.Set;
  */
 final class TransactionSimulation {
     /**
-     * Possible fault rates, one for each simulation. With 80, about one of 80 store calls fails. With 0, none fails.
+     * Each simulation picks one of these fault rates. 80 means that about one store call in 80 fails; 0 means no
+     * faults.
      */
     private static final int[] FAULTS_ONE_IN = {0, 80, 40, 15};
 
-    /**
-     * Maximum difference between the clock of a simulated process and the true time. It is a number of simulation
-     * steps, because the true time moves a little at each step.
-     */
+    /** Maximum clock skew of a simulated process, as a multiple of the duration of one simulation step. */
     private static final int MAX_SKEW_STEPS = 8;
 
     private static final int MAX_PARTITIONS = 4;
@@ -45,8 +43,8 @@ final class TransactionSimulation {
     private static final int READ_ONE_IN = 4;
     private static final String FEW_BYTES = "2000";
     /**
-     * One of the simulated consumers is very slow: with 4, about one of 4 of its store calls waits for a long time.
-     * During this time, maintenance can move the data that the consumer wants to read.
+     * About one in this many store calls of the slow consumer is delayed. During the delay, maintenance can move the
+     * data that the consumer wants to read.
      */
     private static final int FEW_CALLS = 4;
 
@@ -182,7 +180,7 @@ final class TransactionSimulation {
         }
         assertNothingIsOpen();
         passDays(process, 5);
-        // On the last day, more objects may have lost their last reference. This sweep deletes them.
+        // Deletes the objects that became orphans during the last simulated day.
         MaintenanceRequest sweep = new MaintenanceRequest(MINUTE, Set.of(MaintenanceStepName.SWEEP), Set.of());
         assertThat(process.maintain(sweep).failed()).isEmpty();
         assertNothingIsOpen();

@@ -68,8 +68,8 @@ final class ExpressionLimitsTest {
     }
 
     /**
-     * Measures the expressions of each update. Updates of the partition head take simulated time. So more batches
-     * arrive meanwhile, and the next update appends them together.
+     * Item store that measures the DynamoDB expressions of each update. It delays head updates, so that batches queue
+     * up and are appended in one large update.
      */
     private final class CheckedItemStore extends ForwardingItemStore {
         CheckedItemStore() {

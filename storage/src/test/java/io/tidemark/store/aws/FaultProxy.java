@@ -154,7 +154,7 @@ public final class FaultProxy implements AutoCloseable {
             }
             reply(client, request, fault, reply);
         } catch (IOException disconnected) {
-            // Expected: the client has closed the connection, because a fault has let its timeout expire.
+            // Expected: an injected fault made the client time out and close the connection.
         } catch (InterruptedException closed) {
             Thread.currentThread().interrupt();
         } finally {

@@ -29,8 +29,8 @@ final class LocalStack {
     }
 
     /**
-     * Starts the container, or returns an empty result if Docker does not run. Looks for signs of Docker before it asks
-     * the library Testcontainers, whose own check is slow and logs errors.
+     * Starts the container, or returns an empty result if Docker does not run. Makes a quick check for Docker first,
+     * because the check in Testcontainers is slow and logs errors.
      */
     private static Optional<URI> start() {
         boolean mayHaveDocker = System.getenv("DOCKER_HOST") != null || Files.exists(Path.of("/var/run/docker.sock"));

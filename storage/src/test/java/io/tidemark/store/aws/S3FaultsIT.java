@@ -129,7 +129,7 @@ class S3FaultsIT {
         assertThat(objects.get(key, 0, 9)).isEmpty();
     }
 
-    /** The upload of large parts takes a second for each fault, so only CI tries them all. */
+    /** Returns the faults to inject into large uploads. Only CI tests all faults, because each takes a second. */
     static Stream<AwsConnectionFault> faultsOfLargeUploads() {
         return SeededTestRunner.THOROUGH
                 ? quickFaults()

@@ -90,7 +90,7 @@ class FailingDiskTest {
         assertContainsAfterReopening(FIRST, Optional.empty());
     }
 
-    /** Makes one file operation of the checkpoint fail in each case. After the disk recovers, no write may be lost. */
+    /** Makes the writes or syncs of one file fail during a checkpoint. No acknowledged write may be lost. */
     @ParameterizedTest
     @CsvSource({"DATABASE,true", "DATABASE,false", "DATABASE_JOURNAL,true", "DATABASE_JOURNAL,false"})
     void writesFailWhileTheCheckpointFailsAndSucceedAgainAfterwards(StoreFile file, boolean sync) {

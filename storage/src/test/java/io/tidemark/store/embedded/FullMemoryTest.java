@@ -16,7 +16,7 @@ import java.util.function.IntConsumer;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Fills the memory of a process that keeps its stores in memory. It must reject writes and must not end. */
+/** Tests that a process with in-memory stores rejects writes, and does not crash, when its memory is full. */
 class FullMemoryTest {
     private static final long MIB = 1 << 20;
 

@@ -24,9 +24,7 @@ public final class ApiVersionsApi {
     private static final Map<String, Short> FEATURES =
             Map.of("transaction.version", (short) 2, "group.version", (short) 1, "streams.version", (short) 1);
 
-    /**
-     * Clients that send at least this version of the request can read features whose lowest version is 0 (KAFKA-17492).
-     */
+    /** First version of the ApiVersions request whose answer may list features with minimum level 0 (KAFKA-17492). */
     private static final int FIRST_VERSION_WITH_LEVEL_0 = 4;
 
     private final RequestHandlerRegistry served;

@@ -21,8 +21,8 @@ import org.apache.kafka.common.requests.CreateTopicsRequest;
 import org.apache.kafka.common.requests.CreateTopicsResponse;
 
 /**
- * Answers CreateTopics requests. Accepts and ignores every replication factor, because the stores always keep several
- * copies. So tools with a fixed replication factor work.
+ * Answers CreateTopics requests. Accepts any replication factor, so that tools with a hard-coded factor work. The
+ * factor is ignored, because the stores replicate the data.
  */
 public final class CreateTopicsApi {
     private static final short DEFAULT_REPLICATION = -1;

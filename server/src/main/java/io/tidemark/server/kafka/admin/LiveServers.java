@@ -48,7 +48,7 @@ public final class LiveServers implements AutoCloseable {
     private volatile List<ServerItem> live = List.of();
     private volatile Runnable whenSilent = () -> {};
 
-    /** @param answers returns whether this server answers requests at its port */
+    /** @param answers returns whether this server responds on its own port. If it does not, it sends no heartbeat. */
     private record Membership(
             ServerRegistry registry, ServerItem entry, BooleanSupplier answers, ScheduledExecutorService timer) {}
 
@@ -66,7 +66,7 @@ public final class LiveServers implements AutoCloseable {
         this.membership = membership;
     }
 
-    /** Creates the list for a server that does not share its stores with others. */
+    /** Creates a server list that contains only this server. Used if no other server shares the stores. */
     public static LiveServers alone(Broker self, String start) {
         return new LiveServers(self, start, Optional.empty());
     }
@@ -214,7 +214,7 @@ public final class LiveServers implements AutoCloseable {
         return hash ^ (hash >>> 16);
     }
 
-    /** Tells the other servers that this server has stopped. So they need not wait until it counts as dead. */
+    /** Tells the other servers that this server has stopped, so that they need not wait for its heartbeat to expire. */
     @Override
     public void close() {
         membership.ifPresent(own -> {

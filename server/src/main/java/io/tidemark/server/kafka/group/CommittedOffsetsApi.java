@@ -115,7 +115,7 @@ final class CommittedOffsetsApi {
                 });
     }
 
-    /** Returns the topic with this id or, if the request contains none, with this name. */
+    /** Finds a topic by id, or by name if the id is {@link Uuid#ZERO_UUID}. Returns empty for an unknown topic. */
     private Optional<Topic> topic(String name, Uuid id, List<Integer> partitions) {
         ResultOrError<Topic> found = id.equals(Uuid.ZERO_UUID)
                 ? TopicName.parse(name).then(valid -> topics.find(valid, partitions))

@@ -96,8 +96,7 @@ final class CoordinatorLeaderElection {
 
     /**
      * Returns the server that leads a partition. Returns empty if there is no live leader, or if the leader is still
-     * loading the groups. Clients then ask again later. If they knew a leader that is still loading, their asynchronous
-     * commits would fail.
+     * loading the groups. A loading leader is hidden from clients, because it would reject their asynchronous commits.
      */
     Optional<Broker> leader(int partition) {
         if (elected.contains(partition)) {
@@ -170,7 +169,7 @@ final class CoordinatorLeaderElection {
 
     /**
      * Makes this server the leader of the partition, by writing a new fencing token into the partition's head item.
-     * Appends that were sent earlier contain the old value. So they are rejected, even if this server has sent them.
+     * In-flight appends with the old token are rejected, including the appends of this server.
      *
      * @return the new fencing token
      */
@@ -194,7 +193,7 @@ final class CoordinatorLeaderElection {
 
     /**
      * Called when the coordinator has read all records of a partition. Tells the coordinator which topics exist.
-     * Otherwise, the coordinator would take partitions away from group members, and give them back a moment later.
+     * Without the topic list, the coordinator would briefly revoke the partitions of group members.
      */
     void loaded(CoordinatorPartition partition) {
         topicUpdater.ifPresent(CoordinatorTopicUpdater::refresh);

@@ -42,8 +42,8 @@ final class CoordinatorLogLoader implements CoordinatorLoader<CoordinatorRecord>
     }
 
     /**
-     * Loads a partition. If a newer load of the same partition begins meanwhile, this load never completes
-     * {@code done}. Otherwise, the coordinator would think that the newer load is complete.
+     * Loads a partition and completes {@code done}. If a newer load of the partition has begun, leaves {@code done}
+     * incomplete, because the coordinator would mistake it for the result of the newer load.
      */
     private void load(
             CoordinatorPartition partition,

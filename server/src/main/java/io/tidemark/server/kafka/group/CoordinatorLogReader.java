@@ -25,7 +25,7 @@ final class CoordinatorLogReader {
     }
 
     /**
-     * Reads all batches from an offset, or from the log start if it is higher, to the current end of the log.
+     * Reads all batches from the offset {@code from} to the current end of the log. Skips offsets below the log start.
      *
      * @return the offset after the last batch
      */

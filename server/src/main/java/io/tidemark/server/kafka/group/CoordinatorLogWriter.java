@@ -59,7 +59,8 @@ final class CoordinatorLogWriter implements PartitionWriter {
     }
 
     /**
-     * Called by the coordinator inside {@link #inTransaction}, so {@link #CURRENT} is the transaction of the commit.
+     * Links a new guard to the transaction in {@link #CURRENT}, so that the later append can find the transaction. The
+     * coordinator calls this method inside {@link #inTransaction}.
      */
     @Override
     public CompletableFuture<VerificationGuard> maybeStartTransactionVerification(
@@ -91,7 +92,7 @@ final class CoordinatorLogWriter implements PartitionWriter {
             return refused(partition, refused.details(), count);
         }
         if (isFirst) {
-            // There were no open transactions before this batch. So the coordinator does not need older markers.
+            // Skip the transaction markers before this batch: the coordinator has no open transaction that they end.
             partition.markersReadTo(((ResultOrError.Success<BatchAppendResult>) appended)
                     .value()
                     .baseOffset());
@@ -111,8 +112,8 @@ final class CoordinatorLogWriter implements PartitionWriter {
 
     private long refused(CoordinatorPartition partition, KafkaErrorDetails refusal, int count) {
         if (refusal.error() == KafkaError.REQUEST_TIMED_OUT) {
-            // It is unknown whether the records are in the log. This offset is wrong on purpose: it makes the
-            // coordinator load the partition again.
+            // It is unknown whether the records are in the log. Return a wrong offset on purpose, to make the
+            // coordinator reload the partition.
             return partition.coordinatorOffset() + count + 1;
         }
         if (refusal.error() == KafkaError.FENCED_LEADER_EPOCH) {

@@ -11,8 +11,8 @@ import org.apache.kafka.coordinator.common.runtime.PartitionWriter.Listener;
  * What this server knows about one partition of {@code __consumer_offsets}. Thread-safe.
  *
  * <p>Kafka's coordinator counts the offsets of its records itself, and expects no other writer. But Tidemark can write
- * transaction markers at any time. So the coordinator sees separate offsets, which count only its records and can
- * differ from the log's offsets.
+ * transaction markers at any time. So this class keeps a separate offset counter for the coordinator, which can differ
+ * from the log's offsets.
  */
 final class CoordinatorPartition {
     static final TopicName TOPIC = new TopicName("__consumer_offsets");
@@ -60,8 +60,8 @@ final class CoordinatorPartition {
     }
 
     /**
-     * Marks the partition as not loaded, and makes any running load outdated. Call this before a load, and when this
-     * server is no longer the leader.
+     * Marks the partition as not loaded, and cancels any running load. Must be called before each load, and when this
+     * server loses the leadership.
      *
      * @return the number for the next load
      */
@@ -127,7 +127,7 @@ final class CoordinatorPartition {
         return coordinatorOffset;
     }
 
-    /** Tells the coordinator that this number of its records is now stored. Returns the offset after these records. */
+    /** Advances the coordinator's high watermark by {@code records}, and returns the new high watermark. */
     long written(int records) {
         long next = coordinatorOffset + records;
         coordinatorOffset = next;

@@ -42,7 +42,7 @@ final class CoordinatorTopicUpdater {
         isUsed = true;
     }
 
-    /** Does the same as {@link #refresh} if a client has used groups since the last call. */
+    /** Calls {@link #refresh} if a group request has arrived since the last call of this method. */
     void refreshIfUsed() {
         if (isUsed) {
             isUsed = false;

@@ -118,8 +118,8 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
     }
 
     /**
-     * Makes this server the leader of {@code __consumer_offsets} partitions that have none. A server that does not
-     * share its stores does this only once, for all partitions.
+     * Makes this server the leader of leaderless {@code __consumer_offsets} partitions. If no other server shares the
+     * stores, only the first call has an effect.
      */
     private void lead() {
         if (!hasLooked || servers.hasOthers()) {
@@ -205,7 +205,7 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
         return leaderElection.leader(partition(groupId).partition());
     }
 
-    /** Returns whether other servers may have taken over the groups, so that this one must not answer for them. */
+    /** Returns whether this server's heartbeat is too old. If so, the server must not answer group requests. */
     boolean isSilent() {
         return servers.isSilent();
     }
@@ -218,7 +218,7 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
         return leaderElection.partition(partition.partition());
     }
 
-    /** Ends the coordinator. Members of groups notice nothing if a server starts again within their session timeout. */
+    /** Stops the coordinator. Consumers stay in their groups if the server restarts within their session timeout. */
     @Override
     public void close() {
         Optional<RunningCoordinator> ended;

@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.server.util.PartitionMetadataClient;
 
-/** Placeholder for a client that Kafka's coordinator uses only for share groups. The server does not have them. */
+/** Stub of a client that Kafka's coordinator needs only for share groups, which Tidemark does not support. */
 final class ShareGroupClientStub implements PartitionMetadataClient {
     @Override
     public Map<TopicPartition, CompletableFuture<OffsetResponse>> listLatestOffsets(Set<TopicPartition> partitions) {

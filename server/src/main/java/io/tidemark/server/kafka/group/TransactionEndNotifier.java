@@ -43,7 +43,7 @@ final class TransactionEndNotifier {
 
     /** Does the same as {@link #run}. Returns false if this server does not coordinate the groups of the partition. */
     boolean runIfLoaded(CoordinatorPartition partition) {
-        // The lock keeps the markers in order. It also keeps a reload of the partition from completing meanwhile.
+        // The lock ensures that markers reach the coordinator in order, and that no reload completes meanwhile.
         synchronized (partition) {
             if (!partition.isLoaded()) {
                 return false;
@@ -71,7 +71,7 @@ final class TransactionEndNotifier {
                 result(marker),
                 TransactionVersion.TV_2.featureLevel());
         CompletableFuture<Void> unused = done.whenComplete((nothing, failure) -> {
-            // The coordinator has missed this marker. Only a new load of the partition reads it again.
+            // If the coordinator failed to apply the marker, reload the partition to read the marker again.
             if (failure != null && partition.loads() == loads) {
                 leaderElection.reload(partition, failure);
             }

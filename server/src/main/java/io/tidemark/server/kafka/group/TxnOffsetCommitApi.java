@@ -26,8 +26,8 @@ import org.apache.kafka.common.utils.BufferSupplier;
 /** Answers TxnOffsetCommit requests: offset commits that take effect when their transaction is committed. */
 final class TxnOffsetCommitApi {
     /**
-     * For requests of this version and later, the server adds the partition of the group to the transaction. Clients
-     * that send older versions do this themselves, with AddOffsetsToTxn.
+     * First request version for which the server adds the group's {@code __consumer_offsets} partition to the
+     * transaction. Older clients add the partition themselves, with AddOffsetsToTxn.
      */
     private static final int FIRST_VERSION_THAT_ADDS = 5;
 

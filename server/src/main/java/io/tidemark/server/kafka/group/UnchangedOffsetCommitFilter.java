@@ -27,7 +27,7 @@ import org.apache.kafka.coordinator.group.GroupCoordinator;
  * every 5 seconds, also if there are no new records. Thread-safe.
  */
 final class UnchangedOffsetCommitFilter {
-    /** After this time, a repeated commit is stored again, because old offsets expire. */
+    /** After this time, an unchanged offset commit is stored again, so that the committed offsets do not expire. */
     private static final Duration REFRESH = Duration.ofHours(1);
 
     private static final int MAX_COMMITS = 10_000;
@@ -48,7 +48,10 @@ final class UnchangedOffsetCommitFilter {
         stored.put(commit, Instant.now());
     }
 
-    /** Returns the answer to a commit that changes nothing and comes from a current member; empty for other commits. */
+    /**
+     * Returns a success response if a current group member repeats a recently stored offset commit. Returns empty if
+     * the coordinator must handle the commit.
+     */
     CompletableFuture<Optional<OffsetCommitResponseData>> answer(
             GroupCoordinator coordinator, RequestContext context, OffsetCommitRequestData commit) {
         boolean isRecent = stored.get(commit)
@@ -132,8 +135,7 @@ final class UnchangedOffsetCommitFilter {
                     }
                     return offsets.stream().sorted().toList();
                 })
-                // If the offsets cannot be read, the commit is handled like a new one. The client then gets the right
-                // error.
+                // If the offsets cannot be read, the commit goes to the coordinator, which reports any error.
                 .exceptionally(failure -> List.of());
     }
 

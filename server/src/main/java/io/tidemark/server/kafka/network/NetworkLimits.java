@@ -8,7 +8,7 @@ import java.time.Duration;
  * @param maxRequestBytes a connection that announces a larger request is closed
  * @param maxReceivedBytes approximate limit for the size of all requests in memory. When it is reached, the server
  *     reads no more requests for now.
- * @param maxConnections with more connections, the one that has been silent the longest is closed
+ * @param maxConnections above this number of connections, the server closes the least recently used one
  * @param maxStall a connection that sends or reads nothing for this time in the middle of a request or an answer is
  *     closed
  * @param maxIdle a connection without traffic for this time is closed. Clients open a new one when they need it.

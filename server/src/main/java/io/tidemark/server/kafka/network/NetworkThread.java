@@ -39,10 +39,7 @@ public final class NetworkThread implements Runnable, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NetworkThread.class);
     private static final long POLL_MS = 300;
 
-    /**
-     * Maximum size of a request without records. It is low, because parsed fields need much more memory than their
-     * bytes.
-     */
+    /** Maximum size of a request without records. The limit is low, because parsing multiplies the memory use. */
     private static final int MAX_BYTES_WITHOUT_RECORDS = 2 << 20;
 
     private final RequestHandlerRegistry served;
@@ -160,7 +157,7 @@ public final class NetworkThread implements Runnable, AutoCloseable {
         }
     }
 
-    /** Returns the channel of a connection, even if the client has closed it and some requests are not handled yet. */
+    /** Returns the channel of a connection. Also finds a closing channel that still has buffered requests. */
     private Optional<KafkaChannel> channel(String id) {
         return Optional.ofNullable(selector.channel(id)).or(() -> Optional.ofNullable(selector.closingChannel(id)));
     }
@@ -214,9 +211,7 @@ public final class NetworkThread implements Runnable, AutoCloseable {
         }
     }
 
-    /**
-     * Closes stalled connections. If there are still too many, also closes those that were idle for the longest time.
-     */
+    /** Closes the least recently used connections above the connection limit. Also closes stalled connections. */
     private void closeStalledAndIdle() {
         for (int open = selector.channels().size(); open > limits.maxConnections(); open--) {
             close(selector.lowestPriorityChannel().id());

@@ -70,7 +70,7 @@ public final class RequestHandlerRegistry {
                         workers));
     }
 
-    /** Sets the highest version that the server answers, for a kind of request that is already added. */
+    /** Sets the highest supported version of an API key. The key must already have a handler. */
     public void limit(ApiKeys api, int maxVersion) {
         Served<?> limited = Optional.ofNullable(served.get(api)).orElseThrow();
         limited.versions().setMaxVersion((short) maxVersion);

@@ -17,9 +17,9 @@ public record RequestSource(RequestContext context, BooleanSupplier isOpen, Bool
     }
 
     /**
-     * Returns whether the request may still change a transaction. A client that has closed the connection may already
-     * write its next transaction, and a late request would change that one. A server whose heartbeat is too old may
-     * have been frozen, so it does not know yet which connections are closed.
+     * Returns true if the client is still connected and this server's heartbeat is recent. A late request of a
+     * disconnected client could change that client's next transaction. A server with a stale heartbeat may have been
+     * frozen, and may not have noticed the disconnect yet.
      */
     public boolean mayChangeTransaction() {
         return !isServerSilent.getAsBoolean() && isOpen.getAsBoolean();

@@ -19,8 +19,8 @@ import org.apache.kafka.common.network.Send;
  */
 final class UnansweredRequests {
     /**
-     * Maximum number of unanswered requests. At this limit, the server stops reading from the connection, and does not
-     * notice when the client closes it. So the limit is higher than the 5 requests that Java clients send at once.
+     * Maximum number of unanswered requests per connection. At this limit, the server stops reading, and cannot detect
+     * a disconnect. Java producers stay below the limit: by default, they have at most 5 requests in flight.
      */
     static final int MAX_UNANSWERED = 32;
 
@@ -59,7 +59,7 @@ final class UnansweredRequests {
     }
 
     private boolean canStart(PendingRequest next) {
-        // If the first started request is a Produce request, all of them are.
+        // Only Produce requests run in parallel, so it is enough to check the first started request.
         return started.isEmpty() || (next.isProduce() && started.getFirst().isProduce());
     }
 
@@ -119,8 +119,8 @@ final class UnansweredRequests {
     }
 
     /**
-     * Called after the connection was closed. All requests are still handled in their order, because a consumer leaves
-     * its group and closes the connection at once. Each request then releases its memory.
+     * Runs the remaining requests of a closed connection in order, and releases their memory. The requests must still
+     * run, because a consumer disconnects right after it has sent the request to leave its group.
      */
     void closed() {
         started.forEach(PendingRequest::release);

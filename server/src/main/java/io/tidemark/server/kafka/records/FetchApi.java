@@ -60,7 +60,7 @@ public final class FetchApi {
         try {
             look.run();
         } catch (RuntimeException e) {
-            // After an exception, the timer would never call this action again.
+            // Only log the exception. If it were rethrown, the timer would cancel this periodic task.
             LOG.warn("cannot look for new records", e);
         }
     }

@@ -31,8 +31,8 @@ final class FetchMemoryLimiter {
     }
 
     /**
-     * Reserves memory for the records of one answer. Returns empty if no memory is free. Succeeds even if the free
-     * memory is smaller than the answer. Otherwise, large answers would wait longer than small ones.
+     * Reserves memory for the records of one answer. Returns empty if no memory is free. A reservation may exceed the
+     * free memory, so that small answers cannot starve large ones.
      */
     Optional<Reserved> reserve(long bytes) {
         if (freeBytes.addAndGet(-bytes) + bytes <= 0 && bytes > 0) {

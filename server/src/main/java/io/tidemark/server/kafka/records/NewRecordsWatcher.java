@@ -83,8 +83,8 @@ final class NewRecordsWatcher {
     }
 
     /**
-     * Starts to watch these partitions, and returns how many changes they have had so far. A fetch must call this
-     * method before it reads, so that {@link #nextChange} does not miss an append during the read.
+     * Starts to watch the partitions, and returns the sum of their change counters. A fetch must call this method
+     * before it reads, so that {@link #nextChange} does not miss an append during the read.
      */
     synchronized long startWatching(Collection<TopicPartition> asked) {
         long nowMs = clock.millis();
@@ -97,7 +97,7 @@ final class NewRecordsWatcher {
         return changes;
     }
 
-    /** Returns the offsets of a partition if they were read a moment ago. Otherwise, the caller must read them. */
+    /** Returns the cached offsets of a partition; empty if they are missing or stale. */
     synchronized Optional<PartitionOffsets> recentOffsets(TopicPartition partition) {
         long nowMs = clock.millis();
         return Optional.ofNullable(partitions.get(partition))
@@ -169,7 +169,7 @@ final class NewRecordsWatcher {
         return waiting;
     }
 
-    /** Reads the offsets of the partitions that are due, and wakes the fetches that wait for changed ones. */
+    /** Reads the offsets of each partition whose poll interval has passed. Wakes its fetches if the offsets changed. */
     void checkDuePartitions() {
         read(due(false));
     }

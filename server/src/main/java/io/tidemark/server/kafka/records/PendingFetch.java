@@ -151,10 +151,11 @@ final class PendingFetch {
         }
     }
 
-    /** Returns the consumer's next read for each partition in which it is behind by more than one answer. */
+    /** Predicts the consumer's next reads, for partitions whose lag is larger than the current answer. */
     private List<FetchRequest> readsToPrefetch(List<FetchResult> answers) {
         List<FetchRequest> next = new ArrayList<>();
-        // If the size limit of the whole answer can be reached, the size of each next read is unknown.
+        // Do not prefetch if the partitions' size limits together exceed the request's limit: the size of each next
+        // read cannot be predicted.
         if (reads.stream().mapToLong(FetchRequest::maxSizeBytes).sum() > topics.maxBytes()) {
             return next;
         }

@@ -20,9 +20,9 @@ import java.util.function.Supplier;
 /**
  * Combines consecutive Produce requests of a connection into request groups, and appends these in order. Thread-safe.
  *
- * <p>A busy client sends several requests without waiting for answers. A group of them needs only one object and one
- * head update. So the queue counts how many requests the client sends at once, and a group waits for that many. A
- * client that sends one request at a time never waits. Several groups of a connection can run at the same time.
+ * <p>A busy client sends several requests without waiting for answers. Appending them together saves object writes and
+ * head updates. A group waits until it has as many requests as the client recently had in flight. A client that sends
+ * one request at a time never waits. Several groups of a connection can run at the same time.
  */
 final class ProduceQueue {
     /** Maximum time that a request group waits for more requests. */
@@ -98,7 +98,7 @@ final class ProduceQueue {
                     busy.remove(id);
                 }
             }
-            // if the group has failed early, the next one must not wait for it
+            // Unblock the next request group, in case this group failed before it queued its batches.
             group.queued.complete(true);
         }
     }
@@ -148,7 +148,7 @@ final class ProduceQueue {
             return rest.get();
         }
 
-        /** Returns the requests. No more can be added after this. */
+        /** Closes this group for new requests, and returns the requests that it contains. */
         List<Supplier<ProduceRequest>> close() {
             synchronized (ProduceQueue.this) {
                 closed.countDown();

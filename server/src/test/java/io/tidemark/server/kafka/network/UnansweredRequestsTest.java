@@ -189,7 +189,7 @@ final class UnansweredRequestsTest {
     }
 
     @Test
-    void answerThatCannotBeWrittenThrowsAnIoException() {
+    void unserializableAnswerCausesAnIoException() {
         receiveProduce();
         MetadataResponseData unwritable = new MetadataResponseData().setTopics(null);
         complete(0, KafkaReply.of(new MetadataResponse(unwritable, VERSION)));

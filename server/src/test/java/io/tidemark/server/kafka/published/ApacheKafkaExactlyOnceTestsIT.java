@@ -17,8 +17,8 @@ import org.junit.platform.engine.DiscoverySelector;
 @EnabledIfSystemProperty(named = "tidemark.thorough", matches = "true")
 final class ApacheKafkaExactlyOnceTestsIT extends ApacheKafkaTestRunner {
     /**
-     * These tests run only with the newer protocol for groups. With the classic one, Kafka Streams does not leave its
-     * group when it stops, and they wait 30 seconds for the end of the session. It is the same with a broker.
+     * Tests that are skipped for the classic group protocol, because they would wait 30 seconds for a session timeout.
+     * With that protocol, Kafka Streams does not leave its group when it stops, even on a real broker.
      */
     private static final Set<String> WAIT_WITH_CLASSIC_PROTOCOL = Set.of(
             "shouldBeAbleToRestartAfterClose",

@@ -40,7 +40,7 @@ abstract class ApacheKafkaTestRunner {
 
     /**
      * Reason to skip a flaky test. If metadata arrives at the wrong moment, the consumer sends no request until the
-     * timeout of poll(). The same test with the classic consumer runs.
+     * timeout of poll(). The test's variant for the classic consumer is not skipped.
      */
     private static final String CLIENT_WAITS = "fails at times, because the client does not send a fetch request";
 
@@ -74,7 +74,7 @@ abstract class ApacheKafkaTestRunner {
     /** Tests that fail run a second time, as in Kafka's own build: some of them depend on the speed of the machine. */
     @ParameterizedTest
     @MethodSource("tests")
-    void testsOfKafkaPassOnThisServer(List<DiscoverySelector> tests) {
+    void apacheKafkaTestsPassAgainstTidemark(List<DiscoverySelector> tests) {
         TestExecutionSummary all = run(tests);
         assertThat(all.getTestsFoundCount()).isPositive();
         assertThat(all.getTestsSkippedCount() + all.getTestsAbortedCount()).isZero();

@@ -22,7 +22,7 @@ final class FetchRequestConverterTest {
     private static final short VERSION = 12;
 
     @Test
-    void answerForDeletedRecordsHasAnEmptyBatchWithTheirOffsets() {
+    void fetchOfDeletedRecordsReturnsEmptyBatchThatCoversTheirOffsets() {
         RecordBatch batch = records(5, 9).batches().iterator().next();
 
         assertThat(batch.baseOffset()).isEqualTo(5);
@@ -32,7 +32,7 @@ final class FetchRequestConverterTest {
     }
 
     @Test
-    void answerAtTheEndOfTheLogHasNoBatch() {
+    void fetchAtTheEndOfTheLogReturnsNoBatch() {
         assertThat(records(9, 9).sizeInBytes()).isZero();
     }
 

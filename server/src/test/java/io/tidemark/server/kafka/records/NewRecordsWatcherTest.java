@@ -159,7 +159,7 @@ final class NewRecordsWatcherTest {
     }
 
     @Test
-    void checkOfAllPartitionsWakesFetchWhenTransactionHasEnded() {
+    void pollingAllPartitionsAfterTransactionEndWakesWaitingFetch() {
         ends.put(ORDERS, 5L);
         long changes = watcher.startWatching(List.of(ORDERS));
         PartitionOffsets withOpenTransaction = new PartitionOffsets(0, 3, 5);

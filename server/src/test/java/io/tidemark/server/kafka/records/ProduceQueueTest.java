@@ -45,7 +45,7 @@ final class ProduceQueueTest {
 
     @Test
     @Timeout(180)
-    void clientWithOneRequestAtATimeDoesNotWait() {
+    void nonPipelinedRequestIsAppendedWithoutDelay() {
         ProduceQueue queue = queue(Duration.ofDays(1));
 
         assertThat(send(queue, 1, SMALL_BYTES)).containsExactly(0L);

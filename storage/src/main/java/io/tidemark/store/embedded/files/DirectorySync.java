@@ -11,8 +11,8 @@ import java.nio.file.StandardOpenOption;
 /** Creates and syncs directories. A new file can disappear in a crash until its directory was synced. */
 public final class DirectorySync {
     /**
-     * Whether this operating system can sync a directory. Windows cannot. There, this is not necessary, because the
-     * file system stores new file names safely.
+     * Whether this operating system can sync a directory. Windows cannot, and does not need to: its file system makes
+     * new file names durable without a sync.
      */
     private static final boolean CAN_SYNC_DIRECTORIES = File.separatorChar == '/';
 

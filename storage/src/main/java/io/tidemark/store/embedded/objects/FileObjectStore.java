@@ -149,8 +149,8 @@ final class FileObjectStore implements ObjectStore {
      * Gives a finished file its final name, so that readers see the object. Returns false if a file with this name
      * exists.
      *
-     * <p>Syncs the directory even in this case. Another thread may have created the file, but not synced the directory
-     * yet. A file must not disappear in a crash after a caller knows that it exists.
+     * <p>Syncs the directory even if the file already exists. Another thread may have created the file, but not synced
+     * the directory yet. A file must not disappear in a crash after a caller knows that it exists.
      */
     private boolean publish(Path file, Path target) throws IOException {
         directoryLock.readLock().lock();
@@ -209,8 +209,8 @@ final class FileObjectStore implements ObjectStore {
     }
 
     /**
-     * Returns the parent directory of a path. It always exists, because the path is below the root directory of the
-     * store.
+     * Returns the parent directory of a path. The parent is never null, because the path is below the root directory of
+     * the store.
      */
     private static Path parent(Path path) {
         return Objects.requireNonNull(path.getParent());

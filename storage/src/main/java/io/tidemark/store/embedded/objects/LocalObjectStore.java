@@ -150,7 +150,7 @@ public final class LocalObjectStore implements ObjectStore, Closeable {
     @Override
     public Optional<Bytes> get(String key, long position, int length) {
         ObjectStore.checkRange(position, length);
-        // An invalid key is not found among the small objects. The file store then rejects it.
+        // No key validation is needed here: an invalid key matches no small object, and files.get() rejects it.
         return Optional.ofNullable(newObjects.get(key))
                 .map(content -> content.part(position, length))
                 .or(() -> packed.get(key, position, length))

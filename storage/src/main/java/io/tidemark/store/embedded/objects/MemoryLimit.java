@@ -15,8 +15,8 @@ public final class MemoryLimit {
     private final AtomicLong usedBytes = new AtomicLong();
 
     /**
-     * Creates a limit for a process with this heap. Objects can use half of it. The rest is for running requests and
-     * garbage. Items may use another eighth of the heap, so that topics can still be deleted when no more objects fit.
+     * Creates the limit for a heap of this size. New objects are rejected when the stores use half of the heap. Items
+     * may use another eighth, so that topics can still be deleted. The remaining heap is for requests and garbage.
      */
     MemoryLimit(long heapBytes) {
         this.maxObjectBytes = heapBytes / 2;

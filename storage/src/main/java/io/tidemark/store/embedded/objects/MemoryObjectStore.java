@@ -16,8 +16,8 @@ import java.util.concurrent.ConcurrentSkipListMap;
  */
 public final class MemoryObjectStore implements ObjectStore {
     /**
-     * Size of the pieces in which a large object is stored. Java's default garbage collector handles much larger arrays
-     * separately, and wastes up to half of their memory.
+     * Size of the pieces in which a large object is stored. Much larger arrays would be "humongous" objects for the G1
+     * garbage collector, which can need twice their size in memory.
      */
     private static final int PIECE_BYTES = 256 << 10;
 

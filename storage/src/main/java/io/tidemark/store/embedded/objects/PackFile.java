@@ -78,8 +78,8 @@ final class PackFile implements Closeable {
     /**
      * Returns all objects that are not deleted. Call this method once, before all others.
      *
-     * @param isNewest whether this is the file to which the last process wrote. If this process has crashed, the end of
-     *     the file can be damaged. Then this method removes the damaged end.
+     * @param isNewest whether this is the newest pack file. A crash may have damaged the end of that file, and this
+     *     method truncates the damaged part.
      * @throws IOException if the file cannot be read, or if it is damaged although it is not the newest
      */
     List<PackedObject> readAll(boolean isNewest) throws IOException {
@@ -95,8 +95,8 @@ final class PackFile implements Closeable {
             next = readNext(isNewest);
         }
         if (isNewest) {
-            // The last process may have been killed before it synced the last objects. Readers see them from now on, so
-            // they must not disappear.
+            // The previous process may have crashed before it synced its newest objects. Sync them now, because readers
+            // must see only durable objects.
             file.setLength(end);
             file.sync();
         } else if (end < file.length()) {

@@ -35,8 +35,8 @@ import org.slf4j.LoggerFactory;
  * <p>New objects are added to the end of the newest file. An index in memory says where each object is. It is read from
  * the files when the store is opened.
  *
- * <p>A deleted object is first only marked. When less than half of a file is in use, its other objects are copied to
- * the newest file, and the file is removed. If a crash comes between these two steps, some objects exist twice. Then
+ * <p>A deletion only marks the object as deleted. When less than half of a file is in use, its live objects are copied
+ * to the newest file, and the file is removed. If a crash comes between these two steps, some objects exist twice. Then
  * the store deletes the old copies when it is opened.
  */
 final class PackedObjects implements Closeable {
@@ -65,7 +65,7 @@ final class PackedObjects implements Closeable {
      *
      * @param objects maximum number of objects. Each needs about 150 bytes of memory.
      * @param files maximum number of files. All of them are open.
-     * @param fileBytes size at which a file is full. Its last objects can exceed this size.
+     * @param fileBytes size at which a file is full. The last write can make the file larger.
      */
     record Limits(int objects, int files, int fileBytes) {
         static final Limits DEFAULT = new Limits(500_000, 500, 64 << 20);
@@ -161,7 +161,7 @@ final class PackedObjects implements Closeable {
             throw new IOException("the store is closed");
         }
         if (newest.isPresent()) {
-            // when the store is opened, only the newest file may have a damaged end
+            // clean up after failed writes before switching files: open() accepts a damaged end only in the newest file
             newest.get().removeUnsynced();
             newest = Optional.empty();
         }
@@ -255,7 +255,7 @@ final class PackedObjects implements Closeable {
                 if (current.equals(object)) {
                     throw unavailable(Effect.NONE, Kind.OUTAGE, "cannot read object " + key, e);
                 }
-                // meanwhile, another thread has removed the file
+                // another thread has moved or deleted the object during the read, so retry with the current index entry
                 object = current;
             }
         }

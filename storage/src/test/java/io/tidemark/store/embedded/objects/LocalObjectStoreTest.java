@@ -123,7 +123,7 @@ class LocalObjectStoreTest extends ObjectStoreContract {
     }
 
     @Test
-    void objectIsAlwaysReadableWhileItIsSynced() throws Exception {
+    void objectIsReadableDuringDiskSync() throws Exception {
         ConcurrentRunner.run(3, thread -> {
             for (int i = 0; i < 2_000; i++) {
                 String key = thread + "/" + i;

@@ -31,7 +31,7 @@ class PackedObjectsCrashTest {
     private static final int CALLS = 120;
     private static final int MAX_OBJECT_BYTES = 1_500;
 
-    /** A file is full after a few objects. So the store creates, copies and removes files all the time. */
+    /** Limits that allow only a few objects per file, so that the store often creates, copies and removes files. */
     private static final PackedObjects.Limits SMALL_FILES = new PackedObjects.Limits(CALLS, CALLS, 5_000);
 
     @TempDir
@@ -130,8 +130,8 @@ class PackedObjectsCrashTest {
     }
 
     /**
-     * Opens a store with these files. All acknowledged puts and deletes must be visible. The next call may have had no
-     * effect yet, or only a part of its effect. If the previous call has failed, its object may exist.
+     * Opens a store with these files, and checks that all acknowledged puts and deletes are visible. The call that the
+     * crash interrupted may be partly applied. If the put before that call failed, its object may still exist.
      */
     private void assertContains(Contents contents, int acknowledged) throws IOException {
         Map<String, Bytes> before = states.get(acknowledged);
@@ -159,7 +159,7 @@ class PackedObjectsCrashTest {
             }
         }
         for (Map.Entry<String, byte[]> file : contents.byFile.entrySet()) {
-            // an empty file was removed or just created: it may exist after a crash or not
+            // an empty file means "removed" or "just created"; after a crash, such a file may or may not exist
             if (file.getValue().length > 0 || random.nextBoolean()) {
                 Files.write(crashed.resolve(file.getKey()), file.getValue());
             }

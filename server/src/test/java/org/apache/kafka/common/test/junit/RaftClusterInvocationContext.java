@@ -34,13 +34,13 @@ import org.junit.jupiter.api.extension.Extension;
 import org.junit.jupiter.api.extension.TestTemplateInvocationContext;
 
 /**
- * Starts a Tidemark server for each of Kafka's own tests. It has the name of the class with which Kafka starts its
- * brokers, and comes first on the class path, so the tests use it without any change.
+ * Starts a Tidemark server for each of Kafka's own tests. Shadows Kafka's class of the same name on the class path, so
+ * that the unchanged tests use Tidemark instead of brokers.
  */
 public final class RaftClusterInvocationContext implements TestTemplateInvocationContext {
     static {
-        // The first timeout of a CompletableFuture starts a thread that never ends. It must start here, because Kafka's
-        // tests report threads that have started during a test.
+        // Start the permanent timeout thread of CompletableFuture now. If it started during a test, Kafka would report
+        // a thread leak.
         CompletableFuture<?> unused = new CompletableFuture<>().orTimeout(1, TimeUnit.MILLISECONDS);
     }
 
@@ -85,7 +85,7 @@ public final class RaftClusterInvocationContext implements TestTemplateInvocatio
         @Override
         public void start() {
             Map<String, String> configs = new HashMap<>(config.serverProperties());
-            // Some tests wait a second for each new group. Members that join together need much less.
+            // Shorten the initial rebalance delay to save time. 200 ms are enough for members that start together.
             configs.replace("group.initial.rebalance.delay.ms", "1000", "200");
             server = Optional.of(
                     CompletableFuture.supplyAsync(() -> TestServer.withBrokerConfigs(configs), this::runInGroup)
@@ -102,9 +102,7 @@ public final class RaftClusterInvocationContext implements TestTemplateInvocatio
             awaitThreads();
         }
 
-        /**
-         * Waits for the threads of the server. They end a moment after their pools, and Kafka looks for thread leaks.
-         */
+        /** Waits until all threads of the server have ended, so that Kafka's tests report no thread leak. */
         private void awaitThreads() {
             Thread[] running = new Thread[threads.activeCount()];
             int count = threads.enumerate(running);
@@ -147,7 +145,7 @@ public final class RaftClusterInvocationContext implements TestTemplateInvocatio
             return new KafkaConsumer<>(all);
         }
 
-        /** The server itself creates {@code __consumer_offsets} when a client asks for a coordinator. */
+        /** Creates a topic. For {@code __consumer_offsets}, waits until the server has created and loaded it. */
         @Override
         public void createTopic(String name, int partitions, short replicas) throws InterruptedException {
             if (name.equals(Topic.GROUP_METADATA_TOPIC_NAME)) {

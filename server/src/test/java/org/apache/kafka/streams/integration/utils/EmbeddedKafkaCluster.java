@@ -21,8 +21,8 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.server.util.MockTime;
 
 /**
- * Starts a Tidemark server for the tests of Kafka Streams. It has the name of the class with which Kafka starts its
- * brokers, and comes first on the class path, so the tests use it without any change.
+ * Starts a Tidemark server for the tests of Kafka Streams. Shadows Kafka's class of the same name on the class path, so
+ * that the unchanged tests use Tidemark instead of brokers.
  */
 public final class EmbeddedKafkaCluster {
     /** The tests read this field. */
@@ -32,7 +32,7 @@ public final class EmbeddedKafkaCluster {
             "group.streams.min.session.timeout.ms", "100",
             "group.streams.min.heartbeat.interval.ms", "100",
             "group.min.session.timeout.ms", "0",
-            // Kafka's tests set this for each group, and the server has no settings for single groups
+            // Kafka's tests set standby replicas per group. Tidemark supports only a server-wide setting.
             "group.streams.num.standby.replicas", "1"));
 
     /** How often maintenance aborts timed-out transactions. A Kafka broker uses the same interval. */
