@@ -5,8 +5,8 @@ import io.tidemark.TidemarkSettings;
 import io.tidemark.functions.ProductionRuntimeEnvironment;
 import io.tidemark.server.groups.GroupEndpoints;
 import io.tidemark.server.http.HttpListener;
+import io.tidemark.server.http.HttpRequestDispatcher;
 import io.tidemark.server.http.LargeCallLimiter;
-import io.tidemark.server.http.RequestProcessor;
 import io.tidemark.server.kafka.KafkaServer;
 import io.tidemark.server.kafka.admin.BrokerSettings;
 import io.tidemark.server.lambda.FunctionSchedule;
@@ -156,9 +156,9 @@ public final class LocalServer implements AutoCloseable {
         LocalFunctions functions = LocalFunctions.create(tidemark, system.clock(), delivery.access());
         LambdaInvokeApi invoke = new LambdaInvokeApi(functions.all(), system.clock(), system.random());
         LocalApiGateway gateway = new LocalApiGateway(functions, system.clock(), system.random());
-        RequestProcessor processor = new RequestProcessor(largeCalls, invoke, gateway);
+        HttpRequestDispatcher dispatcher = new HttpRequestDispatcher(largeCalls, invoke, gateway);
         HttpListener listener =
-                open("--port", options.port(), () -> HttpListener.open(options.port(), options.access(), processor));
+                open("--port", options.port(), () -> HttpListener.open(options.port(), options.access(), dispatcher));
         try {
             KafkaServer kafka = open(
                     "--kafka-port",
@@ -172,9 +172,9 @@ public final class LocalServer implements AutoCloseable {
                     new FunctionSchedule(functions.maintenance(), system, options.maintenanceInterval());
             Optional<GroupEndpoints> groups = settings.hasGroups()
                     ? Optional.of(new GroupEndpoints(
-                            LocalFunctions.CLUSTER_ID, kafka.bootstrapServers(), system.clock(), processor.registry()))
+                            LocalFunctions.CLUSTER_ID, kafka.bootstrapServers(), system.clock(), dispatcher.registry()))
                     : Optional.empty();
-            groups.ifPresent(endpoints -> processor.setGroups(endpoints::answer));
+            groups.ifPresent(endpoints -> dispatcher.setGroups(endpoints::answer));
             delivery.start(tidemark.subscriptions(), functions.wake(), system);
             return new LocalServer(
                     stores, listener, kafka, new Background(groups, maintenance, delivery, system.executor()));

@@ -34,7 +34,7 @@ final class HttpExchange {
 
     private final Context context;
     private final HttpServerRequest request;
-    private final RequestProcessor requests;
+    private final HttpRequestDispatcher requests;
     private final LargeBodyLimiter largeBodies;
     private final HttpAccessSettings access;
     private final long startNanos = System.nanoTime();
@@ -46,7 +46,7 @@ final class HttpExchange {
     HttpExchange(
             Context context,
             HttpServerRequest request,
-            RequestProcessor requests,
+            HttpRequestDispatcher requests,
             LargeBodyLimiter largeBodies,
             HttpAccessSettings access) {
         this.context = context;
@@ -81,7 +81,7 @@ final class HttpExchange {
         body.appendBuffer(part);
         if (body.length() > LambdaPayloadLimit.LIMIT_BYTES) {
             reject(HttpReply.error(413, LambdaPayloadLimit.TOO_LARGE));
-        } else if (!isLarge && body.length() > RequestProcessor.SMALL_BODY_BYTES) {
+        } else if (!isLarge && body.length() > HttpRequestDispatcher.SMALL_BODY_BYTES) {
             isLarge = true;
             request.pause();
             largeBodies.acquire(() -> context.runOnContext(free -> receiveLargeBody()));

@@ -45,13 +45,13 @@ public final class HttpListener {
 
     private final Vertx vertx;
     private final HttpServer server;
-    private final RequestProcessor requests;
+    private final HttpRequestDispatcher requests;
     private final HttpAccessSettings access;
     private final LargeBodyLimiter largeBodies = new LargeBodyLimiter(MAX_LARGE_BODIES);
     private final Phaser open = new Phaser(1);
     private volatile boolean isStopping;
 
-    private HttpListener(int port, HttpAccessSettings access, RequestProcessor requests) {
+    private HttpListener(int port, HttpAccessSettings access, HttpRequestDispatcher requests) {
         this.access = access;
         this.requests = requests;
         this.vertx = Vertx.vertx(new VertxOptions()
@@ -76,7 +76,8 @@ public final class HttpListener {
      * @param port 0 for any free port
      * @throws IOException if the port cannot be used
      */
-    public static HttpListener open(int port, HttpAccessSettings access, RequestProcessor requests) throws IOException {
+    public static HttpListener open(int port, HttpAccessSettings access, HttpRequestDispatcher requests)
+            throws IOException {
         HttpListener listener = new HttpListener(port, access, requests);
         try {
             listener.server.listen().toCompletionStage().toCompletableFuture().join();

@@ -125,7 +125,7 @@ class HttpLimitsIT {
     @Test
     void fetchEndsWhenItsClientDisconnects() throws Exception {
         List<Socket> readers = new ArrayList<>();
-        for (int i = 0; i < RequestProcessor.MAX_LONG_POLLS; i++) {
+        for (int i = 0; i < HttpRequestDispatcher.MAX_LONG_POLLS; i++) {
             Socket socket = new Socket(server.url().getHost(), server.url().getPort());
             socket.getOutputStream().write(("GET " + LONG_POLL + HEAD + "\r\n").getBytes(StandardCharsets.ISO_8859_1));
             readers.add(socket);
@@ -157,7 +157,7 @@ class HttpLimitsIT {
 
     @Test
     void waitingFetchesDoNotBlockOtherRequests() throws Exception {
-        List<CompletableFuture<RawHttpClient.Answer>> polls = hold(LONG_POLL, RequestProcessor.MAX_LONG_POLLS);
+        List<CompletableFuture<RawHttpClient.Answer>> polls = hold(LONG_POLL, HttpRequestDispatcher.MAX_LONG_POLLS);
 
         assertThat(get("/quick").body()).hasValue("done");
         assertBusy(get(LONG_POLL));

@@ -29,7 +29,7 @@ final class StubHttpServer implements AutoCloseable {
         this.listener = HttpListener.open(
                 0,
                 HttpAccessSettings.LOCAL,
-                new RequestProcessor(largeCalls, invoke, new LocalApiGateway(router, clock, random)));
+                new HttpRequestDispatcher(largeCalls, invoke, new LocalApiGateway(router, clock, random)));
     }
 
     /** Returns a sleeper that lets other large calls run while a long poll sleeps, as in the real server. */

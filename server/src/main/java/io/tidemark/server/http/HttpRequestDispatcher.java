@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Small requests, large requests and long polls use separate thread pools, so that small requests stay fast.
  */
-public final class RequestProcessor implements AutoCloseable {
+public final class HttpRequestDispatcher implements AutoCloseable {
     /** Maximum number of fetches that wait for new records. Each one needs a thread, but almost no memory. */
     static final int MAX_LONG_POLLS = 256;
 
@@ -42,7 +42,7 @@ public final class RequestProcessor implements AutoCloseable {
     /** If a client does not read a large answer in this time, the server closes the connection. */
     private static final Duration MAX_SEND = Duration.ofSeconds(10);
 
-    private static final Logger LOG = LoggerFactory.getLogger(RequestProcessor.class);
+    private static final Logger LOG = LoggerFactory.getLogger(HttpRequestDispatcher.class);
 
     private final ThreadPoolExecutor small = threads("http-small", SMALL_THREADS, new LinkedBlockingQueue<>());
     private final ThreadPoolExecutor large = threads("http-large", LARGE_THREADS, new LinkedBlockingQueue<>());
@@ -56,7 +56,7 @@ public final class RequestProcessor implements AutoCloseable {
     private final AtomicInteger streams = new AtomicInteger();
     private volatile boolean isStopping;
 
-    public RequestProcessor(LargeCallLimiter largeCalls, LambdaInvokeApi invoke, LocalApiGateway gateway) {
+    public HttpRequestDispatcher(LargeCallLimiter largeCalls, LambdaInvokeApi invoke, LocalApiGateway gateway) {
         this.largeCalls = largeCalls;
         this.invoke = invoke;
         this.gateway = gateway;
