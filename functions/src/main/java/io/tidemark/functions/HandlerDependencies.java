@@ -59,7 +59,7 @@ public record HandlerDependencies(
                 DEFAULT_MAINTENANCE_MARGIN);
     }
 
-    /** Creates dependencies that cannot call the functions of subscriptions. */
+    /** Creates dependencies that cannot deliver records to the subscribed Lambda functions and URLs. */
     HandlerDependencies(
             Tidemark tidemark,
             String clusterId,

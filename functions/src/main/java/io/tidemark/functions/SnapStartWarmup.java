@@ -12,11 +12,11 @@ import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.CompressionCodec;
 import io.tidemark.record.NewRecord;
+import io.tidemark.store.AttributePath;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ItemValue;
-import io.tidemark.store.ItemValuePath;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.embedded.EmbeddedStore;
@@ -89,7 +89,7 @@ public final class SnapStartWarmup {
         if (!WITHOUT_WRITES.contains(handler)) {
             ItemUpdate rejected = ItemUpdate.builder()
                     .when(ItemFormatVersion.currentCondition())
-                    .set(ItemValuePath.of("a"), ItemValue.of(1))
+                    .set(AttributePath.of("a"), ItemValue.of(1))
                     .build();
             calls.add(() -> items.update(missing, rejected));
         }

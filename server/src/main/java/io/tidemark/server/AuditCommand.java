@@ -64,7 +64,7 @@ public final class AuditCommand {
             checkExists(directory.path());
         }
         RuntimeEnvironment environment = ProductionRuntimeEnvironment.create();
-        try (OpenedStores stores = OpenedStores.open(options.location(), environment)) {
+        try (ItemAndObjectStores stores = ItemAndObjectStores.open(options.location(), environment)) {
             return new Audit(stores.objects(), stores.items(), environment.clock()).run(options.scope());
         }
     }

@@ -51,7 +51,7 @@ public final class LocalServer implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalServer.class);
 
-    private final OpenedStores stores;
+    private final ItemAndObjectStores stores;
     private final HttpListener listener;
     private final KafkaServer kafka;
     private final Background background;
@@ -63,7 +63,7 @@ public final class LocalServer implements AutoCloseable {
             LocalSubscriptionDelivery delivery,
             Executor storeCalls) {}
 
-    private LocalServer(OpenedStores stores, HttpListener listener, KafkaServer kafka, Background background) {
+    private LocalServer(ItemAndObjectStores stores, HttpListener listener, KafkaServer kafka, Background background) {
         this.stores = stores;
         this.listener = listener;
         this.kafka = kafka;
@@ -128,7 +128,7 @@ public final class LocalServer implements AutoCloseable {
      */
     static LocalServer start(ServerOptions options) throws StartupException {
         RuntimeEnvironment system = ProductionRuntimeEnvironment.create();
-        OpenedStores stores = OpenedStores.open(options.location(), system);
+        ItemAndObjectStores stores = ItemAndObjectStores.open(options.location(), system);
         try {
             return start(stores, system, options);
         } catch (StartupException e) {
@@ -137,7 +137,7 @@ public final class LocalServer implements AutoCloseable {
         }
     }
 
-    private static LocalServer start(OpenedStores stores, RuntimeEnvironment system, ServerOptions options)
+    private static LocalServer start(ItemAndObjectStores stores, RuntimeEnvironment system, ServerOptions options)
             throws StartupException {
         LargeCallLimiter largeCalls = new LargeCallLimiter(MAX_LARGE_CALLS);
         RuntimeEnvironment environment = new RuntimeEnvironment(

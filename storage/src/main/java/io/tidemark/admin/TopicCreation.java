@@ -2,9 +2,9 @@ package io.tidemark.admin;
 
 import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.PartitionHead;
+import io.tidemark.layout.PendingTopicPurge;
+import io.tidemark.layout.PendingTopicPurge.Cause;
 import io.tidemark.layout.TopicItem;
-import io.tidemark.layout.TopicPurgeEntry;
-import io.tidemark.layout.TopicPurgeEntry.Cause;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.store.ConditionalWriteResult;
@@ -79,9 +79,9 @@ final class TopicCreation {
     }
 
     private ResultOrError<Topic> create(Topic topic) {
-        TopicPurgeEntry entry = new TopicPurgeEntry(
+        PendingTopicPurge entry = new PendingTopicPurge(
                 topic.id(), topic.name(), topic.partitionCount(), Cause.CREATING, topic.createdAt());
-        items.put(TopicPurgeEntry.key(topic.id()), entry.encode(), List.of());
+        items.put(PendingTopicPurge.key(topic.id()), entry.encode(), List.of());
         putHeads(topic);
         ResultOrError<Topic> answer = commit(topic);
         if (answer instanceof ResultOrError.Success<Topic>) {
@@ -101,8 +101,8 @@ final class TopicCreation {
      * Commits the new topic by writing the topic item. If an older topic with this name is still being deleted,
      * finishes that deletion first.
      *
-     * <p>If the commit fails, the new heads are orphans. Maintenance deletes them later, because their cleanup was
-     * requested before they were written.
+     * <p>The caller has scheduled a cleanup, and then written the partition heads. If the commit fails, this cleanup
+     * deletes the heads.
      */
     private ResultOrError<Topic> commit(Topic topic) {
         for (int i = 0; i < MAX_TRIES && isInTime(topic); i++) {
@@ -160,9 +160,9 @@ final class TopicCreation {
      * Deletes the purge entry, which asks maintenance to clean up after a crashed topic creation. Ignores failures:
      * maintenance sees that the topic exists, and deletes only the purge entry.
      */
-    private void removePurgeEntry(TopicPurgeEntry entry) {
+    private void removePurgeEntry(PendingTopicPurge entry) {
         try {
-            items.delete(TopicPurgeEntry.key(entry.topic()), entry.unchangedConditions());
+            items.delete(PendingTopicPurge.key(entry.topic()), entry.unchangedConditions());
         } catch (StoreUnavailableException e) {
             LOG.atWarn()
                     .addKeyValue("topic", entry.name())

@@ -2,9 +2,9 @@ package io.tidemark.admin;
 
 import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.PartitionHead;
+import io.tidemark.layout.PendingTopicPurge;
+import io.tidemark.layout.PendingTopicPurge.Cause;
 import io.tidemark.layout.TopicItem;
-import io.tidemark.layout.TopicPurgeEntry;
-import io.tidemark.layout.TopicPurgeEntry.Cause;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.store.ConditionalWriteResult;
@@ -76,13 +76,13 @@ final class TopicDeletion {
     }
 
     private void putPurgeEntry(Topic topic) {
-        TopicPurgeEntry entry = new TopicPurgeEntry(
+        PendingTopicPurge entry = new PendingTopicPurge(
                 topic.id(),
                 topic.name(),
                 topic.partitionCount(),
                 Cause.DELETING,
                 clock.instant().truncatedTo(ChronoUnit.MILLIS));
-        items.put(TopicPurgeEntry.key(topic.id()), entry.encode(), List.of());
+        items.put(PendingTopicPurge.key(topic.id()), entry.encode(), List.of());
     }
 
     /** Marks the topic as deleting. Returns false if another request has already deleted the topic. */

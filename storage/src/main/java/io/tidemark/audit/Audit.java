@@ -5,8 +5,8 @@ import io.tidemark.layout.LastMaintenanceRun;
 import io.tidemark.layout.MaintenanceQueueEntry;
 import io.tidemark.layout.OrphanSweepCursor;
 import io.tidemark.layout.PartitionHead;
+import io.tidemark.layout.PendingTopicPurge;
 import io.tidemark.layout.TopicItem;
-import io.tidemark.layout.TopicPurgeEntry;
 import io.tidemark.layout.TransactionItem;
 import io.tidemark.partition.SizeRoutingObjectStore;
 import io.tidemark.store.Item;
@@ -99,7 +99,7 @@ public final class Audit {
                     MaintenanceQueueEntry::decode,
                     findings);
         }
-        checkReadable(TopicPurgeEntry.range(ITEMS_PER_QUERY), TopicPurgeEntry::decode, findings);
+        checkReadable(PendingTopicPurge.range(ITEMS_PER_QUERY), PendingTopicPurge::decode, findings);
         items.get(OrphanSweepCursor.key())
                 .ifPresent(item -> findings.decode("sweep cursor", () -> OrphanSweepCursor.decode(item)));
         items.get(LastMaintenanceRun.key())

@@ -144,7 +144,7 @@ record PartitionAudit(
     }
 
     /**
-     * Reports segments that are stored, but not committed in the head. One such segment is allowed, because a merge
+     * Reports stored segments that the head does not include yet. One such segment is allowed, because a merge
      * writes the new segment before it updates the head.
      */
     private void checkSegmentsAhead() {
@@ -157,7 +157,7 @@ record PartitionAudit(
     }
 
     /**
-     * Reports pages that are stored, but not committed in the head. One such page is allowed, because sealing copies
+     * Reports stored pages that the head does not include yet. One such page is allowed, because sealing copies
      * the tail into a page before it updates the head. This page must contain the same batches as the tail.
      */
     private void checkPagesAhead() {

@@ -34,7 +34,7 @@ public final class GroupCommit<Q, R> {
     private int running;
 
     /**
-     * Limits of the groups.
+     * Limits for combining several requests into one commit.
      *
      * @param parallel maximum number of commits that run at the same time
      * @param size returns the size of a request

@@ -1,9 +1,9 @@
 package io.tidemark.layout;
 
 import io.tidemark.record.Bytes;
+import io.tidemark.store.AttributePath;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemValue;
-import io.tidemark.store.ItemValuePath;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,7 +23,7 @@ record AttributeReader(String name, Item item) {
         throw damaged(attribute, "a number");
     }
 
-    long number(ItemValuePath attribute) {
+    long number(AttributePath attribute) {
         return number(attribute.attribute());
     }
 
@@ -34,7 +34,7 @@ record AttributeReader(String name, Item item) {
         throw damaged(attribute, "a text");
     }
 
-    Optional<String> optionalText(ItemValuePath attribute) {
+    Optional<String> optionalText(AttributePath attribute) {
         return item.attribute(attribute.attribute()).map(value -> text(attribute.attribute()));
     }
 

@@ -1,11 +1,11 @@
 package io.tidemark.layout;
 
 import io.tidemark.record.Bytes;
+import io.tidemark.store.AttributePath;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemValue;
-import io.tidemark.store.ItemValuePath;
 import io.tidemark.topic.PartitionId;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -36,7 +36,7 @@ import java.util.TreeSet;
  */
 public record CompactionCursor(long cleaned, long mappedTo, long next, Set<Long> producers) {
     private static final String SORT_KEY = "C";
-    private static final ItemValuePath CLEANED = ItemValuePath.of("cleaned");
+    private static final AttributePath CLEANED = AttributePath.of("cleaned");
     private static final String MAPPED_TO = "mapped";
     private static final String NEXT = "next";
     private static final String PRODUCERS = "producers";

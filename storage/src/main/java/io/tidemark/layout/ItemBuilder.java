@@ -1,8 +1,8 @@
 package io.tidemark.layout;
 
+import io.tidemark.store.AttributePath;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemValue;
-import io.tidemark.store.ItemValuePath;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -16,7 +16,7 @@ final class ItemBuilder {
         return this;
     }
 
-    ItemBuilder set(ItemValuePath attribute, ItemValue value) {
+    ItemBuilder set(AttributePath attribute, ItemValue value) {
         return set(attribute.attribute(), value);
     }
 

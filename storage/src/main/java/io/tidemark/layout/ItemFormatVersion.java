@@ -1,9 +1,9 @@
 package io.tidemark.layout;
 
+import io.tidemark.store.AttributePath;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;
 import io.tidemark.store.ItemValue;
-import io.tidemark.store.ItemValuePath;
 
 /** The layout version: the version of the format of stored items. Each item contains it in the attribute {@code v}. */
 public final class ItemFormatVersion {
@@ -11,7 +11,7 @@ public final class ItemFormatVersion {
 
     static final String ATTRIBUTE = "v";
 
-    private static final ItemValuePath PATH = ItemValuePath.of(ATTRIBUTE);
+    private static final AttributePath PATH = AttributePath.of(ATTRIBUTE);
 
     private ItemFormatVersion() {}
 

@@ -1,12 +1,12 @@
 package io.tidemark.layout;
 
 import io.tidemark.record.Bytes;
+import io.tidemark.store.AttributePath;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemRangeQuery;
 import io.tidemark.store.ItemValue;
-import io.tidemark.store.ItemValuePath;
 import io.tidemark.topic.PartitionId;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -49,7 +49,7 @@ public record LogSegment(
     private static final int OBJECT_PART = 3;
     private static final String LAST_OFFSET = "last";
     private static final String MAX_TIMESTAMP = "maxTs";
-    private static final ItemValuePath OBJECT = ItemValuePath.of("object");
+    private static final AttributePath OBJECT = AttributePath.of("object");
     private static final String NEWEST_OBJECT = "newest";
     private static final String SIZE = "bytes";
     private static final String BLOCKS = "blocks";

@@ -1,8 +1,8 @@
 package io.tidemark.layout;
 
 import io.tidemark.producer.ProducerTransaction;
+import io.tidemark.store.AttributePath;
 import io.tidemark.store.ItemValue;
-import io.tidemark.store.ItemValuePath;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -58,12 +58,12 @@ public record OpenTransactions(Map<ProducerTransaction, Long> open, Map<Producer
         return new OpenTransactions(all, aborting);
     }
 
-    static ItemValuePath openPath(ProducerTransaction transaction) {
-        return ItemValuePath.of(OPEN, transaction.toString());
+    static AttributePath openPath(ProducerTransaction transaction) {
+        return AttributePath.of(OPEN, transaction.toString());
     }
 
-    static ItemValuePath abortingPath(ProducerTransaction transaction) {
-        return ItemValuePath.of(ABORTING, transaction.toString());
+    static AttributePath abortingPath(ProducerTransaction transaction) {
+        return AttributePath.of(ABORTING, transaction.toString());
     }
 
     ItemValue encodeOpen() {

@@ -1,10 +1,10 @@
 package io.tidemark.layout;
 
+import io.tidemark.store.AttributePath;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemValue;
-import io.tidemark.store.ItemValuePath;
 import java.time.Instant;
 import java.util.List;
 
@@ -26,11 +26,11 @@ import java.util.List;
  */
 public record OrphanSweepCursor(Instant begunAt, int fromSlice, int toSlice, String after, boolean done) {
     private static final ItemKey KEY = new ItemKey("N", "sweep");
-    private static final ItemValuePath BEGUN = ItemValuePath.of("begun");
-    private static final ItemValuePath FROM = ItemValuePath.of("from");
-    private static final ItemValuePath TO = ItemValuePath.of("to");
-    private static final ItemValuePath AFTER = ItemValuePath.of("after");
-    private static final ItemValuePath DONE = ItemValuePath.of("done");
+    private static final AttributePath BEGUN = AttributePath.of("begun");
+    private static final AttributePath FROM = AttributePath.of("from");
+    private static final AttributePath TO = AttributePath.of("to");
+    private static final AttributePath AFTER = AttributePath.of("after");
+    private static final AttributePath DONE = AttributePath.of("done");
 
     public OrphanSweepCursor {
         if (fromSlice < 0 || fromSlice >= toSlice || toSlice > ObjectId.SLICES) {

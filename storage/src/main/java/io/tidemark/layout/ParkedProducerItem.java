@@ -1,12 +1,12 @@
 package io.tidemark.layout;
 
 import io.tidemark.producer.ProducerState;
+import io.tidemark.store.AttributePath;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemRangeQuery;
 import io.tidemark.store.ItemValue;
-import io.tidemark.store.ItemValuePath;
 import io.tidemark.topic.PartitionId;
 import java.nio.BufferUnderflowException;
 import java.time.Instant;
@@ -21,9 +21,9 @@ import java.util.Optional;
  */
 public record ParkedProducerItem(long producerId, ProducerState state, Instant parkedAt) {
     private static final String PREFIX = "Y#";
-    private static final ItemValuePath STATE = ItemValuePath.of("px");
-    private static final ItemValuePath NEWEST_OFFSET = ItemValuePath.of("po");
-    private static final ItemValuePath PARKED_AT = ItemValuePath.of("at");
+    private static final AttributePath STATE = AttributePath.of("px");
+    private static final AttributePath NEWEST_OFFSET = AttributePath.of("po");
+    private static final AttributePath PARKED_AT = AttributePath.of("at");
 
     public static ItemKey key(PartitionId partition, long producerId) {
         return new ItemKey(PartitionItemKeys.partitionKey(partition), PREFIX + PartitionItemKeys.sortable(producerId));

@@ -2,10 +2,10 @@ package io.tidemark.layout;
 
 import io.tidemark.producer.ProducerState;
 import io.tidemark.producer.ProducerTransaction;
+import io.tidemark.store.AttributePath;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemValue;
-import io.tidemark.store.ItemValuePath;
 import io.tidemark.topic.PartitionId;
 import java.util.HashMap;
 import java.util.List;
@@ -31,32 +31,32 @@ public record PartitionHead(
         long sizeBytes,
         Map<Long, ProducerState> producers,
         OpenTransactions transactions) {
-    public static final ItemValuePath LOW = ItemValuePath.of("low");
-    public static final ItemValuePath HIGH = ItemValuePath.of("high");
-    public static final ItemValuePath SEALED = ItemValuePath.of("sealed");
-    public static final ItemValuePath MERGED = ItemValuePath.of("merged");
-    public static final ItemValuePath CLEANED = ItemValuePath.of("cleaned");
-    public static final ItemValuePath TAIL = ItemValuePath.of("tail");
-    public static final ItemValuePath MAX_TIMESTAMP = ItemValuePath.of("maxTs");
-    public static final ItemValuePath INDEX = ItemValuePath.of("index");
-    public static final ItemValuePath SINCE = ItemValuePath.of("since");
-    public static final ItemValuePath FLOOR = ItemValuePath.of("floor");
-    public static final ItemValuePath TURN = ItemValuePath.of("turn");
-    public static final ItemValuePath PARKED = ItemValuePath.of("parked");
-    public static final ItemValuePath LEAD = ItemValuePath.of("lead");
-    public static final ItemValuePath SIZE = ItemValuePath.of("bytes");
+    public static final AttributePath LOW = AttributePath.of("low");
+    public static final AttributePath HIGH = AttributePath.of("high");
+    public static final AttributePath SEALED = AttributePath.of("sealed");
+    public static final AttributePath MERGED = AttributePath.of("merged");
+    public static final AttributePath CLEANED = AttributePath.of("cleaned");
+    public static final AttributePath TAIL = AttributePath.of("tail");
+    public static final AttributePath MAX_TIMESTAMP = AttributePath.of("maxTs");
+    public static final AttributePath INDEX = AttributePath.of("index");
+    public static final AttributePath SINCE = AttributePath.of("since");
+    public static final AttributePath FLOOR = AttributePath.of("floor");
+    public static final AttributePath TURN = AttributePath.of("turn");
+    public static final AttributePath PARKED = AttributePath.of("parked");
+    public static final AttributePath LEAD = AttributePath.of("lead");
+    public static final AttributePath SIZE = AttributePath.of("bytes");
 
     /**
      * Attribute that marks the heads whose changes start a delivery of records. Its value is {@link #PUSHED} if the
      * partition has ever had a subscription. The DynamoDB Streams filter drops the changes of all other items.
      */
-    public static final ItemValuePath PUSH = ItemValuePath.of("push");
+    public static final AttributePath PUSH = AttributePath.of("push");
 
     /**
      * Attribute with a random number, used to start a delivery without an append. Writing a new number causes a
      * DynamoDB Streams event, which starts the delivery.
      */
-    public static final ItemValuePath WOKEN = ItemValuePath.of("woken");
+    public static final AttributePath WOKEN = AttributePath.of("woken");
 
     public static final ItemValue PUSHED = ItemValue.of("1");
 
@@ -133,21 +133,21 @@ public record PartitionHead(
         return key.sortKey().equals(SORT_KEY) ? PartitionItemKeys.partitionOf(key.partitionKey()) : Optional.empty();
     }
 
-    public static ItemValuePath producer(long producerId) {
+    public static AttributePath producer(long producerId) {
         return ProducerStateCodec.state(producerId);
     }
 
-    public static ItemValuePath producerOffset(long producerId) {
+    public static AttributePath producerOffset(long producerId) {
         return ProducerStateCodec.newestOffset(producerId);
     }
 
     /** Returns where the head item stores the first offset of this open transaction. */
-    public static ItemValuePath openTransaction(ProducerTransaction transaction) {
+    public static AttributePath openTransaction(ProducerTransaction transaction) {
         return OpenTransactions.openPath(transaction);
     }
 
     /** Returns where the head item stores the offset of this transaction's abort marker until the abort is complete. */
-    public static ItemValuePath abortingTransaction(ProducerTransaction transaction) {
+    public static AttributePath abortingTransaction(ProducerTransaction transaction) {
         return OpenTransactions.abortingPath(transaction);
     }
 

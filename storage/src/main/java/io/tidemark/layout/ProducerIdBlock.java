@@ -1,10 +1,10 @@
 package io.tidemark.layout;
 
+import io.tidemark.store.AttributePath;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ItemValue;
-import io.tidemark.store.ItemValuePath;
 
 /**
  * A block of {@link #SIZE} producer ids that one process has reserved. The item with the partition key {@code N} and
@@ -18,7 +18,7 @@ public record ProducerIdBlock(long end) {
     public static final int SIZE = 1_000;
 
     private static final ItemKey KEY = new ItemKey("N", "producer-ids");
-    private static final ItemValuePath NEXT = ItemValuePath.of("next");
+    private static final AttributePath NEXT = AttributePath.of("next");
 
     /** Returns the block with the lowest ids. This is the first block that any process reserves. */
     public static ProducerIdBlock first() {

@@ -3,8 +3,8 @@ package io.tidemark.layout;
 import io.tidemark.producer.ProducerState;
 import io.tidemark.producer.ProducerState.Batch;
 import io.tidemark.record.Bytes;
+import io.tidemark.store.AttributePath;
 import io.tidemark.store.ItemValue;
-import io.tidemark.store.ItemValuePath;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -30,12 +30,12 @@ public final class ProducerStateCodec {
 
     private ProducerStateCodec() {}
 
-    static ItemValuePath state(long producerId) {
-        return ItemValuePath.of(STATES, name(producerId));
+    static AttributePath state(long producerId) {
+        return AttributePath.of(STATES, name(producerId));
     }
 
-    static ItemValuePath newestOffset(long producerId) {
-        return ItemValuePath.of(NEWEST_OFFSETS, name(producerId));
+    static AttributePath newestOffset(long producerId) {
+        return AttributePath.of(NEWEST_OFFSETS, name(producerId));
     }
 
     /** Returns the id in base 64, without the zero bytes at its beginning. */

@@ -1,12 +1,12 @@
 package io.tidemark.layout;
 
+import io.tidemark.store.AttributePath;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemRangeQuery;
 import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ItemValue;
-import io.tidemark.store.ItemValuePath;
 
 /**
  * A server that other servers and clients can reach. The item has the partition key {@code N} and the sort key
@@ -23,8 +23,8 @@ public record ServerItem(int nodeId, String host, int port, String start, long b
     private static final String HIGHEST_SUFFIX = "~";
     private static final String HOST = "host";
     private static final String PORT = "port";
-    private static final ItemValuePath START = ItemValuePath.of("start");
-    private static final ItemValuePath BEATS = ItemValuePath.of("beats");
+    private static final AttributePath START = AttributePath.of("start");
+    private static final AttributePath BEATS = AttributePath.of("beats");
 
     public static ItemKey key(int nodeId) {
         return new ItemKey(PARTITION_KEY, SORT_PREFIX + nodeId);

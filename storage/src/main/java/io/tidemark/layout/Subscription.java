@@ -1,12 +1,12 @@
 package io.tidemark.layout;
 
+import io.tidemark.store.AttributePath;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemRangeQuery;
 import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ItemValue;
-import io.tidemark.store.ItemValuePath;
 import io.tidemark.topic.SubscriptionName;
 import io.tidemark.topic.TopicId;
 import io.tidemark.topic.TopicName;
@@ -36,14 +36,14 @@ public record Subscription(
     private static final String SEPARATOR = "#";
     private static final String LOWEST = "!";
     private static final String HIGHEST = "~";
-    private static final ItemValuePath STAMP = ItemValuePath.of("stamp");
+    private static final AttributePath STAMP = AttributePath.of("stamp");
     private static final String TOPIC = "topic";
-    private static final ItemValuePath FUNCTION = ItemValuePath.of("function");
+    private static final AttributePath FUNCTION = AttributePath.of("function");
     private static final String START = "start";
-    private static final ItemValuePath BATCH_SIZE = ItemValuePath.of("batch");
-    private static final ItemValuePath TRIES = ItemValuePath.of("tries");
-    private static final ItemValuePath DEAD_LETTERS = ItemValuePath.of("dead");
-    private static final ItemValuePath PAUSED = ItemValuePath.of("paused");
+    private static final AttributePath BATCH_SIZE = AttributePath.of("batch");
+    private static final AttributePath TRIES = AttributePath.of("tries");
+    private static final AttributePath DEAD_LETTERS = AttributePath.of("dead");
+    private static final AttributePath PAUSED = AttributePath.of("paused");
 
     /**
      * What a user chooses for a subscription.

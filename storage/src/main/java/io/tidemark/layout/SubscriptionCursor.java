@@ -1,11 +1,11 @@
 package io.tidemark.layout;
 
+import io.tidemark.store.AttributePath;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemRangeQuery;
 import io.tidemark.store.ItemValue;
-import io.tidemark.store.ItemValuePath;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.SubscribedPartition;
 import io.tidemark.topic.SubscriptionName;
@@ -21,7 +21,8 @@ import java.util.Optional;
  *
  * <p>Each change replaces the whole item. The change fails if another process has changed the item since it was read.
  *
- * @param subscription the {@link Subscription#stamp} of the subscription. A cursor with another stamp is an orphan.
+ * @param subscription the {@link Subscription#stamp} of the subscription. A cursor with another stamp belongs to a
+ *     deleted subscription with the same name.
  * @param next the offset at which delivery continues
  * @param lease the lease of the worker that is delivering records now, if any
  * @param until delivery ends before this offset; empty if it never ends
@@ -38,7 +39,7 @@ public record SubscriptionCursor(
         long revision) {
     private static final String PREFIX = "V#";
     private static final String HIGHEST = "~";
-    private static final ItemValuePath REVISION = ItemValuePath.of("rev");
+    private static final AttributePath REVISION = AttributePath.of("rev");
     private static final String SUBSCRIPTION = "sub";
     private static final String NEXT = "next";
     private static final String STATE = "state";

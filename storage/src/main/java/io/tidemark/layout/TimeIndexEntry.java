@@ -1,11 +1,11 @@
 package io.tidemark.layout;
 
+import io.tidemark.store.AttributePath;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemRangeQuery;
 import io.tidemark.store.ItemValue;
-import io.tidemark.store.ItemValuePath;
 import io.tidemark.topic.PartitionId;
 import java.util.List;
 
@@ -85,7 +85,7 @@ public record TimeIndexEntry(long timestampMs, long offset, long previousMaxMs, 
      * another process has replaced the entry.
      */
     public ItemCondition unchangedCondition() {
-        return ItemCondition.equal(ItemValuePath.of(OFFSET), ItemValue.of(offset));
+        return ItemCondition.equal(AttributePath.of(OFFSET), ItemValue.of(offset));
     }
 
     /**

@@ -3,12 +3,12 @@ package io.tidemark.layout;
 import static java.util.stream.Collectors.toMap;
 
 import io.tidemark.record.ResultOrError;
+import io.tidemark.store.AttributePath;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemRangeQuery;
 import io.tidemark.store.ItemValue;
-import io.tidemark.store.ItemValuePath;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicId;
@@ -27,12 +27,12 @@ import java.util.Optional;
  * @param revision how often the configs or the partition count were changed
  */
 public record TopicItem(Topic topic, long revision) {
-    public static final ItemValuePath CONFIGS = ItemValuePath.of("configs");
-    public static final ItemValuePath REVISION = ItemValuePath.of("revision");
-    public static final ItemValuePath DELETING = ItemValuePath.of("deleting");
-    public static final ItemValuePath PARTITIONS = ItemValuePath.of("partitions");
+    public static final AttributePath CONFIGS = AttributePath.of("configs");
+    public static final AttributePath REVISION = AttributePath.of("revision");
+    public static final AttributePath DELETING = AttributePath.of("deleting");
+    public static final AttributePath PARTITIONS = AttributePath.of("partitions");
 
-    private static final ItemValuePath ID = ItemValuePath.of("id");
+    private static final AttributePath ID = AttributePath.of("id");
     private static final String PARTITION_KEY = "T";
     private static final String HIGHEST_SORT_KEY = "~";
     private static final String NAME = "name";

@@ -48,7 +48,7 @@ public final class Fetch {
         return PartitionErrorConverter.guard(request.partition(), () -> answer(request), FetchResult.FailedFetch::new);
     }
 
-    /** Reads batches of a partition that the caller has already found. Does not wait for new records. */
+    /** Reads batches without looking up the partition's topic again. Does not wait for new records. */
     public FetchResult fetch(FetchRequest request, Found found) {
         return PartitionErrorConverter.guard(
                 request.partition(), () -> read(request, found), FetchResult.FailedFetch::new);

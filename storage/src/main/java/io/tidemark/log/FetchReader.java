@@ -106,7 +106,7 @@ record FetchReader(FetchRequest request, PartitionSnapshot snapshot) {
             if (chosen.isEmpty()) {
                 chosen.add(span);
                 // The first block can begin with batches before the requested offset. They are not part of the answer,
-                // and their size is unknown. So do not count the size of this block.
+                // and their size is unknown. So do not count this block against the size limit.
                 left -= span.isBlock() ? 0 : span.sizeBytes();
             } else if (span.isBlock() || span.sizeBytes() <= left) {
                 chosen.add(span.cutTo(left));

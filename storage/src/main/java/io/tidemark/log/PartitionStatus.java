@@ -5,7 +5,7 @@ import io.tidemark.layout.PartitionHead;
 /**
  * The offsets and the size of a partition.
  *
- * @param sizeBytes upper limit for the total size of all batches, see {@link PartitionHead}
+ * @param sizeBytes estimated size of all batches; never below the real size, see {@link PartitionHead}
  */
 public record PartitionStatus(PartitionOffsets offsets, long sizeBytes) {
 

@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Maintenance step that deletes the items of segments and pages below the log start, and of pages that were merged into
- * a segment. No reader needs these items any more. The sweep deletes their objects later. Thread-safe.
+ * Maintenance step that deletes unused items: merged pages, and all segments and pages below the log start. The orphan
+ * sweep deletes their objects later. Thread-safe.
  */
 final class DeleteOldItemsStep implements MaintenanceStep {
     private static final int ITEMS_PER_QUERY = 100;

@@ -92,7 +92,7 @@ final class TimeIndexBuilder {
      */
     ItemUpdate switchToNewVersion(PartitionHead head) {
         long sealed = head.offsets().sealed();
-        // if the log start is above all sealed data, there is nothing to index, so the new index is complete
+        // The new index is already complete if all pages and segments end before the log start ("since").
         long indexedTo = since >= sealed ? sealed : builtTo;
         return ItemUpdate.builder()
                 .when(ItemFormatVersion.currentCondition())

@@ -142,7 +142,7 @@ public final class SizeRoutingObjectStore implements ObjectStore {
                 .toList();
     }
 
-    /** Reads one byte range of any object, or ranges of several small objects, with one request. */
+    /** Reads the ranges with one store call. If there are several, all must belong to small objects. */
     private Map<ObjectRange, Optional<Bytes>> read(List<ObjectRange> request) {
         if (request.size() == 1) {
             ObjectRange range = request.get(0);

@@ -7,10 +7,10 @@ import io.tidemark.partition.PartitionHeadStore.CachedHead;
 import io.tidemark.produce.AppendDecision.ProducerChange;
 import io.tidemark.producer.ProducerState;
 import io.tidemark.record.Bytes;
+import io.tidemark.store.AttributePath;
 import io.tidemark.store.ItemCondition;
 import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ItemValue;
-import io.tidemark.store.ItemValuePath;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -105,7 +105,7 @@ final class AppendPlan {
         if (previous.isPresent()) {
             needsExactOffsets = true;
         } else {
-            ItemValuePath path = PartitionHead.producer(producerId);
+            AttributePath path = PartitionHead.producer(producerId);
             mayBeParked |= change.before().isEmpty();
             update.when(change.before()
                     .map(state -> ItemCondition.equal(path, ItemValue.of(ProducerStateCodec.pack(state))))

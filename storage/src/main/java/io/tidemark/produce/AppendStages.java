@@ -66,7 +66,7 @@ final class AppendStages {
     private final TransactionPartitionAdder partitionAdder;
     private final RuntimeEnvironment environment;
 
-    /** Batches that got the answer {@link AppendDecision#USED_SEQUENCE}. */
+    /** Batches that were rejected for a used sequence number. They are kept to recognize a retry. */
     private final LruCache<UsedSequence, Boolean> usedSequences = new LruCache<>(MAX_USED_SEQUENCES);
 
     private record UsedSequence(PartitionId partition, Optional<ProducerIdAndSequence> stamp) {

@@ -44,7 +44,7 @@ final class BatchGroupAppender {
 
     private final PartitionHeadStore heads;
     private final FullTailBackoff fullTail;
-    private final AppendOutcomeFinder outcomeFinder;
+    private final UncertainAppendResolver uncertainAppends;
     private final RuntimeEnvironment environment;
 
     /**
@@ -57,7 +57,7 @@ final class BatchGroupAppender {
     BatchGroupAppender(TailWriter tails, RuntimeEnvironment environment) {
         this.heads = tails.heads();
         this.fullTail = new FullTailBackoff(tails, environment);
-        this.outcomeFinder = new AppendOutcomeFinder(heads, environment);
+        this.uncertainAppends = new UncertainAppendResolver(heads, environment);
         this.environment = environment;
     }
 
@@ -235,15 +235,15 @@ final class BatchGroupAppender {
         /** Finds out whether a head update with a lost reply has taken effect. */
         private void findOut(List<PendingBatch> sent, PartitionHead before) {
             boolean isLate = sent.stream().allMatch(batch -> batch.deadline().hasPassed(environment.clock()));
-            AppendOutcomeFinder.Result result = isLate
-                    ? new AppendOutcomeFinder.Result.Unclear()
-                    : outcomeFinder.find(
+            UncertainAppendResolver.Result result = isLate
+                    ? new UncertainAppendResolver.Result.Unclear()
+                    : uncertainAppends.find(
                             partition,
                             sent.get(0).reference().orElseThrow(),
                             before.offsets().high());
-            if (result instanceof AppendOutcomeFinder.Result.Found found) {
+            if (result instanceof UncertainAppendResolver.Result.Found found) {
                 appended(sent, found.baseOffset(), found.head());
-            } else if (result instanceof AppendOutcomeFinder.Result.Unclear) {
+            } else if (result instanceof UncertainAppendResolver.Result.Unclear) {
                 sent.forEach(batch -> end(batch, Outcome.NotConfirmed.UNCLEAR));
             }
         }

@@ -208,10 +208,10 @@ final class PendingBatch {
     }
 
     /**
-     * Remembers that the coordinator has confirmed the transaction.
+     * Records the coordinator's answer that the transaction is open and includes this partition.
      *
      * @param before the head as it was before the coordinator was asked
-     * @param moment when the coordinator has answered
+     * @param moment value of the counter {@code PartitionHeadStore.nextMoment} after the answer
      */
     void transactionConfirmed(ProducerTransaction transaction, PartitionHead before, long moment) {
         confirmed = Optional.of(new ConfirmedTransaction(

@@ -5,7 +5,7 @@
  * do not reject each other.
  *
  * <p>{@link io.tidemark.produce.AppendDecision} says what to do next with a batch, and does no I/O. If the reply to a
- * head update is lost, {@link io.tidemark.produce.AppendOutcomeFinder} finds out whether the batches were appended.
+ * head update is lost, {@link io.tidemark.produce.UncertainAppendResolver} finds out whether the batches were appended.
  */
 @NullMarked
 package io.tidemark.produce;

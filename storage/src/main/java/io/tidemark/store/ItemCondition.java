@@ -9,30 +9,30 @@ package io.tidemark.store;
 public sealed interface ItemCondition {
 
     /** True if the item has no value at the path. */
-    record Absent(ItemValuePath path) implements ItemCondition {}
+    record Absent(AttributePath path) implements ItemCondition {}
 
     /** True if the item's value at the path is equal to {@code value}. */
-    record Equals(ItemValuePath path, ItemValue value) implements ItemCondition {}
+    record Equals(AttributePath path, ItemValue value) implements ItemCondition {}
 
     /** True if the item's value at the path is a number, and this number is at most {@code value}. */
-    record AtMost(ItemValuePath path, long value) implements ItemCondition {}
+    record AtMost(AttributePath path, long value) implements ItemCondition {}
 
     /** True if the item's value at the path is a list with fewer than {@code size} elements. */
-    record ListShorterThan(ItemValuePath path, int size) implements ItemCondition {}
+    record ListShorterThan(AttributePath path, int size) implements ItemCondition {}
 
-    static ItemCondition absent(ItemValuePath path) {
+    static ItemCondition absent(AttributePath path) {
         return new Absent(path);
     }
 
-    static ItemCondition equal(ItemValuePath path, ItemValue value) {
+    static ItemCondition equal(AttributePath path, ItemValue value) {
         return new Equals(path, value);
     }
 
-    static ItemCondition atMost(ItemValuePath path, long value) {
+    static ItemCondition atMost(AttributePath path, long value) {
         return new AtMost(path, value);
     }
 
-    static ItemCondition listShorterThan(ItemValuePath path, int size) {
+    static ItemCondition listShorterThan(AttributePath path, int size) {
         return new ListShorterThan(path, size);
     }
 }

@@ -43,27 +43,27 @@ public record ItemUpdate(List<ItemCondition> conditions, List<ItemUpdateAction> 
             return this;
         }
 
-        public Builder add(ItemValuePath path, long value) {
+        public Builder add(AttributePath path, long value) {
             return act(new ItemUpdateAction.Add(path, value));
         }
 
-        public Builder append(ItemValuePath path, List<Bytes> elements) {
+        public Builder append(AttributePath path, List<Bytes> elements) {
             return act(new ItemUpdateAction.Append(path, elements));
         }
 
-        public Builder set(ItemValuePath path, ItemValue value) {
+        public Builder set(AttributePath path, ItemValue value) {
             return act(new ItemUpdateAction.Set(path, value));
         }
 
-        public Builder setFrom(ItemValuePath path, ItemValuePath source, long added) {
+        public Builder setFrom(AttributePath path, AttributePath source, long added) {
             return act(new ItemUpdateAction.SetFrom(path, source, added));
         }
 
-        public Builder remove(ItemValuePath path) {
+        public Builder remove(AttributePath path) {
             return act(new ItemUpdateAction.Remove(path));
         }
 
-        public Builder removeFirst(ItemValuePath path, int count) {
+        public Builder removeFirst(AttributePath path, int count) {
             return act(new ItemUpdateAction.RemoveFirst(path, count));
         }
 

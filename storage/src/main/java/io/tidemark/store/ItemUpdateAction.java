@@ -13,31 +13,31 @@ import java.util.List;
 public sealed interface ItemUpdateAction {
 
     /** Returns the place in the item that this action changes. */
-    ItemValuePath path();
+    AttributePath path();
 
     /** Adds {@code value} to the number at the path. The item must already have a number there. */
-    record Add(ItemValuePath path, long value) implements ItemUpdateAction {}
+    record Add(AttributePath path, long value) implements ItemUpdateAction {}
 
     /** Adds elements to the end of the list at the path. The item must already have a list there. */
-    record Append(ItemValuePath path, List<Bytes> elements) implements ItemUpdateAction {
+    record Append(AttributePath path, List<Bytes> elements) implements ItemUpdateAction {
         public Append {
             elements = List.copyOf(elements);
         }
     }
 
-    record Set(ItemValuePath path, ItemValue value) implements ItemUpdateAction {}
+    record Set(AttributePath path, ItemValue value) implements ItemUpdateAction {}
 
     /** Sets the value at the path to the sum of {@code added} and the number at {@code source}. */
-    record SetFrom(ItemValuePath path, ItemValuePath source, long added) implements ItemUpdateAction {}
+    record SetFrom(AttributePath path, AttributePath source, long added) implements ItemUpdateAction {}
 
     /** Removes the value at the path from the item. Does nothing if there is no value. */
-    record Remove(ItemValuePath path) implements ItemUpdateAction {}
+    record Remove(AttributePath path) implements ItemUpdateAction {}
 
     /**
      * Removes the first {@code count} elements of the list at the path. If the list has fewer elements, removes all of
      * them.
      */
-    record RemoveFirst(ItemValuePath path, int count) implements ItemUpdateAction {
+    record RemoveFirst(AttributePath path, int count) implements ItemUpdateAction {
         public RemoveFirst {
             if (count < 1) {
                 throw new IllegalArgumentException("removeFirst needs a count of 1 or more, not " + count);

@@ -2,8 +2,8 @@ package io.tidemark.sweep;
 
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.PartitionItemKeys;
+import io.tidemark.layout.PendingTopicPurge;
 import io.tidemark.layout.TopicItem;
-import io.tidemark.layout.TopicPurgeEntry;
 import io.tidemark.partition.ParallelCalls;
 import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemKey;
@@ -48,7 +48,7 @@ public final class DeletedTopicPurge {
      */
     public TopicPurgeResult run(Instant now, BooleanSupplier isOver) {
         Run run = new Run(now.truncatedTo(ChronoUnit.MILLIS), isOver);
-        new ItemIterator(items, TopicPurgeEntry.range(ENTRIES_PER_QUERY)).forEachRemaining(run::handle);
+        new ItemIterator(items, PendingTopicPurge.range(ENTRIES_PER_QUERY)).forEachRemaining(run::handle);
         return new TopicPurgeResult(run.entries, run.removed, run.failures);
     }
 
@@ -70,13 +70,13 @@ public final class DeletedTopicPurge {
                 return;
             }
             try {
-                handle(TopicPurgeEntry.decode(stored.key(), stored.item()));
+                handle(PendingTopicPurge.decode(stored.key(), stored.item()));
             } catch (RuntimeException e) {
                 failures.add(new TopicPurgeResult.Failure(stored.key().sortKey(), e));
             }
         }
 
-        private void handle(TopicPurgeEntry entry) {
+        private void handle(PendingTopicPurge entry) {
             ItemKey name = TopicItem.key(entry.name());
             Optional<Topic> topic =
                     items.get(name).map(item -> TopicItem.decode(name, item).topic());
@@ -90,10 +90,10 @@ public final class DeletedTopicPurge {
             entries++;
             if (plan == TopicPurgePlan.DELETE_ITEMS) {
                 completeDeletion(entry);
-                TopicPurgeEntry again = entry.purgedAt(now);
-                items.put(TopicPurgeEntry.key(entry.topic()), again.encode(), entry.unchangedConditions());
+                PendingTopicPurge again = entry.purgedAt(now);
+                items.put(PendingTopicPurge.key(entry.topic()), again.encode(), entry.unchangedConditions());
             } else {
-                items.delete(TopicPurgeEntry.key(entry.topic()), entry.unchangedConditions());
+                items.delete(PendingTopicPurge.key(entry.topic()), entry.unchangedConditions());
             }
         }
 
@@ -103,7 +103,7 @@ public final class DeletedTopicPurge {
          *
          * <p>Deletes the heads first, so that no process can read or write the partitions any more.
          */
-        private boolean deleteItems(TopicPurgeEntry entry) {
+        private boolean deleteItems(PendingTopicPurge entry) {
             subscriptions.deleteAll(entry.topic());
             for (int i = 0; i < entry.partitionCount(); i++) {
                 items.delete(PartitionHead.key(new PartitionId(entry.topic(), i)), List.of());
@@ -130,7 +130,7 @@ public final class DeletedTopicPurge {
         }
 
         /** Deletes the item of the topic itself, if it still exists. After that, the topic name can be used again. */
-        private void completeDeletion(TopicPurgeEntry entry) {
+        private void completeDeletion(PendingTopicPurge entry) {
             items.delete(TopicItem.key(entry.name()), TopicItem.sameTopicConditions(entry.topic()));
         }
     }

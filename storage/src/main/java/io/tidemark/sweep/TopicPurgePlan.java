@@ -1,6 +1,6 @@
 package io.tidemark.sweep;
 
-import io.tidemark.layout.TopicPurgeEntry;
+import io.tidemark.layout.PendingTopicPurge;
 import io.tidemark.topic.Topic;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,7 +30,7 @@ enum TopicPurgePlan {
      *     caller must first read the entry, and then the topic. If the caller read the topic first, the topic could be
      *     created between the two reads, and its items would be deleted.
      */
-    static TopicPurgePlan of(TopicPurgeEntry entry, Optional<Topic> topic, Instant now) {
+    static TopicPurgePlan of(PendingTopicPurge entry, Optional<Topic> topic, Instant now) {
         boolean settled = !now.isBefore(entry.since().plus(SETTLE_TIME));
         Optional<Topic> same = topic.filter(found -> found.id().equals(entry.topic()));
         if (same.isPresent() && !same.get().deleting()) {

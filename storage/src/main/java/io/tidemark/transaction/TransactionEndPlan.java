@@ -9,10 +9,10 @@ import io.tidemark.layout.ProducerStateCodec;
 import io.tidemark.producer.ProducerState;
 import io.tidemark.producer.ProducerTransaction;
 import io.tidemark.record.TransactionResult;
+import io.tidemark.store.AttributePath;
 import io.tidemark.store.ItemCondition;
 import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ItemValue;
-import io.tidemark.store.ItemValuePath;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -68,8 +68,8 @@ record TransactionEndPlan(ProducerTransaction transaction, BatchReference.Marker
      * not open in the partition, the update fails, and {@link #afterConflict} returns the next step.
      */
     Step begin() {
-        ItemValuePath open = PartitionHead.openTransaction(transaction);
-        ItemValuePath aborting = PartitionHead.abortingTransaction(transaction);
+        AttributePath open = PartitionHead.openTransaction(transaction);
+        AttributePath aborting = PartitionHead.abortingTransaction(transaction);
         ItemUpdate.Builder update = ItemUpdate.builder()
                 .when(ItemFormatVersion.currentCondition())
                 .when(ItemCondition.atMost(open, Long.MAX_VALUE))
@@ -155,7 +155,7 @@ record TransactionEndPlan(ProducerTransaction transaction, BatchReference.Marker
 
     private Step closeAborted(PartitionHead head, long markerOffset, long stableOffset) {
         long firstOffset = head.transactions().firstOffset(transaction).orElseThrow();
-        ItemValuePath aborting = PartitionHead.abortingTransaction(transaction);
+        AttributePath aborting = PartitionHead.abortingTransaction(transaction);
         ItemUpdate close = ItemUpdate.builder()
                 .when(ItemFormatVersion.currentCondition())
                 .when(ItemCondition.equal(aborting, ItemValue.of(markerOffset)))

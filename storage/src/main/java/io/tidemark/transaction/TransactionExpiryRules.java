@@ -24,8 +24,8 @@ final class TransactionExpiryRules {
     static final Duration EXPIRATION = Duration.ofDays(7);
 
     /**
-     * Expiry checks are rounded up to steps of this length. The step is long, so that a frequently used transactional
-     * id needs few entries in the maintenance queue.
+     * The time of an expiry check is rounded up to a multiple of this duration. It is long, so that a frequently used
+     * transactional id needs few entries in the maintenance queue.
      */
     private static final Duration EXPIRY_STEP = Duration.ofDays(1);
 

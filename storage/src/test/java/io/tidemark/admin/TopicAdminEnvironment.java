@@ -3,8 +3,8 @@ package io.tidemark.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.layout.PartitionHead;
+import io.tidemark.layout.PendingTopicPurge;
 import io.tidemark.layout.TopicItem;
-import io.tidemark.layout.TopicPurgeEntry;
 import io.tidemark.partition.TopicCache;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
@@ -79,15 +79,15 @@ final class TopicAdminEnvironment extends TestEnvironment {
         return items().get(key).map(item -> TopicItem.decode(key, item).topic());
     }
 
-    List<TopicPurgeEntry> purgeEntries() {
-        ItemQueryResult page = items().query(TopicPurgeEntry.range(MAX_PURGE_ENTRIES));
+    List<PendingTopicPurge> purgeEntries() {
+        ItemQueryResult page = items().query(PendingTopicPurge.range(MAX_PURGE_ENTRIES));
         assertThat(page.next()).isEmpty();
         return page.entries().stream()
-                .map(entry -> TopicPurgeEntry.decode(entry.key(), entry.item()))
+                .map(entry -> PendingTopicPurge.decode(entry.key(), entry.item()))
                 .toList();
     }
 
-    Optional<TopicPurgeEntry> purgeEntry(TopicId id) {
+    Optional<PendingTopicPurge> purgeEntry(TopicId id) {
         return purgeEntries().stream().filter(entry -> entry.topic().equals(id)).findFirst();
     }
 

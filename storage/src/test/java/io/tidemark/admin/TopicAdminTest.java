@@ -7,14 +7,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.layout.PartitionHead;
+import io.tidemark.layout.PendingTopicPurge;
+import io.tidemark.layout.PendingTopicPurge.Cause;
 import io.tidemark.layout.TopicItem;
-import io.tidemark.layout.TopicPurgeEntry;
-import io.tidemark.layout.TopicPurgeEntry.Cause;
 import io.tidemark.layout.UnreadableItemException;
 import io.tidemark.record.KafkaError;
+import io.tidemark.store.AttributePath;
 import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ItemValue;
-import io.tidemark.store.ItemValuePath;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicName;
@@ -128,7 +128,7 @@ final class TopicAdminTest {
         assertThat(env.stored("orders")).isEmpty();
         assertThat(env.heads(created)).isZero();
         assertThat(env.purgeEntries())
-                .containsExactly(new TopicPurgeEntry(
+                .containsExactly(new PendingTopicPurge(
                         created.id(), ORDERS, 3, Cause.DELETING, TopicAdminEnvironment.START.plusMillis(7)));
         assertThat(error(topics.delete(ORDERS))).isEqualTo(KafkaError.UNKNOWN_TOPIC_OR_PARTITION);
     }
@@ -179,7 +179,7 @@ final class TopicAdminTest {
 
         assertThat(env.heads(old)).isZero();
         assertThat(env.stored("a_b")).contains(created);
-        assertThat(env.purgeEntries()).extracting(TopicPurgeEntry::topic).containsExactly(old.id());
+        assertThat(env.purgeEntries()).extracting(PendingTopicPurge::topic).containsExactly(old.id());
     }
 
     @Test
@@ -203,7 +203,7 @@ final class TopicAdminTest {
                 .update(
                         TopicItem.key(ORDERS),
                         ItemUpdate.builder()
-                                .set(ItemValuePath.of("v"), ItemValue.of(3))
+                                .set(AttributePath.of("v"), ItemValue.of(3))
                                 .build());
 
         assertThatThrownBy(() -> topics.describe(ORDERS))

@@ -5,8 +5,8 @@ import static io.tidemark.admin.TopicAdminEnvironment.given;
 import static io.tidemark.admin.TopicAdminEnvironment.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.layout.TopicPurgeEntry;
-import io.tidemark.layout.TopicPurgeEntry.Cause;
+import io.tidemark.layout.PendingTopicPurge;
+import io.tidemark.layout.PendingTopicPurge.Cause;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.FaultInjector;
@@ -151,7 +151,7 @@ final class TopicCrashTest {
 
     private static void assertDeleted(TopicAdminEnvironment env, Topic topic, String description) {
         assertThat(env.heads(topic)).as(description).isZero();
-        assertThat(env.purgeEntry(topic.id()).map(TopicPurgeEntry::cause))
+        assertThat(env.purgeEntry(topic.id()).map(PendingTopicPurge::cause))
                 .as(description)
                 .contains(Cause.DELETING);
     }

@@ -6,9 +6,9 @@ import static io.tidemark.admin.TopicAdminEnvironment.request;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.layout.PendingTopicPurge;
+import io.tidemark.layout.PendingTopicPurge.Cause;
 import io.tidemark.layout.TopicItem;
-import io.tidemark.layout.TopicPurgeEntry;
-import io.tidemark.layout.TopicPurgeEntry.Cause;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.FaultInjector;
@@ -55,7 +55,7 @@ final class TopicCreationTest {
         Topic created = given(env.topics(store).create(request("orders", 1)));
 
         assertThat(env.stored("orders")).contains(created);
-        assertThat(env.purgeEntry(created.id()).map(TopicPurgeEntry::cause)).contains(Cause.CREATING);
+        assertThat(env.purgeEntry(created.id()).map(PendingTopicPurge::cause)).contains(Cause.CREATING);
     }
 
     @Test
@@ -68,7 +68,7 @@ final class TopicCreationTest {
 
         Topic created = given(env.topics(store).create(request("orders", 1)));
 
-        assertThat(env.purgeEntry(created.id()).map(TopicPurgeEntry::cause)).contains(Cause.DELETING);
+        assertThat(env.purgeEntry(created.id()).map(PendingTopicPurge::cause)).contains(Cause.DELETING);
     }
 
     private ResultOrError<Topic> createThatTakes(Duration time) {

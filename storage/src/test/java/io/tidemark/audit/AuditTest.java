@@ -10,18 +10,18 @@ import io.tidemark.layout.DueTransactionEntry;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.OrphanSweepCursor;
 import io.tidemark.layout.PartitionHead;
+import io.tidemark.layout.PendingTopicPurge;
 import io.tidemark.layout.TimeIndexEntry;
 import io.tidemark.layout.TopicItem;
-import io.tidemark.layout.TopicPurgeEntry;
 import io.tidemark.producer.TransactionalId;
 import io.tidemark.record.Bytes;
 import io.tidemark.simulation.FaultInjector;
+import io.tidemark.store.AttributePath;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemQueryResult;
 import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ItemValue;
-import io.tidemark.store.ItemValuePath;
 import io.tidemark.topic.TopicId;
 import io.tidemark.topic.TopicName;
 import java.time.Duration;
@@ -69,12 +69,12 @@ final class AuditTest extends AuditTestLog {
     @ParameterizedTest
     @CsvSource({"low, 60", "merged, 56"})
     void auditReportsPartitionHeadWithOffsetsInWrongOrder(String field, long highestValid) {
-        set(ItemValuePath.of(field), highestValid);
+        set(AttributePath.of(field), highestValid);
         assertThat(env.audit(QUICK).findings())
                 .extracting(AuditFinding::rule)
                 .doesNotContain(AuditRule.HEAD_IS_CONSISTENT);
 
-        set(ItemValuePath.of(field), highestValid + 1);
+        set(AttributePath.of(field), highestValid + 1);
         assertThat(env.audit(QUICK).findings()).extracting(AuditFinding::rule).contains(AuditRule.HEAD_IS_CONSISTENT);
     }
 
@@ -154,7 +154,7 @@ final class AuditTest extends AuditTestLog {
                 TopicItem.key(new TopicName("broken")),
                 DuePartitionEntry.notBefore(topic.name(), partition, Instant.EPOCH)
                         .key(),
-                TopicPurgeEntry.key(TopicId.parse("00000000-0000-4000-8000-000000000001")),
+                PendingTopicPurge.key(TopicId.parse("00000000-0000-4000-8000-000000000001")),
                 OrphanSweepCursor.key());
         keys.forEach(key -> items.put(key, newer, List.of()));
 

@@ -7,11 +7,11 @@ import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.TimeIndexEntry;
 import io.tidemark.record.Bytes;
+import io.tidemark.store.AttributePath;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ItemValue;
-import io.tidemark.store.ItemValuePath;
 import io.tidemark.sweep.SweepEnvironment;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.Topic;
@@ -68,7 +68,7 @@ abstract class AuditTestLog {
                 .allMatch(finding -> finding.where().equals(where));
     }
 
-    void set(ItemValuePath path, long value) {
+    void set(AttributePath path, long value) {
         Map<String, ItemValue> head = new HashMap<>(
                 items.get(PartitionHead.key(partition)).orElseThrow().attributes());
         head.put(path.attribute(), ItemValue.of(value));

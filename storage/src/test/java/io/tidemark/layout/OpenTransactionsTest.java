@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.producer.ProducerTransaction;
+import io.tidemark.store.AttributePath;
 import io.tidemark.store.ItemValue;
-import io.tidemark.store.ItemValuePath;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -24,8 +24,8 @@ final class OpenTransactionsTest {
 
         assertThat(head.transactions()).isEqualTo(BOTH);
         assertThat(head.encode()).isEqualTo(GOLDEN.item());
-        assertThat(PartitionHead.openTransaction(ABORTING)).isEqualTo(ItemValuePath.of("tx", "5.3.17"));
-        assertThat(PartitionHead.abortingTransaction(ABORTING)).isEqualTo(ItemValuePath.of("ab", "5.3.17"));
+        assertThat(PartitionHead.openTransaction(ABORTING)).isEqualTo(AttributePath.of("tx", "5.3.17"));
+        assertThat(PartitionHead.abortingTransaction(ABORTING)).isEqualTo(AttributePath.of("ab", "5.3.17"));
     }
 
     @Test

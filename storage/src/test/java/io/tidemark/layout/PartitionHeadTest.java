@@ -8,9 +8,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tidemark.producer.ProducerState;
 import io.tidemark.producer.ProducerState.Batch;
 import io.tidemark.record.Bytes;
+import io.tidemark.store.AttributePath;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemValue;
-import io.tidemark.store.ItemValuePath;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.TopicId;
 import java.util.List;
@@ -74,8 +74,8 @@ final class PartitionHeadTest {
     void idempotentProducerIsFoundByItsId() {
         assertThat(HEAD.knownProducer(900)).contains(THREE_BATCHES);
         assertThat(HEAD.knownProducer(901)).isEmpty();
-        assertThat(PartitionHead.producer(900)).isEqualTo(ItemValuePath.of("px", "A4Q"));
-        assertThat(PartitionHead.producerOffset(900)).isEqualTo(ItemValuePath.of("po", "A4Q"));
+        assertThat(PartitionHead.producer(900)).isEqualTo(AttributePath.of("px", "A4Q"));
+        assertThat(PartitionHead.producerOffset(900)).isEqualTo(AttributePath.of("po", "A4Q"));
     }
 
     @Test

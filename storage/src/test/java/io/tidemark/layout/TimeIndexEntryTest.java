@@ -35,7 +35,7 @@ final class TimeIndexEntryTest {
     }
 
     @Test
-    void queryFromTimestampReturnsEntriesOfOneTimeIndexVersion() {
+    void queryByTimestampIgnoresEntriesOfOtherIndexVersions() {
         ItemRangeQuery range = TimeIndexEntry.atOrAbove(PARTITION, 3, 1_000);
 
         assertThat(range.direction()).isEqualTo(Direction.ASCENDING);

@@ -34,7 +34,7 @@ final class VarintsTest {
     }
 
     @Test
-    void randomNumbersAreDecodedUnchanged() {
+    void decodingAnEncodedRandomNumberReturnsTheOriginal() {
         for (long edge : List.of(0L, 1L, -1L, 127L, 128L, Long.MAX_VALUE, Long.MIN_VALUE, 1L << 62, 1L << 63)) {
             assertRoundTrip(edge);
         }

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.record.CommitDeadline;
+import io.tidemark.store.AttributePath;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemRangeQuery;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ItemValue;
-import io.tidemark.store.ItemValuePath;
 import io.tidemark.store.metered.StoreUsage;
 import io.tidemark.sweep.SweepEnvironment;
 import java.time.Clock;
@@ -32,7 +32,7 @@ final class DeadlineItemStoreTest {
             items -> items.update(
                     KEY,
                     ItemUpdate.builder()
-                            .set(ItemValuePath.of("n"), ItemValue.of(8))
+                            .set(AttributePath.of("n"), ItemValue.of(8))
                             .build()),
             items -> items.delete(KEY, List.of()));
 

@@ -45,7 +45,7 @@ final class MaintenanceLagsTest {
     }
 
     @Test
-    void restartOverestimatesTimeSinceLastRunByAtMostTenMinutes() {
+    void maintenanceLagAfterRestartIsAtMostTenMinutesTooHigh() {
         tick(maintenance);
         for (int i = 0; i < 9; i++) {
             env.passes(MINUTE);

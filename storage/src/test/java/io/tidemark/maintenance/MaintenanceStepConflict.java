@@ -193,8 +193,8 @@ enum MaintenanceStepConflict {
     }
 
     /**
-     * Returns whether this store call reads the data on which the maintenance step depends. Changes after this call
-     * cause a conflict.
+     * Returns whether this store call reads the data on which the maintenance step depends. The step gets a conflict if
+     * another process changes that data afterwards.
      */
     boolean isRead(StoreCall call, ConcurrentChangeEnvironment env) {
         String key = PartitionHead.key(env.contested).partitionKey();

@@ -3,7 +3,7 @@ package io.tidemark.maintenance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.layout.PartitionHead;
-import io.tidemark.layout.TopicPurgeEntry;
+import io.tidemark.layout.PendingTopicPurge;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.sweep.SweepEnvironment;
 import io.tidemark.topic.Topic;
@@ -103,7 +103,9 @@ final class PendingMaintenanceEnvironment extends SweepEnvironment {
         swept();
         assertAuditedAfterSweep(where);
         assertThat(audit().orphanObjects()).as(where).isZero();
-        assertThat(items().query(TopicPurgeEntry.range(1)).entries()).as(where).isEmpty();
+        assertThat(items().query(PendingTopicPurge.range(1)).entries())
+                .as(where)
+                .isEmpty();
         PartitionHead.Offsets offsets = offsets();
         assertThat(Math.max(offsets.low(), offsets.merged())).as(where).isEqualTo(offsets.high());
         assertThat(offsets.low()).as(where).isGreaterThanOrEqualTo(FIRST_PAGE);

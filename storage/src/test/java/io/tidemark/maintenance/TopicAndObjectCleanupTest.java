@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.Tidemark;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.layout.PartitionHead;
+import io.tidemark.layout.PendingTopicPurge;
 import io.tidemark.layout.TopicItem;
-import io.tidemark.layout.TopicPurgeEntry;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreCall.Kind;
 import io.tidemark.simulation.StoreInterceptor;
@@ -55,7 +55,7 @@ final class TopicAndObjectCleanupTest {
         MaintenanceReport next = maintenance.run(MaintenanceRequest.due(BUDGET));
         assertThat(next.swept()).as("once a day").isEmpty();
         assertThat(next.done()).containsEntry(MaintenanceStepName.PURGE, 1);
-        assertThat(env.items().query(TopicPurgeEntry.range(1)).entries()).isEmpty();
+        assertThat(env.items().query(PendingTopicPurge.range(1)).entries()).isEmpty();
     }
 
     @Test

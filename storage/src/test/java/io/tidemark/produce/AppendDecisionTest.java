@@ -97,7 +97,7 @@ final class AppendDecisionTest {
     }
 
     @Test
-    void producerStateIsNotReadIfNoProducerWasEverMovedOutOfTheHead() {
+    void appendSkipsProducerLookupIfHeadHoldsAllProducerStates() {
         assertThat(change(decide(head(Map.of()), batch(0, 40))).before()).isEmpty();
     }
 

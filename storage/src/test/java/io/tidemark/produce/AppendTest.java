@@ -23,9 +23,9 @@ import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.StoreCall.Kind;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TopicEnvironment;
+import io.tidemark.store.AttributePath;
 import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ItemValue;
-import io.tidemark.store.ItemValuePath;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import java.util.List;
@@ -255,7 +255,7 @@ final class AppendTest {
                         PartitionHead.key(env.topic().partition(0)),
                         ItemUpdate.builder()
                                 .when(ItemFormatVersion.currentCondition())
-                                .set(ItemValuePath.of("v"), ItemValue.of(ItemFormatVersion.CURRENT + 1))
+                                .set(AttributePath.of("v"), ItemValue.of(ItemFormatVersion.CURRENT + 1))
                                 .build());
 
         assertRefused(produce(env.process(), 0, plain("a", 10)), KafkaError.KAFKA_STORAGE_ERROR);

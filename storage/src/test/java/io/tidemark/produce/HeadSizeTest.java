@@ -32,7 +32,7 @@ final class HeadSizeTest {
             Long.MAX_VALUE);
 
     @Test
-    void largestHeadNeedsLessThanTwoThirdsOfTheItemSize() {
+    void largestHeadIsBelowTwoThirdsOfTheItemSizeLimit() {
         assertThat(LONGEST.packed().size()).isEqualTo(BatchReference.MAX_PACKED_SIZE_BYTES);
         assertThat(largestHeadBytes()).isLessThan(ItemSize.MAX_ITEM_BYTES * 2L / 3);
     }

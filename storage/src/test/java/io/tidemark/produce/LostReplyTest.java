@@ -93,7 +93,7 @@ final class LostReplyTest {
     private static ResultOrError<BatchAppendResult> appendWithUnclearOutcome(Bytes batch, Loss loss) {
         Trial trial = new Trial(3, true);
         FaultInjector gate = new FaultInjector().lose(StoreCall::isHeadUpdate, 1, loss);
-        for (int i = 0; i < AppendOutcomeFinder.MAX_TRIES; i++) {
+        for (int i = 0; i < UncertainAppendResolver.MAX_TRIES; i++) {
             gate.lose(StoreCall::isHeadUpdate, 1, Loss.NO_EFFECT);
         }
         ResultOrError<BatchAppendResult> answer = trial.append(batch, gate);

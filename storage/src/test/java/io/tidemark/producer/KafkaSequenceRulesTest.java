@@ -78,7 +78,7 @@ final class KafkaSequenceRulesTest {
 
     /**
      * Returns a random batch: usually the next in sequence, often a duplicate, and sometimes one out of order. The
-     * sequence numbers are near the point where they wrap around to 0.
+     * first sequence number is near the point where the numbers wrap around to 0.
      */
     private static Sent next(Random random, Optional<ProducerState> known, List<Sent> sent) {
         int choice = random.nextInt(100);

@@ -30,7 +30,7 @@ final class SequenceRulesTest {
     }
 
     @Test
-    void appendRemovesTheOldestOfFiveRememberedBatches() {
+    void sixthAppendEvictsOldestBatchFromProducerState() {
         assertThat(decide(FIVE, 4, 22, 5))
                 .isEqualTo(new Verdict.Next(FIVE.batches().subList(0, 4), 27));
     }

@@ -77,7 +77,7 @@ final class BatchCompactorTest {
 
     @ParameterizedTest
     @ValueSource(longs = {-1, -5, Long.MIN_VALUE, Long.MAX_VALUE})
-    void compactedBatchKeepsExtremeTimestamps(long timestampMs) {
+    void compactionKeepsVeryLargeAndVerySmallTimestamps(long timestampMs) {
         StoredBatch batch = StoredBatch.at(
                 BASE,
                 HandmadeBatchBuilder.at(CompressionCodec.UNCOMPRESSED, timestampMs, 5, timestampMs)

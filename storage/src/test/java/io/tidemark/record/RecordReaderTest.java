@@ -24,7 +24,7 @@ class RecordReaderTest {
 
     @ParameterizedTest
     @EnumSource(CompressionCodec.class)
-    void recordReadWithoutContentHasCorrectOffsetTimestampAndSize(CompressionCodec codec) {
+    void skippingKeyAndValueStillReturnsOffsetTimestampAndSize(CompressionCodec codec) {
         BatchBytes batch = BatchBytes.parseFirst(
                 HandmadeBatchBuilder.at(codec, 100, 300, 200).build());
         try (RecordReader whole = open(batch);

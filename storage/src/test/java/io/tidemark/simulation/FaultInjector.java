@@ -293,7 +293,7 @@ public final class FaultInjector implements StoreInterceptor {
             try {
                 Object unused = call.action().get();
             } catch (StoreUnavailableException lostAgain) {
-                // A second fault injector has made the delayed call fail, so the call never takes effect.
+                // A second fault injector has made the delayed call fail. This injector does not retry it.
             }
         }
     }

@@ -29,50 +29,50 @@ interface ItemConditionContract extends ItemStoreTestMethods {
             "m", dictionary(Map.of("k", ItemValue.of(3), "k.x", list("ab")))));
 
     List<ItemCondition> TRUE_FOR_SAMPLE = List.of(
-            absent(ItemValuePath.of("none")),
-            absent(ItemValuePath.of("m", "none")),
-            absent(ItemValuePath.of("none", "k")),
-            absent(ItemValuePath.of("n", "k")),
-            equal(ItemValuePath.of("n"), ItemValue.of(5)),
-            equal(ItemValuePath.of("t"), ItemValue.of("text")),
-            equal(ItemValuePath.of("b"), ItemValue.of(Bytes.utf8("ab"))),
-            equal(ItemValuePath.of("l"), list("ab", "cd", "ab")),
-            equal(ItemValuePath.of("m", "k"), ItemValue.of(3)),
-            equal(ItemValuePath.of("m", "k.x"), list("ab")),
-            equal(ItemValuePath.of("m"), dictionary(Map.of("k.x", list("ab"), "k", ItemValue.of(3)))),
-            atMost(ItemValuePath.of("n"), 5),
-            atMost(ItemValuePath.of("n"), 6),
-            atMost(ItemValuePath.of("m", "k"), 3),
-            listShorterThan(ItemValuePath.of("l"), 4),
-            listShorterThan(ItemValuePath.of("m", "k.x"), 2));
+            absent(AttributePath.of("none")),
+            absent(AttributePath.of("m", "none")),
+            absent(AttributePath.of("none", "k")),
+            absent(AttributePath.of("n", "k")),
+            equal(AttributePath.of("n"), ItemValue.of(5)),
+            equal(AttributePath.of("t"), ItemValue.of("text")),
+            equal(AttributePath.of("b"), ItemValue.of(Bytes.utf8("ab"))),
+            equal(AttributePath.of("l"), list("ab", "cd", "ab")),
+            equal(AttributePath.of("m", "k"), ItemValue.of(3)),
+            equal(AttributePath.of("m", "k.x"), list("ab")),
+            equal(AttributePath.of("m"), dictionary(Map.of("k.x", list("ab"), "k", ItemValue.of(3)))),
+            atMost(AttributePath.of("n"), 5),
+            atMost(AttributePath.of("n"), 6),
+            atMost(AttributePath.of("m", "k"), 3),
+            listShorterThan(AttributePath.of("l"), 4),
+            listShorterThan(AttributePath.of("m", "k.x"), 2));
 
     List<ItemCondition> FALSE_FOR_SAMPLE = List.of(
-            absent(ItemValuePath.of("n")),
-            absent(ItemValuePath.of("m")),
-            absent(ItemValuePath.of("m", "k")),
-            equal(ItemValuePath.of("n"), ItemValue.of(4)),
-            equal(ItemValuePath.of("n"), ItemValue.of("5")),
-            equal(ItemValuePath.of("t"), ItemValue.of(Bytes.utf8("text"))),
-            equal(ItemValuePath.of("l"), list("ab", "ab", "cd")),
-            equal(ItemValuePath.of("m", "k"), ItemValue.of(4)),
-            equal(ItemValuePath.of("m"), dictionary(Map.of("k", ItemValue.of(3)))),
-            atMost(ItemValuePath.of("n"), 4),
-            atMost(ItemValuePath.of("m", "k"), 2),
-            atMost(ItemValuePath.of("t"), 9),
-            listShorterThan(ItemValuePath.of("l"), 3),
-            listShorterThan(ItemValuePath.of("l"), 2),
-            listShorterThan(ItemValuePath.of("t"), 9),
-            listShorterThan(ItemValuePath.of("m"), 9));
+            absent(AttributePath.of("n")),
+            absent(AttributePath.of("m")),
+            absent(AttributePath.of("m", "k")),
+            equal(AttributePath.of("n"), ItemValue.of(4)),
+            equal(AttributePath.of("n"), ItemValue.of("5")),
+            equal(AttributePath.of("t"), ItemValue.of(Bytes.utf8("text"))),
+            equal(AttributePath.of("l"), list("ab", "ab", "cd")),
+            equal(AttributePath.of("m", "k"), ItemValue.of(4)),
+            equal(AttributePath.of("m"), dictionary(Map.of("k", ItemValue.of(3)))),
+            atMost(AttributePath.of("n"), 4),
+            atMost(AttributePath.of("m", "k"), 2),
+            atMost(AttributePath.of("t"), 9),
+            listShorterThan(AttributePath.of("l"), 3),
+            listShorterThan(AttributePath.of("l"), 2),
+            listShorterThan(AttributePath.of("t"), 9),
+            listShorterThan(AttributePath.of("m"), 9));
 
     List<ItemCondition> FALSE_FOR_MISSING_PATHS = List.of(
-            equal(ItemValuePath.of("none"), ItemValue.of(0)),
-            equal(ItemValuePath.of("none", "k"), ItemValue.of(0)),
-            equal(ItemValuePath.of("m", "none"), ItemValue.of(0)),
-            equal(ItemValuePath.of("none"), ItemValue.Sequence.EMPTY),
-            atMost(ItemValuePath.of("none"), Long.MAX_VALUE),
-            atMost(ItemValuePath.of("m", "none"), Long.MAX_VALUE),
-            listShorterThan(ItemValuePath.of("none"), 9),
-            listShorterThan(ItemValuePath.of("m", "none"), 9));
+            equal(AttributePath.of("none"), ItemValue.of(0)),
+            equal(AttributePath.of("none", "k"), ItemValue.of(0)),
+            equal(AttributePath.of("m", "none"), ItemValue.of(0)),
+            equal(AttributePath.of("none"), ItemValue.Sequence.EMPTY),
+            atMost(AttributePath.of("none"), Long.MAX_VALUE),
+            atMost(AttributePath.of("m", "none"), Long.MAX_VALUE),
+            listShorterThan(AttributePath.of("none"), 9),
+            listShorterThan(AttributePath.of("m", "none"), 9));
 
     @Test
     default void updateIsAppliedIfAllItsConditionsAreTrue() {
@@ -83,7 +83,7 @@ interface ItemConditionContract extends ItemStoreTestMethods {
                     .isInstanceOf(ConditionalWriteResult.Applied.class);
         }
         given(key("i"), SAMPLE);
-        ItemUpdate.Builder all = ItemUpdate.builder().set(ItemValuePath.of("mark"), ItemValue.of(1));
+        ItemUpdate.Builder all = ItemUpdate.builder().set(AttributePath.of("mark"), ItemValue.of(1));
         TRUE_FOR_SAMPLE.forEach(all::when);
         assertThat(items().update(key("i"), all.build())).isInstanceOf(ConditionalWriteResult.Applied.class);
     }
@@ -117,10 +117,10 @@ interface ItemConditionContract extends ItemStoreTestMethods {
     default void updateWithTrueAndFalseConditionsChangesNothing() {
         given(key("i"), SAMPLE);
         ItemUpdate update = ItemUpdate.builder()
-                .when(equal(ItemValuePath.of("n"), ItemValue.of(5)))
-                .when(atMost(ItemValuePath.of("n"), 4))
-                .when(absent(ItemValuePath.of("none")))
-                .add(ItemValuePath.of("n"), 1)
+                .when(equal(AttributePath.of("n"), ItemValue.of(5)))
+                .when(atMost(AttributePath.of("n"), 4))
+                .when(absent(AttributePath.of("none")))
+                .add(AttributePath.of("n"), 1)
                 .build();
         assertThat(items().update(key("i"), update)).isEqualTo(conditionFailed(SAMPLE));
         assertStored(key("i"), SAMPLE);
@@ -130,8 +130,8 @@ interface ItemConditionContract extends ItemStoreTestMethods {
     default void updateWithFalseConditionAndInvalidActionReportsOnlyTheCondition() {
         given(key("i"), SAMPLE);
         ItemUpdate misfit = ItemUpdate.builder()
-                .when(absent(ItemValuePath.of("n")))
-                .add(ItemValuePath.of("l"), 1)
+                .when(absent(AttributePath.of("n")))
+                .add(AttributePath.of("l"), 1)
                 .build();
         assertThat(items().update(key("i"), misfit)).isEqualTo(conditionFailed(SAMPLE));
     }
@@ -139,7 +139,7 @@ interface ItemConditionContract extends ItemStoreTestMethods {
     private static ItemUpdate marking(ItemCondition condition) {
         return ItemUpdate.builder()
                 .when(condition)
-                .set(ItemValuePath.of("mark"), ItemValue.of(1))
+                .set(AttributePath.of("mark"), ItemValue.of(1))
                 .build();
     }
 }

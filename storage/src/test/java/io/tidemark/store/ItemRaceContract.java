@@ -47,7 +47,7 @@ interface ItemRaceContract extends ItemStoreTestMethods {
         for (long round = 0; round < ROUNDS; round++) {
             long expected = round;
             List<ItemCondition> unchanged = List.of(
-                    round == 0 ? absent(ItemValuePath.of("v")) : equal(ItemValuePath.of("v"), ItemValue.of(expected)));
+                    round == 0 ? absent(AttributePath.of("v")) : equal(AttributePath.of("v"), ItemValue.of(expected)));
             List<Boolean> won = ConcurrentRunner.run(THREADS, thread -> {
                 Item next = item(Map.of("v", ItemValue.of(expected + 1), "by", ItemValue.of(thread)));
                 return items().put(key("i"), next, unchanged) instanceof ConditionalWriteResult.Applied;
@@ -62,7 +62,7 @@ interface ItemRaceContract extends ItemStoreTestMethods {
         given(key("i"), item(Map.of("v", ItemValue.of(1))));
         List<Boolean> won = ConcurrentRunner.run(
                 THREADS,
-                thread -> items().delete(key("i"), List.of(equal(ItemValuePath.of("v"), ItemValue.of(1))))
+                thread -> items().delete(key("i"), List.of(equal(AttributePath.of("v"), ItemValue.of(1))))
                         instanceof ConditionalWriteResult.Applied);
         assertThat(won).containsOnlyOnce(true);
         assertThat(items().get(key("i"))).isEmpty();
@@ -74,8 +74,8 @@ interface ItemRaceContract extends ItemStoreTestMethods {
         given(key("i"), item(Map.of("tail", ItemValue.Sequence.EMPTY)));
         List<Boolean> won = ConcurrentRunner.run(THREADS, thread -> {
             ItemUpdate update = ItemUpdate.builder()
-                    .when(listShorterThan(ItemValuePath.of("tail"), bound))
-                    .append(ItemValuePath.of("tail"), List.of(Bytes.utf8("t" + thread)))
+                    .when(listShorterThan(AttributePath.of("tail"), bound))
+                    .append(AttributePath.of("tail"), List.of(Bytes.utf8("t" + thread)))
                     .build();
             return items().update(key("i"), update) instanceof ConditionalWriteResult.Applied;
         });
@@ -92,7 +92,7 @@ interface ItemRaceContract extends ItemStoreTestMethods {
                 items().update(
                                 mine,
                                 ItemUpdate.builder()
-                                        .add(ItemValuePath.of("n"), 1)
+                                        .add(AttributePath.of("n"), 1)
                                         .build());
                 assertStored(mine, item(Map.of("n", ItemValue.of(round))));
             }
@@ -102,9 +102,9 @@ interface ItemRaceContract extends ItemStoreTestMethods {
 
     private static ItemUpdate appending(Bytes reference) {
         return ItemUpdate.builder()
-                .add(ItemValuePath.of("high"), 1)
-                .setFrom(ItemValuePath.of("base"), ItemValuePath.of("high"), 0)
-                .append(ItemValuePath.of("tail"), List.of(reference))
+                .add(AttributePath.of("high"), 1)
+                .setFrom(AttributePath.of("base"), AttributePath.of("high"), 0)
+                .append(AttributePath.of("tail"), List.of(reference))
                 .build();
     }
 

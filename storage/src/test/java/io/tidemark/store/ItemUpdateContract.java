@@ -29,7 +29,7 @@ interface ItemUpdateContract extends ItemStoreTestMethods {
     @Test
     default void updateChangesOnlyTheNamedAttributes() {
         assertUpdated(
-                ItemUpdate.builder().add(ItemValuePath.of("high"), 2),
+                ItemUpdate.builder().add(AttributePath.of("high"), 2),
                 item(Map.of(
                         "high", ItemValue.of(42),
                         "tail", list("r1", "r2", "r3"),
@@ -40,13 +40,13 @@ interface ItemUpdateContract extends ItemStoreTestMethods {
     @Test
     default void updateAppliesAllActions() {
         ItemUpdate.Builder update = ItemUpdate.builder()
-                .when(equal(ItemValuePath.of("high"), ItemValue.of(40)))
-                .add(ItemValuePath.of("high"), -3)
-                .append(ItemValuePath.of("tail"), List.of(Bytes.utf8("r4"), Bytes.utf8("r5")))
-                .set(ItemValuePath.of("po", "b"), ItemValue.of("new"))
-                .setFrom(ItemValuePath.of("po", "a"), ItemValuePath.of("high"), 0)
-                .remove(ItemValuePath.of("t"))
-                .set(ItemValuePath.of("x"), ItemValue.Sequence.EMPTY);
+                .when(equal(AttributePath.of("high"), ItemValue.of(40)))
+                .add(AttributePath.of("high"), -3)
+                .append(AttributePath.of("tail"), List.of(Bytes.utf8("r4"), Bytes.utf8("r5")))
+                .set(AttributePath.of("po", "b"), ItemValue.of("new"))
+                .setFrom(AttributePath.of("po", "a"), AttributePath.of("high"), 0)
+                .remove(AttributePath.of("t"))
+                .set(AttributePath.of("x"), ItemValue.Sequence.EMPTY);
         assertUpdated(
                 update,
                 item(Map.of(
@@ -59,12 +59,12 @@ interface ItemUpdateContract extends ItemStoreTestMethods {
     @Test
     default void updateActionsUseTheValuesFromBeforeTheUpdate() {
         ItemUpdate.Builder update = ItemUpdate.builder()
-                .add(ItemValuePath.of("high"), 5)
-                .setFrom(ItemValuePath.of("base"), ItemValuePath.of("high"), 0)
-                .setFrom(ItemValuePath.of("po", "x"), ItemValuePath.of("high"), 7)
-                .setFrom(ItemValuePath.of("was"), ItemValuePath.of("po", "a"), 0)
-                .set(ItemValuePath.of("po", "a"), ItemValue.of(8))
-                .append(ItemValuePath.of("tail"), List.of(Bytes.utf8("r4"), Bytes.utf8("r5")));
+                .add(AttributePath.of("high"), 5)
+                .setFrom(AttributePath.of("base"), AttributePath.of("high"), 0)
+                .setFrom(AttributePath.of("po", "x"), AttributePath.of("high"), 7)
+                .setFrom(AttributePath.of("was"), AttributePath.of("po", "a"), 0)
+                .set(AttributePath.of("po", "a"), ItemValue.of(8))
+                .append(AttributePath.of("tail"), List.of(Bytes.utf8("r4"), Bytes.utf8("r5")));
         assertUpdated(
                 update,
                 item(Map.of(
@@ -78,31 +78,31 @@ interface ItemUpdateContract extends ItemStoreTestMethods {
 
     @Test
     default void removingMoreElementsThanTheListHasLeavesItEmpty() {
-        assertUpdated(ItemUpdate.builder().removeFirst(ItemValuePath.of("tail"), 1), with("tail", list("r2", "r3")));
-        assertUpdated(ItemUpdate.builder().removeFirst(ItemValuePath.of("tail"), 2), with("tail", list("r3")));
-        assertUpdated(ItemUpdate.builder().removeFirst(ItemValuePath.of("tail"), 3), with("tail", list()));
-        assertUpdated(ItemUpdate.builder().removeFirst(ItemValuePath.of("tail"), 4), with("tail", list()));
+        assertUpdated(ItemUpdate.builder().removeFirst(AttributePath.of("tail"), 1), with("tail", list("r2", "r3")));
+        assertUpdated(ItemUpdate.builder().removeFirst(AttributePath.of("tail"), 2), with("tail", list("r3")));
+        assertUpdated(ItemUpdate.builder().removeFirst(AttributePath.of("tail"), 3), with("tail", list()));
+        assertUpdated(ItemUpdate.builder().removeFirst(AttributePath.of("tail"), 4), with("tail", list()));
     }
 
     @Test
     default void removalOfMissingAttributeChangesNothing() {
-        assertUpdated(ItemUpdate.builder().remove(ItemValuePath.of("none")), HEAD);
-        assertUpdated(ItemUpdate.builder().remove(ItemValuePath.of("po", "none")), HEAD);
-        assertUpdated(ItemUpdate.builder().remove(ItemValuePath.of("po", "a")), with("po", ItemValue.Dictionary.EMPTY));
+        assertUpdated(ItemUpdate.builder().remove(AttributePath.of("none")), HEAD);
+        assertUpdated(ItemUpdate.builder().remove(AttributePath.of("po", "none")), HEAD);
+        assertUpdated(ItemUpdate.builder().remove(AttributePath.of("po", "a")), with("po", ItemValue.Dictionary.EMPTY));
     }
 
     @Test
     default void listsAndNumbersInsideAMapCanBeUpdated() {
         given(key("i"), item(Map.of("m", dictionary(Map.of("k 1", list("a", "b"), "other", ItemValue.of(1))))));
         ItemUpdate grow = ItemUpdate.builder()
-                .append(ItemValuePath.of("m", "k 1"), List.of(Bytes.utf8("c")))
-                .add(ItemValuePath.of("m", "other"), 10)
+                .append(AttributePath.of("m", "k 1"), List.of(Bytes.utf8("c")))
+                .add(AttributePath.of("m", "other"), 10)
                 .build();
         assertThat(items().update(key("i"), grow))
                 .isEqualTo(applied(item(
                         Map.of("m", dictionary(Map.of("k 1", list("a", "b", "c"), "other", ItemValue.of(11)))))));
         ItemUpdate shrink = ItemUpdate.builder()
-                .removeFirst(ItemValuePath.of("m", "k 1"), 2)
+                .removeFirst(AttributePath.of("m", "k 1"), 2)
                 .build();
         assertThat(items().update(key("i"), shrink))
                 .isEqualTo(applied(item(Map.of("m", dictionary(Map.of("k 1", list("c"), "other", ItemValue.of(11)))))));
@@ -114,8 +114,8 @@ interface ItemUpdateContract extends ItemStoreTestMethods {
         given(key("i"), item(Map.of("m", ItemValue.Dictionary.EMPTY)));
         ItemUpdate.Builder update = ItemUpdate.builder();
         for (String name : names) {
-            update.when(absent(ItemValuePath.of(name))).set(ItemValuePath.of(name), ItemValue.of(1));
-            update.when(absent(ItemValuePath.of("m", name))).set(ItemValuePath.of("m", name), ItemValue.of(2));
+            update.when(absent(AttributePath.of(name))).set(AttributePath.of(name), ItemValue.of(1));
+            update.when(absent(AttributePath.of("m", name))).set(AttributePath.of("m", name), ItemValue.of(2));
         }
         assertThat(items().update(key("i"), update.build())).isInstanceOf(ConditionalWriteResult.Applied.class);
         Item item = items().get(key("i")).orElseThrow();
@@ -131,8 +131,8 @@ interface ItemUpdateContract extends ItemStoreTestMethods {
     @Test
     default void updateCreatesMissingItem() {
         ItemUpdate update = ItemUpdate.builder()
-                .when(absent(ItemValuePath.of("v")))
-                .set(ItemValuePath.of("v"), ItemValue.of(1))
+                .when(absent(AttributePath.of("v")))
+                .set(AttributePath.of("v"), ItemValue.of(1))
                 .build();
         Item created = item(Map.of("v", ItemValue.of(1)));
         assertThat(items().update(key("new"), update)).isEqualTo(applied(created));
@@ -142,23 +142,23 @@ interface ItemUpdateContract extends ItemStoreTestMethods {
     @Test
     default void updateWithInvalidActionIsRejectedAndChangesNothing() {
         List<ItemUpdate.Builder> misfits = List.of(
-                ItemUpdate.builder().add(ItemValuePath.of("none"), 1),
-                ItemUpdate.builder().add(ItemValuePath.of("t"), 1),
-                ItemUpdate.builder().add(ItemValuePath.of("tail"), 1),
-                ItemUpdate.builder().add(ItemValuePath.of("po", "none"), 1),
-                ItemUpdate.builder().append(ItemValuePath.of("none"), List.of(Bytes.utf8("x"))),
-                ItemUpdate.builder().append(ItemValuePath.of("high"), List.of(Bytes.utf8("x"))),
-                ItemUpdate.builder().removeFirst(ItemValuePath.of("none"), 1),
-                ItemUpdate.builder().setFrom(ItemValuePath.of("x"), ItemValuePath.of("none"), 0),
-                ItemUpdate.builder().setFrom(ItemValuePath.of("x"), ItemValuePath.of("po", "none"), 0),
-                ItemUpdate.builder().setFrom(ItemValuePath.of("x"), ItemValuePath.of("t"), 0),
-                ItemUpdate.builder().set(ItemValuePath.of("none", "x"), ItemValue.of(1)),
-                ItemUpdate.builder().set(ItemValuePath.of("high", "x"), ItemValue.of(1)),
-                ItemUpdate.builder().setFrom(ItemValuePath.of("none", "x"), ItemValuePath.of("high"), 0),
-                ItemUpdate.builder().remove(ItemValuePath.of("none", "x")),
+                ItemUpdate.builder().add(AttributePath.of("none"), 1),
+                ItemUpdate.builder().add(AttributePath.of("t"), 1),
+                ItemUpdate.builder().add(AttributePath.of("tail"), 1),
+                ItemUpdate.builder().add(AttributePath.of("po", "none"), 1),
+                ItemUpdate.builder().append(AttributePath.of("none"), List.of(Bytes.utf8("x"))),
+                ItemUpdate.builder().append(AttributePath.of("high"), List.of(Bytes.utf8("x"))),
+                ItemUpdate.builder().removeFirst(AttributePath.of("none"), 1),
+                ItemUpdate.builder().setFrom(AttributePath.of("x"), AttributePath.of("none"), 0),
+                ItemUpdate.builder().setFrom(AttributePath.of("x"), AttributePath.of("po", "none"), 0),
+                ItemUpdate.builder().setFrom(AttributePath.of("x"), AttributePath.of("t"), 0),
+                ItemUpdate.builder().set(AttributePath.of("none", "x"), ItemValue.of(1)),
+                ItemUpdate.builder().set(AttributePath.of("high", "x"), ItemValue.of(1)),
+                ItemUpdate.builder().setFrom(AttributePath.of("none", "x"), AttributePath.of("high"), 0),
+                ItemUpdate.builder().remove(AttributePath.of("none", "x")),
                 ItemUpdate.builder()
-                        .set(ItemValuePath.of("fits"), ItemValue.of(1))
-                        .add(ItemValuePath.of("none"), 1));
+                        .set(AttributePath.of("fits"), ItemValue.of(1))
+                        .add(AttributePath.of("none"), 1));
         given(key("i"), HEAD);
         for (ItemUpdate.Builder misfit : misfits) {
             ItemUpdate update = misfit.build();

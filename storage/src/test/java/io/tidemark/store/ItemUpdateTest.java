@@ -13,13 +13,13 @@ class ItemUpdateTest {
     void updateWithTwoActionsOnOverlappingPathsIsRejected() {
         List<ItemUpdate.Builder> overlapping = List.of(
                 ItemUpdate.builder()
-                        .append(ItemValuePath.of("l"), List.of(Bytes.EMPTY))
-                        .removeFirst(ItemValuePath.of("l"), 1),
-                ItemUpdate.builder().set(ItemValuePath.of("m"), ItemValue.of(1)).add(ItemValuePath.of("m", "k"), 1),
-                ItemUpdate.builder().remove(ItemValuePath.of("m", "k")).remove(ItemValuePath.of("m")),
+                        .append(AttributePath.of("l"), List.of(Bytes.EMPTY))
+                        .removeFirst(AttributePath.of("l"), 1),
+                ItemUpdate.builder().set(AttributePath.of("m"), ItemValue.of(1)).add(AttributePath.of("m", "k"), 1),
+                ItemUpdate.builder().remove(AttributePath.of("m", "k")).remove(AttributePath.of("m")),
                 ItemUpdate.builder()
-                        .set(ItemValuePath.of("m", "k"), ItemValue.of(1))
-                        .set(ItemValuePath.of("m", "k"), ItemValue.of(1)));
+                        .set(AttributePath.of("m", "k"), ItemValue.of(1))
+                        .set(AttributePath.of("m", "k"), ItemValue.of(1)));
         for (ItemUpdate.Builder update : overlapping) {
             assertThatThrownBy(update::build).isInstanceOf(IllegalArgumentException.class);
         }
@@ -28,9 +28,9 @@ class ItemUpdateTest {
     @Test
     void actionMayReadAnAttributeThatAnotherActionChanges() {
         ItemUpdate update = ItemUpdate.builder()
-                .add(ItemValuePath.of("high"), 1)
-                .setFrom(ItemValuePath.of("m", "k"), ItemValuePath.of("high"), 0)
-                .remove(ItemValuePath.of("m", "j"))
+                .add(AttributePath.of("high"), 1)
+                .setFrom(AttributePath.of("m", "k"), AttributePath.of("high"), 0)
+                .remove(AttributePath.of("m", "j"))
                 .build();
         assertThat(update.actions()).hasSize(3);
     }

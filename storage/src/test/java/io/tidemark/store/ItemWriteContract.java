@@ -68,12 +68,12 @@ interface ItemWriteContract extends ItemStoreTestMethods {
     default void putWithFalseConditionChangesNothing() {
         Item first = item(Map.of("v", ItemValue.of(1)));
         Item second = item(Map.of("v", ItemValue.of(2)));
-        List<ItemCondition> isNew = List.of(absent(ItemValuePath.of("v")));
+        List<ItemCondition> isNew = List.of(absent(AttributePath.of("v")));
         assertThat(items().put(key("i"), first, isNew)).isEqualTo(applied(first));
         assertThat(items().put(key("i"), second, isNew)).isEqualTo(conditionFailed(first));
         assertStored(key("i"), first);
 
-        List<ItemCondition> isFirst = List.of(equal(ItemValuePath.of("v"), ItemValue.of(1)));
+        List<ItemCondition> isFirst = List.of(equal(AttributePath.of("v"), ItemValue.of(1)));
         assertThat(items().put(key("i"), second, isFirst)).isEqualTo(applied(second));
         assertThat(items().put(key("i"), first, isFirst)).isEqualTo(conditionFailed(second));
         assertThat(items().put(key("other"), first, isFirst)).isEqualTo(conditionFailedOnMissingItem());
@@ -92,7 +92,7 @@ interface ItemWriteContract extends ItemStoreTestMethods {
     @Test
     default void deleteOfMissingItemSucceedsUnlessAConditionIsFalse() {
         assertThat(items().delete(key("none"), List.of())).isEqualTo(applied(Item.EMPTY));
-        assertThat(items().delete(key("none"), List.of(absent(ItemValuePath.of("v")))))
+        assertThat(items().delete(key("none"), List.of(absent(AttributePath.of("v")))))
                 .isEqualTo(applied(Item.EMPTY));
         assertThat(items().get(key("none"))).isEmpty();
     }
@@ -101,12 +101,12 @@ interface ItemWriteContract extends ItemStoreTestMethods {
     default void deleteWithFalseConditionChangesNothing() {
         Item item = item(Map.of("rev", ItemValue.of("a")));
         given(key("i"), item);
-        assertThat(items().delete(key("i"), List.of(equal(ItemValuePath.of("rev"), ItemValue.of("b")))))
+        assertThat(items().delete(key("i"), List.of(equal(AttributePath.of("rev"), ItemValue.of("b")))))
                 .isEqualTo(conditionFailed(item));
         assertStored(key("i"), item);
-        assertThat(items().delete(key("none"), List.of(equal(ItemValuePath.of("rev"), ItemValue.of("a")))))
+        assertThat(items().delete(key("none"), List.of(equal(AttributePath.of("rev"), ItemValue.of("a")))))
                 .isEqualTo(conditionFailedOnMissingItem());
-        assertThat(items().delete(key("i"), List.of(equal(ItemValuePath.of("rev"), ItemValue.of("a")))))
+        assertThat(items().delete(key("i"), List.of(equal(AttributePath.of("rev"), ItemValue.of("a")))))
                 .isEqualTo(applied(Item.EMPTY));
         assertThat(items().get(key("i"))).isEmpty();
     }
@@ -122,7 +122,7 @@ interface ItemWriteContract extends ItemStoreTestMethods {
         assertThatThrownBy(() -> items().put(key("large"), item(Map.of("b", tooLarge)), List.of()))
                 .isInstanceOf(IllegalArgumentException.class);
         ItemUpdate growth = ItemUpdate.builder()
-                .set(ItemValuePath.of("c"), ItemValue.of(Bytes.wrap(new byte[overhead])))
+                .set(AttributePath.of("c"), ItemValue.of(Bytes.wrap(new byte[overhead])))
                 .build();
         assertThatThrownBy(() -> items().update(key("large"), growth)).isInstanceOf(IllegalArgumentException.class);
         assertStored(key("large"), large);

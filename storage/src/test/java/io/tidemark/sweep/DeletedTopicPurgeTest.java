@@ -6,9 +6,9 @@ import io.tidemark.admin.NewTopic;
 import io.tidemark.layout.BatchReferencePage;
 import io.tidemark.layout.CompactionCursor;
 import io.tidemark.layout.PartitionHead;
+import io.tidemark.layout.PendingTopicPurge;
+import io.tidemark.layout.PendingTopicPurge.Cause;
 import io.tidemark.layout.TopicItem;
-import io.tidemark.layout.TopicPurgeEntry;
-import io.tidemark.layout.TopicPurgeEntry.Cause;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.FaultInjector.Stop;
 import io.tidemark.store.Item;
@@ -51,7 +51,7 @@ final class DeletedTopicPurgeTest {
         assertThat(purged.itemsRemoved()).isGreaterThan(2);
         assertThat(env.itemsOf(topic.partition(0))).isEmpty();
         assertThat(env.itemsOf(topic.partition(1))).isEmpty();
-        assertThat(entry(topic).map(TopicPurgeEntry::cause)).contains(Cause.PURGED);
+        assertThat(entry(topic).map(PendingTopicPurge::cause)).contains(Cause.PURGED);
         env.passes(Duration.ofDays(2));
         env.swept();
         assertThat(env.keys("segments/" + topic.id())).isEmpty();
@@ -106,7 +106,7 @@ final class DeletedTopicPurgeTest {
     void cleanupRequestIsDroppedAfterOneHourIfTopicStillExists() {
         Topic topic = filled("orders");
         for (Cause cause : Cause.values()) {
-            put(new TopicPurgeEntry(topic.id(), topic.name(), 2, cause, env.now()));
+            put(new PendingTopicPurge(topic.id(), topic.name(), 2, cause, env.now()));
             env.passes(HOUR.minus(MILLI));
             assertThat(purge().entries()).isZero();
             assertThat(entry(topic)).isPresent();
@@ -149,7 +149,7 @@ final class DeletedTopicPurgeTest {
         } catch (StoreUnavailableException stopped) {
             assertThat(entries()).hasSize(1);
         }
-        TopicPurgeEntry crashed = entries().get(0);
+        PendingTopicPurge crashed = entries().get(0);
         assertThat(crashed.cause()).isEqualTo(Cause.CREATING);
         assertThat(heads(crashed)).isEqualTo(2);
         env.passes(HOUR.minus(MILLI));
@@ -187,7 +187,7 @@ final class DeletedTopicPurgeTest {
 
             assertThat(own.itemsOf(topic.partition(0))).as(where).isEmpty();
             assertThat(own.itemsOf(topic.partition(1))).as(where).isEmpty();
-            assertThat(own.items().query(TopicPurgeEntry.range(9)).entries())
+            assertThat(own.items().query(PendingTopicPurge.range(9)).entries())
                     .as(where)
                     .isEmpty();
             assertThat(own.readAll(again, 0)).as(where).isEqualTo(40);
@@ -203,7 +203,7 @@ final class DeletedTopicPurgeTest {
         env.process().topics().delete(topic.name());
         purge();
         env.passes(HOUR);
-        TopicPurgeEntry later = new TopicPurgeEntry(topic.id(), topic.name(), 2, Cause.DELETING, env.now());
+        PendingTopicPurge later = new PendingTopicPurge(topic.id(), topic.name(), 2, Cause.DELETING, env.now());
         FaultInjector watched = new FaultInjector();
         watched.beforeCall(3, () -> {
             put(later);
@@ -219,7 +219,7 @@ final class DeletedTopicPurgeTest {
         Topic topic = filled("orders");
         env.process().topics().delete(topic.name());
         TopicId bad = TopicId.parse("00000000-0000-4000-8000-000000000001");
-        env.items().put(TopicPurgeEntry.key(bad), new Item(Map.of("v", ItemValue.of(7))), List.of());
+        env.items().put(PendingTopicPurge.key(bad), new Item(Map.of("v", ItemValue.of(7))), List.of());
 
         TopicPurgeResult purged = purge();
 
@@ -240,7 +240,7 @@ final class DeletedTopicPurgeTest {
                 new DeletedTopicPurge(env.items(), env.environment()).run(env.now(), () -> left[0]-- <= 0);
 
         assertThat(purged.entries()).isZero();
-        assertThat(entry(topic).map(TopicPurgeEntry::cause)).contains(Cause.DELETING);
+        assertThat(entry(topic).map(PendingTopicPurge::cause)).contains(Cause.DELETING);
         assertThat(purge().entries()).isEqualTo(1);
     }
 
@@ -251,7 +251,7 @@ final class DeletedTopicPurgeTest {
     @Test
     void purgeDeletesPartitionHeadsBeforeOtherItems() {
         Topic topic = filled("orders");
-        TopicPurgeEntry halfway = new TopicPurgeEntry(topic.id(), topic.name(), 2, Cause.CREATING, env.now());
+        PendingTopicPurge halfway = new PendingTopicPurge(topic.id(), topic.name(), 2, Cause.CREATING, env.now());
         put(halfway);
         env.items().delete(TopicItem.key(topic.name()), List.of());
         env.passes(HOUR);
@@ -307,23 +307,23 @@ final class DeletedTopicPurgeTest {
         return new DeletedTopicPurge(env.items(stores), env.environment()).run(env.now(), () -> false);
     }
 
-    private void put(TopicPurgeEntry entry) {
-        env.items().put(TopicPurgeEntry.key(entry.topic()), entry.encode(), List.of());
+    private void put(PendingTopicPurge entry) {
+        env.items().put(PendingTopicPurge.key(entry.topic()), entry.encode(), List.of());
     }
 
-    private List<TopicPurgeEntry> entries() {
-        return env.items().query(TopicPurgeEntry.range(9)).entries().stream()
-                .map(entry -> TopicPurgeEntry.decode(entry.key(), entry.item()))
+    private List<PendingTopicPurge> entries() {
+        return env.items().query(PendingTopicPurge.range(9)).entries().stream()
+                .map(entry -> PendingTopicPurge.decode(entry.key(), entry.item()))
                 .toList();
     }
 
-    private Optional<TopicPurgeEntry> entry(Topic topic) {
+    private Optional<PendingTopicPurge> entry(Topic topic) {
         return entries().stream()
                 .filter(entry -> entry.topic().equals(topic.id()))
                 .findFirst();
     }
 
-    private long heads(TopicPurgeEntry entry) {
+    private long heads(PendingTopicPurge entry) {
         return IntStream.range(0, entry.partitionCount())
                 .mapToObj(i -> PartitionHead.key(new PartitionId(entry.topic(), i)))
                 .filter(key -> env.items().get(key).isPresent())

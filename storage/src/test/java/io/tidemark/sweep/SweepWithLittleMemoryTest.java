@@ -20,8 +20,8 @@ final class SweepWithLittleMemoryTest {
     private final SweepEnvironment env = new SweepEnvironment(41);
 
     /**
-     * The sweep has too little memory for the ids of all objects in use. So it lists the objects several times, each
-     * time with another part of these ids in memory. It must never delete an object in use.
+     * The ids of all referenced objects do not fit into memory. So the orphan sweep lists the bucket once for each
+     * subset of the ids. It must never delete a referenced object.
      */
     @Test
     void sweepWithLittleMemoryKeepsAllSegmentsInUse() {

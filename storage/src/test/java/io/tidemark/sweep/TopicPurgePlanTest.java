@@ -2,8 +2,8 @@ package io.tidemark.sweep;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.layout.TopicPurgeEntry;
-import io.tidemark.layout.TopicPurgeEntry.Cause;
+import io.tidemark.layout.PendingTopicPurge;
+import io.tidemark.layout.PendingTopicPurge.Cause;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicId;
@@ -46,7 +46,7 @@ final class TopicPurgePlanTest {
     })
     void cleanupActionDependsOnTopicStateAndAgeOfRequest(
             Cause cause, String topic, long ageMs, TopicPurgePlan expected) {
-        TopicPurgeEntry entry = new TopicPurgeEntry(ID, NAME, 3, cause, SINCE);
+        PendingTopicPurge entry = new PendingTopicPurge(ID, NAME, 3, cause, SINCE);
 
         assertThat(TopicPurgePlan.of(entry, topic(topic), SINCE.plusMillis(ageMs)))
                 .isEqualTo(expected);

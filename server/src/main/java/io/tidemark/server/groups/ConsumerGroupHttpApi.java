@@ -7,7 +7,7 @@ import io.tidemark.functions.http.Json;
 import io.tidemark.functions.json.ApiResource;
 import io.tidemark.functions.route.PercentEncoding;
 import io.tidemark.record.Bytes;
-import io.tidemark.server.groups.GroupReader.Lag;
+import io.tidemark.server.groups.ConsumerGroupStateReader.Lag;
 import io.tidemark.server.lambda.HttpReply;
 import io.tidemark.server.lambda.HttpRequest;
 import java.util.ArrayList;
@@ -36,13 +36,13 @@ public final class ConsumerGroupHttpApi {
 
     private final ApiResource cluster;
     private final Admin admin;
-    private final GroupReader groups;
+    private final ConsumerGroupStateReader groups;
 
     /** @param admin an admin client that is connected to this server */
     public ConsumerGroupHttpApi(String clusterId, Admin admin) {
         this.cluster = ApiResource.cluster(clusterId);
         this.admin = admin;
-        this.groups = new GroupReader(admin);
+        this.groups = new ConsumerGroupStateReader(admin);
     }
 
     /** Returns the answer; empty if the request does not concern consumer groups. */

@@ -2,7 +2,7 @@ package io.tidemark.server.groups;
 
 import io.prometheus.metrics.core.metrics.Gauge;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
-import io.tidemark.server.groups.GroupReader.Lag;
+import io.tidemark.server.groups.ConsumerGroupStateReader.Lag;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,7 +27,7 @@ public final class LagMonitor implements Runnable {
 
     private static final Logger LOG = LoggerFactory.getLogger(LagMonitor.class);
 
-    private final GroupReader groups;
+    private final ConsumerGroupStateReader groups;
     private final Clock clock;
     private final Gauge metric;
     private Map<Position, Progress> progress = Map.of();
@@ -41,7 +41,7 @@ public final class LagMonitor implements Runnable {
 
     /** @param registry registry to which the lag of all groups is added */
     public LagMonitor(Admin admin, Clock clock, PrometheusRegistry registry) {
-        this.groups = new GroupReader(admin);
+        this.groups = new ConsumerGroupStateReader(admin);
         this.clock = clock;
         this.metric = Gauge.builder()
                 .name("tidemark_consumer_group_lag")

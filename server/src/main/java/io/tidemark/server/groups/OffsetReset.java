@@ -57,7 +57,7 @@ record OffsetReset(String topic, Optional<Integer> partition, Optional<Long> tim
         if (offset.isPresent()) {
             partitions.forEach(each -> offsets.put(each, offset.get()));
         } else {
-            GroupReader reader = new GroupReader(admin);
+            ConsumerGroupStateReader reader = new ConsumerGroupStateReader(admin);
             offsets.putAll(reader.offsets(partitions, OffsetSpec.forTimestamp(timestampMs.orElseThrow())));
             // If all records are older than the requested time, the group continues with the next new record.
             Map<TopicPartition, Long> ends = reader.offsets(partitions, OffsetSpec.latest());

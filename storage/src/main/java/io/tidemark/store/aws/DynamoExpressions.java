@@ -2,9 +2,9 @@ package io.tidemark.store.aws;
 
 import static java.util.stream.Collectors.joining;
 
+import io.tidemark.store.AttributePath;
 import io.tidemark.store.ItemCondition;
 import io.tidemark.store.ItemUpdateAction;
-import io.tidemark.store.ItemValuePath;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -113,7 +113,7 @@ final class DynamoExpressions {
         return path(from.source()) + " + " + number(from.added());
     }
 
-    private String path(ItemValuePath path) {
+    private String path(AttributePath path) {
         return name(path.attribute())
                 + path.entry().map(entry -> "." + name(entry)).orElse("");
     }

@@ -1,12 +1,12 @@
 package io.tidemark.store.embedded;
 
+import io.tidemark.store.AttributePath;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;
 import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ItemUpdateAction;
 import io.tidemark.store.ItemValue;
-import io.tidemark.store.ItemValuePath;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -69,7 +69,7 @@ final class ItemUpdateEvaluator {
     }
 
     private static void apply(ItemUpdateAction action, Item before, Map<String, ItemValue> after) {
-        ItemValuePath path = action.path();
+        AttributePath path = action.path();
         if (action instanceof ItemUpdateAction.Add add) {
             write(after, path, sum(before, path, add.value()));
         } else if (action instanceof ItemUpdateAction.Append append) {
@@ -89,7 +89,7 @@ final class ItemUpdateEvaluator {
         }
     }
 
-    private static ItemValue sum(Item before, ItemValuePath path, long added) {
+    private static ItemValue sum(Item before, AttributePath path, long added) {
         if (!(valueAt(before, path) instanceof ItemValue.Number number)) {
             throw new IllegalArgumentException("the value at " + path + " is not a number");
         }
@@ -100,21 +100,21 @@ final class ItemUpdateEvaluator {
         }
     }
 
-    private static List<ItemValue> listAt(Item before, ItemValuePath path) {
+    private static List<ItemValue> listAt(Item before, AttributePath path) {
         return findList(before, path).orElseThrow(() -> new IllegalArgumentException("there is no list at " + path));
     }
 
-    private static ItemValue valueAt(Item item, ItemValuePath path) {
+    private static ItemValue valueAt(Item item, AttributePath path) {
         return find(item, path).orElseThrow(() -> new IllegalArgumentException("there is no value at " + path));
     }
 
-    private static Optional<List<ItemValue>> findList(Item item, ItemValuePath path) {
+    private static Optional<List<ItemValue>> findList(Item item, AttributePath path) {
         return find(item, path)
                 .filter(ItemValue.Sequence.class::isInstance)
                 .map(value -> ((ItemValue.Sequence) value).values());
     }
 
-    private static Optional<ItemValue> find(Item item, ItemValuePath path) {
+    private static Optional<ItemValue> find(Item item, AttributePath path) {
         Optional<ItemValue> attribute = item.attribute(path.attribute());
         if (path.entry().isEmpty()) {
             return attribute;
@@ -126,7 +126,7 @@ final class ItemUpdateEvaluator {
                         .get(path.entry().orElseThrow()));
     }
 
-    private static void write(Map<String, ItemValue> after, ItemValuePath path, ItemValue value) {
+    private static void write(Map<String, ItemValue> after, AttributePath path, ItemValue value) {
         if (path.entry().isEmpty()) {
             after.put(path.attribute(), value);
             return;
@@ -136,7 +136,7 @@ final class ItemUpdateEvaluator {
         after.put(path.attribute(), new ItemValue.Dictionary(entries));
     }
 
-    private static void remove(Map<String, ItemValue> after, ItemValuePath path) {
+    private static void remove(Map<String, ItemValue> after, AttributePath path) {
         if (path.entry().isEmpty()) {
             after.remove(path.attribute());
             return;
@@ -150,7 +150,7 @@ final class ItemUpdateEvaluator {
      * Returns the dictionary that contains the entry at this path. It already has the changes of earlier actions of the
      * same update.
      */
-    private static Map<String, ItemValue> dictionaryIn(Map<String, ItemValue> after, ItemValuePath path) {
+    private static Map<String, ItemValue> dictionaryIn(Map<String, ItemValue> after, AttributePath path) {
         if (after.get(path.attribute()) instanceof ItemValue.Dictionary dictionary) {
             return dictionary.entries();
         }

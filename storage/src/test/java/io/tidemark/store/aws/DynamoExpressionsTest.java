@@ -3,10 +3,10 @@ package io.tidemark.store.aws;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.record.Bytes;
+import io.tidemark.store.AttributePath;
 import io.tidemark.store.ItemCondition;
 import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ItemValue;
-import io.tidemark.store.ItemValuePath;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -15,9 +15,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
 class DynamoExpressionsTest {
-    private static final ItemValuePath HIGH = ItemValuePath.of("high");
-    private static final ItemValuePath TAIL = ItemValuePath.of("tail");
-    private static final ItemValuePath PRODUCER = ItemValuePath.of("px", "7");
+    private static final AttributePath HIGH = AttributePath.of("high");
+    private static final AttributePath TAIL = AttributePath.of("tail");
+    private static final AttributePath PRODUCER = AttributePath.of("px", "7");
 
     private final DynamoExpressions expressions = new DynamoExpressions();
 
@@ -58,14 +58,14 @@ class DynamoExpressionsTest {
     @Test
     void sameNameOrValueGetsTheSameDynamoDbPlaceholder() {
         ItemUpdate update = ItemUpdate.builder()
-                .when(ItemCondition.equal(ItemValuePath.of("v"), ItemValue.of(1)))
+                .when(ItemCondition.equal(AttributePath.of("v"), ItemValue.of(1)))
                 .when(ItemCondition.listShorterThan(TAIL, 96))
-                .when(ItemCondition.absent(ItemValuePath.of("closed", "a")))
+                .when(ItemCondition.absent(AttributePath.of("closed", "a")))
                 .add(HIGH, 1)
                 .append(TAIL, List.of(Bytes.utf8("r")))
-                .removeFirst(ItemValuePath.of("old"), 2)
-                .setFrom(ItemValuePath.of("po", "a"), HIGH, 1)
-                .remove(ItemValuePath.of("px", "a"))
+                .removeFirst(AttributePath.of("old"), 2)
+                .setFrom(AttributePath.of("po", "a"), HIGH, 1)
+                .remove(AttributePath.of("px", "a"))
                 .build();
         assertThat(expressions.actions(update.actions()))
                 .isEqualTo(

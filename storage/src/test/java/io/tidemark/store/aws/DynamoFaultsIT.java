@@ -6,6 +6,7 @@ import static io.tidemark.store.aws.LossyAwsConnection.assertUnavailable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.store.AttributePath;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;
@@ -13,7 +14,6 @@ import io.tidemark.store.ItemRangeQuery;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ItemValue;
-import io.tidemark.store.ItemValuePath;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoreUnavailableException.Effect;
 import io.tidemark.store.StoreUnavailableException.Kind;
@@ -31,8 +31,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @NeedsAws
 class DynamoFaultsIT {
     private static final ItemUpdate ADD_ONE = ItemUpdate.builder()
-            .when(equal(ItemValuePath.of("v"), ItemValue.of(1)))
-            .add(ItemValuePath.of("n"), 1)
+            .when(equal(AttributePath.of("v"), ItemValue.of(1)))
+            .add(AttributePath.of("n"), 1)
             .build();
 
     private static final LossyAwsConnection WIRE = new LossyAwsConnection(AwsTestEndpoint.newStores());
@@ -87,12 +87,12 @@ class DynamoFaultsIT {
     void failedConditionalWriteIsNotRetried(AwsConnectionFault fault) {
         ItemKey key = new ItemKey("lost", "once/" + fault);
         PROXY.injectOnce("PutItem", fault);
-        assertThatThrownBy(() -> items.put(key, counted(5), List.of(absent(ItemValuePath.of("v")))))
+        assertThatThrownBy(() -> items.put(key, counted(5), List.of(absent(AttributePath.of("v")))))
                 .isInstanceOf(StoreUnavailableException.class);
         assertThat(PROXY.sent("PutItem")).isEqualTo(1);
         items.put(key, counted(5), List.of());
         PROXY.injectOnce("DeleteItem", fault);
-        assertThatThrownBy(() -> items.delete(key, List.of(equal(ItemValuePath.of("v"), ItemValue.of(1)))))
+        assertThatThrownBy(() -> items.delete(key, List.of(equal(AttributePath.of("v"), ItemValue.of(1)))))
                 .isInstanceOf(StoreUnavailableException.class);
         assertThat(PROXY.sent("DeleteItem")).isEqualTo(1);
         assertThat(items.get(key).isEmpty()).isEqualTo(fault.reachesStore());
@@ -125,7 +125,7 @@ class DynamoFaultsIT {
         ItemKey key = given("cut");
         PROXY.injectOnce("PutItem", AwsConnectionFault.CUT_REPLY);
         assertUnavailable(
-                () -> items.put(key, counted(6), List.of(absent(ItemValuePath.of("v")))), Effect.NONE, Kind.OUTAGE);
+                () -> items.put(key, counted(6), List.of(absent(AttributePath.of("v")))), Effect.NONE, Kind.OUTAGE);
     }
 
     @Test

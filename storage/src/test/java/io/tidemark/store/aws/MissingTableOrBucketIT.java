@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.record.Bytes;
+import io.tidemark.store.AttributePath;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemRangeQuery;
 import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ItemValue;
-import io.tidemark.store.ItemValuePath;
 import io.tidemark.store.ObjectWriter;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoreUnavailableException.Effect;
@@ -46,7 +46,7 @@ class MissingTableOrBucketIT {
                         .update(
                                 KEY,
                                 ItemUpdate.builder()
-                                        .set(ItemValuePath.of("a"), ItemValue.of(1))
+                                        .set(AttributePath.of("a"), ItemValue.of(1))
                                         .build()));
     }
 

@@ -129,7 +129,7 @@ class S3FaultsIT {
         assertThat(objects.get(key, 0, 9)).isEmpty();
     }
 
-    /** Returns the faults to inject into large uploads. Only CI tests all faults, because each takes a second. */
+    /** Returns the faults to inject into large uploads. Each takes a second, so only CI tests all quick faults. */
     static Stream<AwsConnectionFault> faultsOfLargeUploads() {
         return SeededTestRunner.THOROUGH
                 ? quickFaults()

@@ -3,12 +3,12 @@ package io.tidemark.store.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.record.Bytes;
+import io.tidemark.store.AttributePath;
 import io.tidemark.store.ConcurrentRunner;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ItemValue;
-import io.tidemark.store.ItemValuePath;
 import io.tidemark.store.embedded.RecordedFileChanges.Event;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,7 +38,7 @@ class ItemStoreSyncCountTest {
             for (int round = 0; round < rounds; round++) {
                 store.update(
                         HEAD,
-                        ItemUpdate.builder().add(ItemValuePath.of("high"), 1).build());
+                        ItemUpdate.builder().add(AttributePath.of("high"), 1).build());
             }
             return thread;
         });

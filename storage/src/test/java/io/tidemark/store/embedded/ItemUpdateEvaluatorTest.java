@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.record.Bytes;
+import io.tidemark.store.AttributePath;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;
 import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ItemValue;
-import io.tidemark.store.ItemValuePath;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,13 +33,13 @@ class ItemUpdateEvaluatorTest {
     @Test
     void conditionalAppendSentTwiceIsAppliedOnce() {
         ItemUpdate append = ItemUpdate.builder()
-                .when(ItemCondition.equal(ItemValuePath.of("high"), ItemValue.of(100)))
-                .when(ItemCondition.listShorterThan(ItemValuePath.of("tail"), 2))
-                .when(ItemCondition.absent(ItemValuePath.of("px", "7")))
-                .add(ItemValuePath.of("high"), 3)
-                .append(ItemValuePath.of("tail"), List.of(Bytes.utf8("r2")))
-                .set(ItemValuePath.of("px", "7"), ItemValue.of(Bytes.utf8("state")))
-                .setFrom(ItemValuePath.of("po", "7"), ItemValuePath.of("high"), 0)
+                .when(ItemCondition.equal(AttributePath.of("high"), ItemValue.of(100)))
+                .when(ItemCondition.listShorterThan(AttributePath.of("tail"), 2))
+                .when(ItemCondition.absent(AttributePath.of("px", "7")))
+                .add(AttributePath.of("high"), 3)
+                .append(AttributePath.of("tail"), List.of(Bytes.utf8("r2")))
+                .set(AttributePath.of("px", "7"), ItemValue.of(Bytes.utf8("state")))
+                .setFrom(AttributePath.of("po", "7"), AttributePath.of("high"), 0)
                 .build();
         Item after = new Item(Map.of(
                 "high", ItemValue.of(103),
@@ -59,9 +59,9 @@ class ItemUpdateEvaluatorTest {
         Item before =
                 new Item(Map.of("m", new ItemValue.Dictionary(Map.of("a", ItemValue.of(1), "b", ItemValue.of(2)))));
         ItemUpdate update = ItemUpdate.builder()
-                .setFrom(ItemValuePath.of("m", "a"), ItemValuePath.of("m", "b"), 0)
-                .setFrom(ItemValuePath.of("m", "c"), ItemValuePath.of("m", "a"), 0)
-                .remove(ItemValuePath.of("m", "b"))
+                .setFrom(AttributePath.of("m", "a"), AttributePath.of("m", "b"), 0)
+                .setFrom(AttributePath.of("m", "c"), AttributePath.of("m", "a"), 0)
+                .remove(AttributePath.of("m", "b"))
                 .build();
         Item after =
                 new Item(Map.of("m", new ItemValue.Dictionary(Map.of("a", ItemValue.of(2), "c", ItemValue.of(1)))));
@@ -75,8 +75,8 @@ class ItemUpdateEvaluatorTest {
         ConditionalWriteResult<Item> outcome = ItemUpdateEvaluator.update(
                 Optional.of(before),
                 ItemUpdate.builder()
-                        .add(ItemValuePath.of("high"), 1)
-                        .remove(ItemValuePath.of("px"))
+                        .add(AttributePath.of("high"), 1)
+                        .remove(AttributePath.of("px"))
                         .build());
         assertThat(outcome).isInstanceOf(ConditionalWriteResult.Applied.class);
         assertThat(before).isEqualTo(HEAD);
@@ -87,7 +87,7 @@ class ItemUpdateEvaluatorTest {
         Item highest = new Item(Map.of("n", ItemValue.of(Long.MAX_VALUE)));
         assertThatThrownBy(() -> ItemUpdateEvaluator.update(
                         Optional.of(highest),
-                        ItemUpdate.builder().add(ItemValuePath.of("n"), 1).build()))
+                        ItemUpdate.builder().add(AttributePath.of("n"), 1).build()))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("n");
     }
@@ -97,7 +97,7 @@ class ItemUpdateEvaluatorTest {
         assertThatThrownBy(() -> ItemUpdateEvaluator.update(
                         Optional.of(HEAD),
                         ItemUpdate.builder()
-                                .set(ItemValuePath.of("high", "x"), ItemValue.of(1))
+                                .set(AttributePath.of("high", "x"), ItemValue.of(1))
                                 .build()))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("high.x");
@@ -105,7 +105,7 @@ class ItemUpdateEvaluatorTest {
 
     @Test
     void putWithFalseConditionReturnsCurrentItem() {
-        List<ItemCondition> isNew = List.of(ItemCondition.absent(ItemValuePath.of("high")));
+        List<ItemCondition> isNew = List.of(ItemCondition.absent(AttributePath.of("high")));
         assertThat(ItemUpdateEvaluator.put(Optional.empty(), HEAD, isNew))
                 .isEqualTo(new ConditionalWriteResult.Applied<>(HEAD));
         assertThat(ItemUpdateEvaluator.put(Optional.of(HEAD), Item.EMPTY, isNew))

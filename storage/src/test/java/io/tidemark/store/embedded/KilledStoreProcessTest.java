@@ -3,11 +3,11 @@ package io.tidemark.store.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.record.Bytes;
+import io.tidemark.store.AttributePath;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ItemValue;
-import io.tidemark.store.ItemValuePath;
 import java.io.BufferedReader;
 import java.util.ArrayList;
 import java.util.List;
@@ -139,18 +139,18 @@ class KilledStoreProcessTest {
                 // Does nothing if the object already exists. The previous process may have stored it just before it was
                 // killed.
                 store.objects().putIfAbsent(object, content(object));
-                ItemUpdate.Builder update = ItemUpdate.builder().add(ItemValuePath.of("count"), 1);
+                ItemUpdate.Builder update = ItemUpdate.builder().add(AttributePath.of("count"), 1);
                 store.items()
                         .update(
                                 key(thread),
-                                update.append(ItemValuePath.of("names"), List.of(Bytes.utf8(object)))
+                                update.append(AttributePath.of("names"), List.of(Bytes.utf8(object)))
                                         .build());
                 if (count > KEPT_NAMES) {
                     store.items()
                             .update(
                                     key(thread),
                                     ItemUpdate.builder()
-                                            .removeFirst(ItemValuePath.of("names"), 1)
+                                            .removeFirst(AttributePath.of("names"), 1)
                                             .build());
                 }
                 System.out.println(thread + " " + count + " ok");

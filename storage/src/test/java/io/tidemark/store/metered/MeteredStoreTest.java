@@ -3,6 +3,7 @@ package io.tidemark.store.metered;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.record.Bytes;
+import io.tidemark.store.AttributePath;
 import io.tidemark.store.ConcurrentRunner;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;
@@ -10,7 +11,6 @@ import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemRangeQuery;
 import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ItemValue;
-import io.tidemark.store.ItemValuePath;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.ObjectWriter;
 import io.tidemark.store.embedded.EmbeddedStore;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 class MeteredStoreTest {
     private static final ItemKey KEY = new ItemKey("p", "s");
     private static final int OVERHEAD_BYTES = 4 + 2 + 1;
-    private static final ItemCondition NEVER = ItemCondition.equal(ItemValuePath.of("none"), ItemValue.of(1));
+    private static final ItemCondition NEVER = ItemCondition.equal(AttributePath.of("none"), ItemValue.of(1));
 
     private final EmbeddedStore inner = EmbeddedStore.inMemory();
     private final StoreMeter meter = new StoreMeter();
@@ -80,10 +80,10 @@ class MeteredStoreTest {
     void updateThatShrinksAnItemCostsWriteUnitsForTheOldSize() {
         inner.items().put(KEY, sized(3000), List.of());
         items.get(KEY);
-        items.update(KEY, ItemUpdate.builder().remove(ItemValuePath.of("b")).build());
+        items.update(KEY, ItemUpdate.builder().remove(AttributePath.of("b")).build());
         items.update(
                 KEY,
-                ItemUpdate.builder().set(ItemValuePath.of("b"), ItemValue.of(1)).build());
+                ItemUpdate.builder().set(AttributePath.of("b"), ItemValue.of(1)).build());
         assertThat(meter.reading().itemWrites()).isEqualTo(new ItemWrites(0, 2, 0, 0, 3 + 1));
     }
 
@@ -92,7 +92,7 @@ class MeteredStoreTest {
         inner.items().put(KEY, sized(2500), List.of());
         items.update(
                 KEY,
-                ItemUpdate.builder().when(NEVER).remove(ItemValuePath.of("b")).build());
+                ItemUpdate.builder().when(NEVER).remove(AttributePath.of("b")).build());
         items.put(KEY, Item.EMPTY, List.of(NEVER));
         items.delete(new ItemKey("p", "none"), List.of(NEVER));
         assertThat(meter.reading().itemWrites()).isEqualTo(new ItemWrites(1, 1, 1, 3, 3 + 3 + 1));

@@ -206,7 +206,7 @@ final class CoordinatorLeaderElection {
         long pauseMs = FIRST_RETRY.toMillis() << Math.min(before, MAX_RETRY_DOUBLINGS);
         LOG.warn("groups could not be loaded, partition={} retryMs={}", partition.number(), pauseMs, reason);
         try {
-            // Until the retry, the partition stays in the set "elected", so that nothing else loads it.
+            // Keep the partition in "elected" until the retry. Otherwise the next election would also load its groups.
             ScheduledFuture<?> unused = timer.schedule(() -> retry(partition.number()), pauseMs, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
             LOG.debug("the server stops", e);

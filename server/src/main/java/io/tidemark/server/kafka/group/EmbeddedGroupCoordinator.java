@@ -200,7 +200,9 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
         created.map(this::lead);
     }
 
-    /** Returns the server that coordinates a group; empty if it is dead and no other server has taken over yet. */
+    /**
+     * Returns the server that coordinates a group; empty if that server is down and no other one has taken over yet.
+     */
     public Optional<Broker> coordinatorOf(String groupId) {
         return leaderElection.leader(partition(groupId).partition());
     }

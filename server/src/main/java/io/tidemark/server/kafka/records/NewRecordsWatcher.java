@@ -70,9 +70,9 @@ final class NewRecordsWatcher {
     }
 
     /**
-     * A partition whose offsets must be read.
+     * A partition that must be checked for new records.
      *
-     * @param changeCount the number of changes before the read; if it grows during the read, the result is ignored
+     * @param changeCount how often the partition has changed so far. A change during the check makes its result stale.
      */
     private record DuePartition(TopicPartition partition, long changeCount) {}
 

@@ -75,7 +75,7 @@ final class NewRecordsWatcherTest {
     }
 
     @Test
-    void appendOfTheSameProcessWakesAllFetchesThatWaitForThePartition() {
+    void localAppendWakesAllFetchesThatWaitForThePartition() {
         TopicPartition other = new TopicPartition(new TopicName("orders"), 1);
         ends.put(ORDERS, 5L);
         ends.put(other, 5L);

@@ -22,7 +22,7 @@ import java.util.Optional;
  * <p>First raises the fencing counter {@code turn} in the head. This makes a delayed append fail, because its condition
  * requires the old counter value. Then searches the log for the batch of the append.
  */
-final class AppendOutcomeFinder {
+final class UncertainAppendResolver {
     /** Maximum number of tries to raise the fencing counter {@code turn} in the head. */
     static final int MAX_TRIES = 4;
 
@@ -39,7 +39,7 @@ final class AppendOutcomeFinder {
     private final PartitionHeadStore heads;
     private final RuntimeEnvironment environment;
 
-    AppendOutcomeFinder(PartitionHeadStore heads, RuntimeEnvironment environment) {
+    UncertainAppendResolver(PartitionHeadStore heads, RuntimeEnvironment environment) {
         this.heads = heads;
         this.environment = environment;
     }

@@ -1,11 +1,11 @@
 package io.tidemark.layout;
 
+import io.tidemark.store.AttributePath;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemRangeQuery;
 import io.tidemark.store.ItemValue;
-import io.tidemark.store.ItemValuePath;
 import io.tidemark.topic.TopicId;
 import io.tidemark.topic.TopicName;
 import java.time.Instant;
@@ -27,14 +27,14 @@ import java.util.Locale;
  * @param name the name of the topic. Maintenance needs the name to read the topic item.
  * @param since when the entry was written, with millisecond precision
  */
-public record TopicPurgeEntry(TopicId topic, TopicName name, int partitionCount, Cause cause, Instant since) {
+public record PendingTopicPurge(TopicId topic, TopicName name, int partitionCount, Cause cause, Instant since) {
     private static final String PARTITION_KEY = "N";
     private static final String SORT_PREFIX = "purge#";
     private static final String HIGHEST_SUFFIX = "~";
     private static final String NAME = "name";
     private static final String PARTITIONS = "partitions";
-    private static final ItemValuePath CAUSE = ItemValuePath.of("cause");
-    private static final ItemValuePath SINCE = ItemValuePath.of("since");
+    private static final AttributePath CAUSE = AttributePath.of("cause");
+    private static final AttributePath SINCE = AttributePath.of("since");
 
     /** Why the topic may have orphaned items. The item contains the name of the constant in lower case. */
     public enum Cause {
@@ -60,8 +60,8 @@ public record TopicPurgeEntry(TopicId topic, TopicName name, int partitionCount,
      * Returns the entry to store after all items of the topic were deleted. Its cause {@link Cause#PURGED} makes
      * maintenance repeat the cleanup later.
      */
-    public TopicPurgeEntry purgedAt(Instant time) {
-        return new TopicPurgeEntry(topic, name, partitionCount, Cause.PURGED, time);
+    public PendingTopicPurge purgedAt(Instant time) {
+        return new PendingTopicPurge(topic, name, partitionCount, Cause.PURGED, time);
     }
 
     public static ItemKey key(TopicId topic) {
@@ -93,14 +93,14 @@ public record TopicPurgeEntry(TopicId topic, TopicName name, int partitionCount,
                 .build();
     }
 
-    public static TopicPurgeEntry decode(ItemKey key, Item item) {
+    public static PendingTopicPurge decode(ItemKey key, Item item) {
         AttributeReader attributes = ItemFormatVersion.read("purge entry " + key.sortKey(), item);
         String stored = attributes.text(CAUSE.attribute());
         Cause cause = Arrays.stream(Cause.values())
                 .filter(candidate -> candidate.stored().equals(stored))
                 .findFirst()
                 .orElseThrow(() -> attributes.damaged(CAUSE.attribute(), "a known cause"));
-        return new TopicPurgeEntry(
+        return new PendingTopicPurge(
                 TopicId.parse(key.sortKey().substring(SORT_PREFIX.length())),
                 new TopicName(attributes.text(NAME)),
                 Math.toIntExact(attributes.number(PARTITIONS)),

@@ -20,10 +20,10 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
 /** Reads consumer groups and their lag. Thread-safe. */
-final class GroupReader {
+final class ConsumerGroupStateReader {
     private final Admin admin;
 
-    GroupReader(Admin admin) {
+    ConsumerGroupStateReader(Admin admin) {
         this.admin = admin;
     }
 

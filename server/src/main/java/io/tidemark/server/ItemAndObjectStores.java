@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The item store and the object store that a command has opened. They must be closed when the command ends. */
-record OpenedStores(ObjectStore objects, ItemStore items, Runnable closing) implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(OpenedStores.class);
+record ItemAndObjectStores(ObjectStore objects, ItemStore items, Runnable closing) implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ItemAndObjectStores.class);
 
     private static final ItemKey ANY_ITEM = new ItemKey("T", "-");
     private static final String ANY_OBJECT = "data/-";
@@ -27,7 +27,7 @@ record OpenedStores(ObjectStore objects, ItemStore items, Runnable closing) impl
      *
      * @throws StartupException if the data directory, or the table and the bucket, cannot be used
      */
-    static OpenedStores open(DataLocation location, RuntimeEnvironment environment) throws StartupException {
+    static ItemAndObjectStores open(DataLocation location, RuntimeEnvironment environment) throws StartupException {
         if (location instanceof DataLocation.Endpoint endpoint) {
             return onAws(endpoint.settings(), environment);
         }
@@ -38,20 +38,21 @@ record OpenedStores(ObjectStore objects, ItemStore items, Runnable closing) impl
             EmbeddedStore store = location instanceof DataLocation.Directory directory
                     ? EmbeddedStore.open(directory.path())
                     : EmbeddedStore.inMemory();
-            return new OpenedStores(store.objects(), store.items(), store::close);
+            return new ItemAndObjectStores(store.objects(), store.items(), store::close);
         } catch (DataDirectoryException e) {
             throw new StartupException(Optional.ofNullable(e.getMessage()).orElse("no data directory"), e);
         }
     }
 
-    private static OpenedStores onAws(AwsSettings settings, RuntimeEnvironment environment) throws StartupException {
+    private static ItemAndObjectStores onAws(AwsSettings settings, RuntimeEnvironment environment)
+            throws StartupException {
         AwsStores stores = AwsStores.open(settings, environment.random());
         try {
             // Reads from both stores once, to find a wrong name or a missing permission. Otherwise, the user would see
             // the error only at the first request.
             stores.items().get(ANY_ITEM);
             stores.objects().get(ANY_OBJECT, 0, 1);
-            return new OpenedStores(stores.objects(), stores.items(), stores::close);
+            return new ItemAndObjectStores(stores.objects(), stores.items(), stores::close);
         } catch (StoreUnavailableException e) {
             stores.close();
             if (hasNoCredentials(e)) {

@@ -12,7 +12,7 @@ import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.TailSealer;
-import io.tidemark.produce.AppendOutcomeFinder.Result;
+import io.tidemark.produce.UncertainAppendResolver.Result;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.InterceptedItemStore;
 import io.tidemark.simulation.StoreCall;
@@ -28,7 +28,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /** Tests the search for a batch whose append got no reply from the store. */
-final class AppendOutcomeFinderTest {
+final class UncertainAppendResolverTest {
     private final TopicEnvironment env = TopicEnvironment.inMemory(1);
     private final PartitionId partition = env.topic().partition(0);
     private final BatchReference.InObject own = reference(1);
@@ -133,7 +133,7 @@ final class AppendOutcomeFinderTest {
 
     private Result find(StoreInterceptor interceptor, long from) {
         PartitionHeadStore heads = new PartitionHeadStore(new InterceptedItemStore(env.items(), interceptor));
-        return new AppendOutcomeFinder(heads, env.environment()).find(partition, own, from);
+        return new UncertainAppendResolver(heads, env.environment()).find(partition, own, from);
     }
 
     /** Appends a batch with one record. The append is rejected if the head's fencing counter is above {@code turn}. */
