@@ -8,10 +8,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.functions.http.ApiReply;
 import io.tidemark.functions.http.ApiRequest;
 import io.tidemark.functions.http.HttpError;
+import io.tidemark.functions.http.HttpErrorConverter;
 import io.tidemark.functions.http.HttpErrorException;
 import io.tidemark.functions.http.HttpEventDispatcher;
 import io.tidemark.functions.http.HttpLimits;
-import io.tidemark.functions.http.KafkaToHttpError;
 import io.tidemark.functions.http.QueryParameters;
 import io.tidemark.functions.invocation.InvocationMetric;
 import io.tidemark.functions.json.FetchedRecordsJson;
@@ -69,7 +69,7 @@ public final class FetchHandler implements RequestHandler<APIGatewayV2HTTPEvent,
             return outOfRange(outOfRange);
         }
         if (answer instanceof FetchResult.FailedFetch refused) {
-            throw new HttpErrorException(KafkaToHttpError.problem(refused.details()));
+            throw new HttpErrorException(HttpErrorConverter.problem(refused.details()));
         }
         FetchedBatches fetched = (FetchedBatches) answer;
         long records =
@@ -140,7 +140,7 @@ public final class FetchHandler implements RequestHandler<APIGatewayV2HTTPEvent,
     }
 
     private static ApiReply outOfRange(FetchResult.OutOfRange answer) {
-        HttpError problem = KafkaToHttpError.problem(answer.details());
+        HttpError problem = HttpErrorConverter.problem(answer.details());
         ObjectNode json = problem.toJson()
                 .put("log_start_offset", answer.logStartOffset())
                 .put("high_watermark", answer.highWatermark());

@@ -3,8 +3,8 @@ package io.tidemark.functions;
 import io.tidemark.Tidemark;
 import io.tidemark.functions.delivery.DeliveryAccess;
 import io.tidemark.functions.http.ApiRequest;
+import io.tidemark.functions.http.HttpErrorConverter;
 import io.tidemark.functions.http.HttpEventDispatcher;
-import io.tidemark.functions.http.KafkaToHttpError;
 import io.tidemark.functions.http.RouteHandler;
 import io.tidemark.functions.invocation.InvocationObserver;
 import io.tidemark.functions.invocation.InvocationRunner;
@@ -86,7 +86,7 @@ public record HandlerDependencies(
      */
     FoundOffset lookUp(TopicPartition partition, long target, IsolationLevel isolation, boolean includeTimestamps) {
         ListOffsetsRequest.Entry entry = new ListOffsetsRequest.Entry(partition, target, Optional.empty());
-        return KafkaToHttpError.valueOf(
+        return HttpErrorConverter.valueOf(
                 tidemark.listOffsets(new ListOffsetsRequest(isolation, includeTimestamps, List.of(entry)))
                         .get(0));
     }
@@ -97,6 +97,6 @@ public record HandlerDependencies(
      * @throws io.tidemark.functions.http.HttpErrorException if the topic does not exist
      */
     Topic topic(ApiRequest request) {
-        return KafkaToHttpError.valueOf(tidemark.topics().describe(request.topic()));
+        return HttpErrorConverter.valueOf(tidemark.topics().describe(request.topic()));
     }
 }

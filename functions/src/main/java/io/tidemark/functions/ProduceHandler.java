@@ -7,10 +7,10 @@ import com.amazonaws.services.lambda.runtime.events.APIGatewayV2HTTPResponse;
 import io.tidemark.functions.http.ApiReply;
 import io.tidemark.functions.http.ApiRequest;
 import io.tidemark.functions.http.HttpError;
+import io.tidemark.functions.http.HttpErrorConverter;
 import io.tidemark.functions.http.HttpErrorException;
 import io.tidemark.functions.http.HttpEventDispatcher;
 import io.tidemark.functions.http.Json;
-import io.tidemark.functions.http.KafkaToHttpError;
 import io.tidemark.functions.invocation.FunctionInvocation;
 import io.tidemark.functions.invocation.InvocationMetric;
 import io.tidemark.functions.json.ProduceReplyJson;
@@ -107,7 +107,7 @@ public final class ProduceHandler implements RequestHandler<APIGatewayV2HTTPEven
         boolean nothingStored = errors.size() == answers.size() && !errors.contains(BatchAppendResult.OUTCOME_UNKNOWN);
         return errors.stream()
                 .filter(error -> nothingStored || isIdempotent)
-                .map(KafkaToHttpError::problem)
+                .map(HttpErrorConverter::problem)
                 .filter(error -> error.status() == UNAVAILABLE)
                 .findFirst();
     }
@@ -116,7 +116,7 @@ public final class ProduceHandler implements RequestHandler<APIGatewayV2HTTPEven
         TopicPartition partition = request.partition();
         ProducerRequestFields.requireNoIdempotencyKey(request);
         FunctionInvocation invocation = request.invocation();
-        BatchAppendResult produced = KafkaToHttpError.valueOfProduce(service.tidemark()
+        BatchAppendResult produced = HttpErrorConverter.valueOfProduce(service.tidemark()
                 .produce(new ProduceRequest(
                         ProducerRequestFields.transactionalId(request),
                         List.of(new PartitionBatch(partition, request.body())),

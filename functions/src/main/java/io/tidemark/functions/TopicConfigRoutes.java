@@ -4,8 +4,8 @@ import io.tidemark.functions.http.ApiReply;
 import io.tidemark.functions.http.ApiRequest;
 import io.tidemark.functions.http.ErrorTextShortener;
 import io.tidemark.functions.http.HttpError;
+import io.tidemark.functions.http.HttpErrorConverter;
 import io.tidemark.functions.http.HttpErrorException;
-import io.tidemark.functions.http.KafkaToHttpError;
 import io.tidemark.functions.http.RouteHandler;
 import io.tidemark.functions.json.TopicReplyJson;
 import io.tidemark.functions.json.TopicRequestJson;
@@ -63,7 +63,7 @@ final class TopicConfigRoutes {
     }
 
     private ApiReply change(ApiRequest request, List<TopicConfigChange> changes) {
-        KafkaToHttpError.valueOf(service.tidemark().topics().alterConfigs(request.topic(), changes));
+        HttpErrorConverter.valueOf(service.tidemark().topics().alterConfigs(request.topic(), changes));
         return ApiReply.noContent();
     }
 }

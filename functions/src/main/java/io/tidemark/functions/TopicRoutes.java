@@ -5,8 +5,8 @@ import io.tidemark.admin.TopicListPage;
 import io.tidemark.functions.http.ApiReply;
 import io.tidemark.functions.http.ApiRequest;
 import io.tidemark.functions.http.HttpError;
+import io.tidemark.functions.http.HttpErrorConverter;
 import io.tidemark.functions.http.HttpErrorException;
-import io.tidemark.functions.http.KafkaToHttpError;
 import io.tidemark.functions.http.RouteHandler;
 import io.tidemark.functions.json.TopicReplyJson;
 import io.tidemark.functions.json.TopicRequestJson;
@@ -77,9 +77,9 @@ final class TopicRoutes {
         TopicRequestJson.Creation creation = TopicRequestJson.readCreation(request.text());
         TopicAdmin topics = service.tidemark().topics();
         if (creation.validateOnly()) {
-            return ApiReply.json(200, resources.topic(KafkaToHttpError.valueOf(topics.validate(creation.topic()))));
+            return ApiReply.json(200, resources.topic(HttpErrorConverter.valueOf(topics.validate(creation.topic()))));
         }
-        return ApiReply.json(CREATED, resources.topic(KafkaToHttpError.valueOf(topics.create(creation.topic()))));
+        return ApiReply.json(CREATED, resources.topic(HttpErrorConverter.valueOf(topics.create(creation.topic()))));
     }
 
     private ApiReply getTopic(ApiRequest request) {
@@ -88,12 +88,12 @@ final class TopicRoutes {
 
     private ApiReply updateTopic(ApiRequest request) {
         int count = TopicRequestJson.readPartitionsCount(request.text());
-        Topic topic = KafkaToHttpError.valueOf(service.tidemark().topics().grow(request.topic(), count, false));
+        Topic topic = HttpErrorConverter.valueOf(service.tidemark().topics().grow(request.topic(), count, false));
         return ApiReply.json(200, resources.topic(topic));
     }
 
     private ApiReply deleteTopic(ApiRequest request) {
-        KafkaToHttpError.valueOf(service.tidemark().topics().delete(request.topic()));
+        HttpErrorConverter.valueOf(service.tidemark().topics().delete(request.topic()));
         return ApiReply.noContent();
     }
 
@@ -120,7 +120,7 @@ final class TopicRoutes {
 
     private List<PartitionStatus> status(List<TopicPartition> partitions) {
         return service.tidemark().status(partitions).stream()
-                .map(KafkaToHttpError::valueOf)
+                .map(HttpErrorConverter::valueOf)
                 .toList();
     }
 }

@@ -6,9 +6,9 @@ import com.amazonaws.services.lambda.runtime.events.APIGatewayV2HTTPEvent;
 import com.amazonaws.services.lambda.runtime.events.APIGatewayV2HTTPResponse;
 import io.tidemark.functions.http.ApiReply;
 import io.tidemark.functions.http.ApiRequest;
+import io.tidemark.functions.http.HttpErrorConverter;
 import io.tidemark.functions.http.HttpErrorException;
 import io.tidemark.functions.http.HttpEventDispatcher;
-import io.tidemark.functions.http.KafkaToHttpError;
 import io.tidemark.functions.json.TransactionJson;
 import io.tidemark.functions.route.HttpLambdaFunction;
 import io.tidemark.functions.route.RouteTable;
@@ -44,22 +44,22 @@ public final class TransactionsHandler implements RequestHandler<APIGatewayV2HTT
 
     private ApiReply initProducer(ApiRequest request) {
         var answer = service.tidemark().initProducer(TransactionJson.readInit(request.text()));
-        return ApiReply.json(200, TransactionJson.producer(KafkaToHttpError.valueOf(answer)));
+        return ApiReply.json(200, TransactionJson.producer(HttpErrorConverter.valueOf(answer)));
     }
 
     private ApiReply endTransaction(ApiRequest request) {
         var answer = service.tidemark().endTransaction(TransactionJson.readEnd(id(request), request.text()));
-        return ApiReply.json(200, TransactionJson.ended(KafkaToHttpError.valueOf(answer)));
+        return ApiReply.json(200, TransactionJson.ended(HttpErrorConverter.valueOf(answer)));
     }
 
     private ApiReply listTransactions(ApiRequest request) {
         var answer = service.tidemark().transactions(request.query().text("page_token"));
-        return ApiReply.json(200, TransactionJson.list(service.clusterId(), KafkaToHttpError.valueOf(answer)));
+        return ApiReply.json(200, TransactionJson.list(service.clusterId(), HttpErrorConverter.valueOf(answer)));
     }
 
     private ApiReply getTransaction(ApiRequest request) {
         var answer = service.tidemark().describeTransaction(id(request));
-        return ApiReply.json(200, TransactionJson.transaction(service.clusterId(), KafkaToHttpError.valueOf(answer)));
+        return ApiReply.json(200, TransactionJson.transaction(service.clusterId(), HttpErrorConverter.valueOf(answer)));
     }
 
     /**

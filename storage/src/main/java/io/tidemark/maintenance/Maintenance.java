@@ -105,7 +105,7 @@ public final class Maintenance {
 
     /** Creates the maintenance steps for partitions, in the order in which they run. */
     private List<MaintenanceStep> steps(MaintenanceTimeLimits time) {
-        ItemStore limited = new DeadlineItemStore(items, environment.clock(), time.writeDeadline());
+        ItemStore limited = new DeadlineEnforcingItemStore(items, environment.clock(), time.writeDeadline());
         int mapSizeBytes = LogCompaction.MAX_MAP_SIZE_BYTES / settings.parallel();
         return List.of(
                 new SealTailStep(new TailSealer(new PartitionHeadStore(limited), environment.executor())),

@@ -1,6 +1,6 @@
 package io.tidemark.maintenance;
 
-import io.tidemark.maintenance.DeadlineItemStore.RunTooOldException;
+import io.tidemark.maintenance.DeadlineEnforcingItemStore.RunTooOldException;
 import io.tidemark.maintenance.MaintenanceReport.Incident;
 import io.tidemark.producer.TransactionalId;
 import io.tidemark.sweep.OrphanSweepResult;

@@ -2,7 +2,7 @@ package io.tidemark.maintenance;
 
 import io.tidemark.layout.DuePartitionEntry;
 import io.tidemark.layout.PartitionHead;
-import io.tidemark.maintenance.DeadlineItemStore.RunTooOldException;
+import io.tidemark.maintenance.DeadlineEnforcingItemStore.RunTooOldException;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.TopicCache;
 import io.tidemark.store.ItemStore;

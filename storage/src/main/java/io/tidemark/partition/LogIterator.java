@@ -80,8 +80,8 @@ public final class LogIterator<T extends SegmentOrPage> implements Iterator<T> {
     }
 
     /**
-     * Sets how many bytes of batches the caller expects to read, and returns this iterator. A query then reads about
-     * as many pages as these batches need.
+     * Sets how many bytes of batches the caller expects to read, and returns this iterator. The iterator uses this
+     * size to estimate how many pages it should read with each query.
      */
     LogIterator<T> expecting(long sizeBytes) {
         expectedBytes = sizeBytes;

@@ -80,7 +80,7 @@ final class ParkIdleProducersStepTest {
 
     @ParameterizedTest
     @ValueSource(ints = {63, 64, 65, 66, 200})
-    void activeProducersAreMovedOutOfTheHeadUntilSixtyFourAreLeft(int count) {
+    void producersAboveLimitOf64AreMovedOutOfHeadEvenIfActive(int count) {
         for (int id = 0; id < count; id++) {
             setProducer(id, heads.now());
         }

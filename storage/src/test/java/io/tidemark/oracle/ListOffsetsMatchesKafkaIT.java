@@ -164,7 +164,7 @@ class ListOffsetsMatchesKafkaIT {
 
     @Tag("D17")
     @Test
-    void onlyAMaxTimestampLookupFindsRecordsWithoutTimestamp() {
+    void recordWithoutTimestampIsFoundByMaxTimestampButNotByTimeLookup() {
         String topic = both.topicOf(RawBatch.of(-1, -1));
         assertThat(both.listOffset(topic, 0)).isEqualTo(Listed.NO_MATCH);
         assertThat(both.listOffset(topic, MAX_TIMESTAMP)).isEqualTo(Listed.of(0, -1));

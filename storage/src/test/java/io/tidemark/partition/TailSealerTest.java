@@ -144,7 +144,7 @@ final class TailSealerTest {
     }
 
     @Test
-    void sealingWithStaleHeadReusesExistingPageThatHasMoreBatches() {
+    void sealingStaleTailReusesPageSealedFromLongerTail() {
         append(300);
         PartitionHead shorter = env.head(0);
         append(100);

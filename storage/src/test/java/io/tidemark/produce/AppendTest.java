@@ -176,7 +176,7 @@ final class AppendTest {
     }
 
     @Test
-    void batchIsStoredAgainIfOrphanCleanupMayDeleteItsObject() {
+    void appendUploadsBatchAgainIfItsObjectIsOldEnoughToBeSwept() {
         FaultInjector risen = new FaultInjector()
                 .beforeFirst(StoreCall::isHeadUpdate, () -> raiseFloor(TopicEnvironment.START_MS + 1));
         Tidemark process = env.process(risen);

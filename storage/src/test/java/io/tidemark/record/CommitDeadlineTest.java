@@ -14,7 +14,7 @@ final class CommitDeadlineTest {
     private final CommitDeadline deadline = new CommitDeadline(LAST);
 
     @Test
-    void commitDeadlineHasNotPassedAtExactlyItsTime() {
+    void commitExactlyAtDeadlineIsAllowed() {
         assertThat(deadline.hasPassed(at(-1))).isFalse();
         assertThat(deadline.hasPassed(at(0))).isFalse();
         assertThat(deadline.hasPassed(at(1))).isTrue();

@@ -4,8 +4,8 @@ import io.tidemark.delivery.SubscriptionService;
 import io.tidemark.delivery.SubscriptionStatus;
 import io.tidemark.functions.http.ApiReply;
 import io.tidemark.functions.http.ApiRequest;
+import io.tidemark.functions.http.HttpErrorConverter;
 import io.tidemark.functions.http.HttpErrorException;
-import io.tidemark.functions.http.KafkaToHttpError;
 import io.tidemark.functions.http.RouteHandler;
 import io.tidemark.layout.Subscription;
 import io.tidemark.record.ResultOrError;
@@ -41,7 +41,7 @@ public final class SubscriptionRoutes {
 
     private ApiReply list(ApiRequest request) {
         return ApiReply.json(
-                200, json.list(request.topic(), KafkaToHttpError.valueOf(subscriptions.list(request.topic()))));
+                200, json.list(request.topic(), HttpErrorConverter.valueOf(subscriptions.list(request.topic()))));
     }
 
     private ApiReply get(ApiRequest request) {
@@ -49,7 +49,7 @@ public final class SubscriptionRoutes {
     }
 
     private ApiReply reply(int status, ApiRequest request) {
-        return ApiReply.json(status, json.subscription(KafkaToHttpError.valueOf(describe(request))));
+        return ApiReply.json(status, json.subscription(HttpErrorConverter.valueOf(describe(request))));
     }
 
     private ResultOrError<SubscriptionStatus> describe(ApiRequest request) {
@@ -63,12 +63,12 @@ public final class SubscriptionRoutes {
             throw HttpErrorException.badRequest(refusal.get());
         }
         boolean exists = describe(request) instanceof ResultOrError.Success;
-        KafkaToHttpError.valueOf(subscriptions.put(wanted, access.maxPartitions()));
+        HttpErrorConverter.valueOf(subscriptions.put(wanted, access.maxPartitions()));
         return reply(exists ? 200 : CREATED, request);
     }
 
     private ApiReply delete(ApiRequest request) {
-        KafkaToHttpError.valueOf(subscriptions.delete(request.topic(), request.variable(NAME)));
+        HttpErrorConverter.valueOf(subscriptions.delete(request.topic(), request.variable(NAME)));
         return ApiReply.noContent();
     }
 
@@ -80,22 +80,22 @@ public final class SubscriptionRoutes {
                         request.variable(NAME),
                         seek.timestampMs().get())
                 : subscriptions.seekToOffset(request.topic(), request.variable(NAME), seek.partition(), seek.offset());
-        KafkaToHttpError.valueOf(moved);
+        HttpErrorConverter.valueOf(moved);
         return reply(200, request);
     }
 
     private ApiReply pause(ApiRequest request) {
-        KafkaToHttpError.valueOf(subscriptions.pause(request.topic(), request.variable(NAME)));
+        HttpErrorConverter.valueOf(subscriptions.pause(request.topic(), request.variable(NAME)));
         return reply(200, request);
     }
 
     private ApiReply resume(ApiRequest request) {
-        KafkaToHttpError.valueOf(subscriptions.resume(request.topic(), request.variable(NAME)));
+        HttpErrorConverter.valueOf(subscriptions.resume(request.topic(), request.variable(NAME)));
         return reply(200, request);
     }
 
     private ApiReply redrive(ApiRequest request) {
-        KafkaToHttpError.valueOf(subscriptions.redrive(request.topic(), request.variable(NAME)));
+        HttpErrorConverter.valueOf(subscriptions.redrive(request.topic(), request.variable(NAME)));
         return reply(200, request);
     }
 }

@@ -29,7 +29,7 @@ public record ApiRequest(
      * @throws HttpErrorException 400 INVALID_TOPIC_EXCEPTION if it is not a valid topic name
      */
     public TopicName topic() {
-        return KafkaToHttpError.valueOf(TopicName.parse(variable("topic_name")));
+        return HttpErrorConverter.valueOf(TopicName.parse(variable("topic_name")));
     }
 
     public TopicPartition partition() {

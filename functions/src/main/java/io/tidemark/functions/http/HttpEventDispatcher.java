@@ -85,13 +85,13 @@ public final class HttpEventDispatcher {
         } catch (CorruptBatchException e) {
             LOG.log(Level.ERROR, "A stored batch cannot be read, path=" + event.getRawPath(), e);
             return error(
-                    KafkaToHttpError.problem(
+                    HttpErrorConverter.problem(
                             new KafkaErrorDetails(e.error(), "A stored batch cannot be read: " + e.getMessage())),
                     invocation);
         } catch (StoreUnavailableException e) {
             LOG.log(Level.WARNING, "A store is unavailable, path=" + event.getRawPath(), e);
             return error(
-                    KafkaToHttpError.problem(new KafkaErrorDetails(
+                    HttpErrorConverter.problem(new KafkaErrorDetails(
                             KafkaError.KAFKA_STORAGE_ERROR, e.kind().advice())),
                     invocation);
         } catch (RuntimeException e) {
@@ -122,7 +122,7 @@ public final class HttpEventDispatcher {
                     40401, "There is no cluster \"" + ErrorTextShortener.text(cluster) + "\": use " + clusterId + "."));
         }
         if (invocation.isLate()) {
-            throw new HttpErrorException(KafkaToHttpError.problem(new KafkaErrorDetails(
+            throw new HttpErrorException(HttpErrorConverter.problem(new KafkaErrorDetails(
                     KafkaError.REQUEST_TIMED_OUT,
                     "There was not enough time left for the request. Nothing was changed. Send it again.")));
         }

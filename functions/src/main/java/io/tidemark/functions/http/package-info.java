@@ -4,7 +4,7 @@
  *
  * <p>If a request cannot be answered, the code throws {@link io.tidemark.functions.http.HttpErrorException}.
  * {@link io.tidemark.functions.http.HttpEventDispatcher} turns all exceptions into answers, and
- * {@link io.tidemark.functions.http.KafkaToHttpError} gives Kafka's errors an HTTP status.
+ * {@link io.tidemark.functions.http.HttpErrorConverter} gives Kafka's errors an HTTP status.
  */
 @NullMarked
 package io.tidemark.functions.http;

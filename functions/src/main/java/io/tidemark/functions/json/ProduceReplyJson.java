@@ -2,8 +2,8 @@ package io.tidemark.functions.json;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.functions.http.HttpErrorConverter;
 import io.tidemark.functions.http.Json;
-import io.tidemark.functions.http.KafkaToHttpError;
 import io.tidemark.produce.RecordAppendResult;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.ResultOrError;
@@ -72,6 +72,6 @@ public final class ProduceReplyJson {
 
     private static void putProblem(ObjectNode report, ResultOrError<RecordAppendResult> answer) {
         ResultOrError.Failure<RecordAppendResult> refused = (ResultOrError.Failure<RecordAppendResult>) answer;
-        report.setAll(KafkaToHttpError.problem(refused.details()).toJson());
+        report.setAll(HttpErrorConverter.problem(refused.details()).toJson());
     }
 }

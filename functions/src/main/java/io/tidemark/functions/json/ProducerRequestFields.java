@@ -1,8 +1,8 @@
 package io.tidemark.functions.json;
 
 import io.tidemark.functions.http.ApiRequest;
+import io.tidemark.functions.http.HttpErrorConverter;
 import io.tidemark.functions.http.HttpErrorException;
-import io.tidemark.functions.http.KafkaToHttpError;
 import io.tidemark.producer.IdempotencyKey;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
@@ -91,7 +91,7 @@ public record ProducerRequestFields(
             return Optional.empty();
         }
         if (id.get() < 0 || epoch.get() < 0 || sequence.get() < 0) {
-            throw new HttpErrorException(KafkaToHttpError.problem(new KafkaErrorDetails(
+            throw new HttpErrorException(HttpErrorConverter.problem(new KafkaErrorDetails(
                     KafkaError.INVALID_RECORD,
                     "Producer " + id.get() + " sent epoch " + epoch.get() + " and base sequence " + sequence.get()
                             + "; all start at 0.")));

@@ -12,7 +12,7 @@ import io.tidemark.delivery.SubscriptionRequest;
 import io.tidemark.functions.FixedLambdaContext;
 import io.tidemark.functions.HandlerDependencies;
 import io.tidemark.functions.delivery.DeliveryAccess;
-import io.tidemark.functions.http.KafkaToHttpError;
+import io.tidemark.functions.http.HttpErrorConverter;
 import io.tidemark.layout.Subscription.Settings;
 import io.tidemark.produce.ProduceRecordsRequest;
 import io.tidemark.record.Bytes;
@@ -71,9 +71,9 @@ class BackgroundHandlersTest {
     private final Topic topic = subscribedTopicWithOneRecord();
 
     private Topic subscribedTopicWithOneRecord() {
-        Topic created = KafkaToHttpError.valueOf(
+        Topic created = HttpErrorConverter.valueOf(
                 tidemark.topics().create(new NewTopic(ORDERS.value(), Optional.of(1), Map.of())));
-        KafkaToHttpError.valueOf(tidemark.subscriptions()
+        HttpErrorConverter.valueOf(tidemark.subscriptions()
                 .put(
                         new SubscriptionRequest(
                                 ORDERS,

@@ -28,7 +28,7 @@ class DeliveryAccessTest {
     }
 
     @Test
-    void emptyAllowListRejectsEveryFunction() {
+    void emptyAllowListForbidsDeliveryToAnyLambda() {
         assertThat(DeliveryAccess.onlyListed(List.of()).apply(BILLING))
                 .hasValueSatisfying(reason -> assertThat(reason).contains("may call no functions"));
     }

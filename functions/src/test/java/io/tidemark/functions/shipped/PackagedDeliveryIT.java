@@ -9,8 +9,8 @@ import io.tidemark.Tidemark;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.delivery.SubscriptionRequest;
 import io.tidemark.functions.ProductionRuntimeEnvironment;
+import io.tidemark.functions.http.HttpErrorConverter;
 import io.tidemark.functions.http.Json;
-import io.tidemark.functions.http.KafkaToHttpError;
 import io.tidemark.functions.shipped.LambdaRuntimeApi.Answer;
 import io.tidemark.layout.Subscription.Settings;
 import io.tidemark.produce.ProduceRecordsRequest;
@@ -114,9 +114,9 @@ class PackagedDeliveryIT {
     private static Topic subscribedTopicWithOneRecord(AwsSettings settings) {
         try (AwsStores stores = AwsTestEndpoint.open(settings)) {
             Tidemark log = new Tidemark(stores.objects(), stores.items(), ProductionRuntimeEnvironment.create());
-            Topic topic = KafkaToHttpError.valueOf(
+            Topic topic = HttpErrorConverter.valueOf(
                     log.topics().create(new NewTopic(ORDERS.value(), Optional.of(1), Map.of())));
-            KafkaToHttpError.valueOf(log.subscriptions()
+            HttpErrorConverter.valueOf(log.subscriptions()
                     .put(
                             new SubscriptionRequest(
                                     ORDERS,

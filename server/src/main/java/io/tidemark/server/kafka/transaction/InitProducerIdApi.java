@@ -36,7 +36,7 @@ public final class InitProducerIdApi {
         } else {
             response.setProducerId(-1)
                     .setProducerEpoch((short) -1)
-                    .setErrorCode(FencedErrorCode.code(
+                    .setErrorCode(FencedErrorConverter.code(
                             ((ResultOrError.Failure<ProducerEpoch>) answer).details(),
                             request.version() >= FIRST_VERSION_WITH_FENCED));
         }

@@ -179,8 +179,8 @@ final class PackedObjects implements Closeable {
                 .filter(Objects::nonNull)
                 .toList();
         try {
-            // An earlier failure may have left copies of these objects that are not in the index. Remove them,
-            // or the deleted objects would reappear after a crash.
+            // A failed write may have left unindexed copies of the objects to delete. Remove the copies, or they would
+            // reappear after a crash.
             if (newest.isPresent()) {
                 newest.get().removeUnsynced();
             }

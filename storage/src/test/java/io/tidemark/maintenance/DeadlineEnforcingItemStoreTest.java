@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-final class DeadlineItemStoreTest {
+final class DeadlineEnforcingItemStoreTest {
     private static final ItemKey KEY = new ItemKey("P#partition", "C");
     private static final Instant LAST = SweepEnvironment.START;
     private static final List<Consumer<ItemStore>> WRITES = List.of(
@@ -39,7 +39,7 @@ final class DeadlineItemStoreTest {
     private final LogWithStoreCallCounter log = new LogWithStoreCallCounter(2, 0);
 
     private ItemStore at(Instant now) {
-        return new DeadlineItemStore(log.items(), Clock.fixed(now, ZoneOffset.UTC), new CommitDeadline(LAST));
+        return new DeadlineEnforcingItemStore(log.items(), Clock.fixed(now, ZoneOffset.UTC), new CommitDeadline(LAST));
     }
 
     @ParameterizedTest
@@ -56,7 +56,7 @@ final class DeadlineItemStoreTest {
     void writesAfterDeadlineAreRejectedWithoutStoreCall() {
         for (Consumer<ItemStore> write : WRITES) {
             StoreUsage cost = log.costOf(() -> assertThatThrownBy(() -> write.accept(at(LAST.plusMillis(1))))
-                    .isInstanceOf(DeadlineItemStore.RunTooOldException.class)
+                    .isInstanceOf(DeadlineEnforcingItemStore.RunTooOldException.class)
                     .hasMessage("item C of P#partition"));
 
             assertThat(cost.itemWrites().requests()).isZero();

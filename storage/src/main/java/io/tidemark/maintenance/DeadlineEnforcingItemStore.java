@@ -16,11 +16,11 @@ import java.util.List;
  * that are based on stale data. A rejected write is harmless, because each maintenance step can be interrupted before
  * any of its writes. Thread-safe.
  */
-final class DeadlineItemStore extends ForwardingItemStore {
+final class DeadlineEnforcingItemStore extends ForwardingItemStore {
     private final Clock clock;
     private final CommitDeadline deadline;
 
-    DeadlineItemStore(ItemStore items, Clock clock, CommitDeadline deadline) {
+    DeadlineEnforcingItemStore(ItemStore items, Clock clock, CommitDeadline deadline) {
         super(items);
         this.clock = clock;
         this.deadline = deadline;

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-class KafkaToHttpErrorTest {
+class HttpErrorConverterTest {
     /**
      * An error that Kafka's clients retry, because a broker may not know a new topic yet. HTTP clients must not retry
      * it, because here the topic really does not exist.
@@ -25,7 +25,7 @@ class KafkaToHttpErrorTest {
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
     void everyKafkaErrorHasAnHttpStatusAndKeepsItsNameAndCode(KafkaError error) {
-        HttpError problem = KafkaToHttpError.problem(new KafkaErrorDetails(error, "why"));
+        HttpError problem = HttpErrorConverter.problem(new KafkaErrorDetails(error, "why"));
 
         boolean later = error.retriable() && !UNKNOWN.contains(error);
         assertThat(problem.status()).isBetween(400, 599);
@@ -53,7 +53,7 @@ class KafkaToHttpErrorTest {
         "PRODUCER_FENCED,40900",
     })
     void kafkaErrorIsConvertedToTheExpectedHttpErrorCode(KafkaError error, int code) {
-        assertThat(KafkaToHttpError.problem(new KafkaErrorDetails(error, "")).errorCode())
+        assertThat(HttpErrorConverter.problem(new KafkaErrorDetails(error, "")).errorCode())
                 .isEqualTo(code);
     }
 
@@ -61,15 +61,15 @@ class KafkaToHttpErrorTest {
     void errorAnswerListsTheInvalidRecords() {
         KafkaErrorDetails refusal = new KafkaErrorDetails(
                 KafkaError.INVALID_TIMESTAMP, "two", List.of(new RecordError(3, KafkaError.INVALID_TIMESTAMP, "late")));
-        assertThat(KafkaToHttpError.problem(refusal).toJson())
+        assertThat(HttpErrorConverter.problem(refusal).toJson())
                 .hasToString("{\"error_code\":42200,\"message\":\"two\",\"kafka_error\":\"INVALID_TIMESTAMP\","
                         + "\"kafka_error_code\":32,\"record_errors\":[{\"batch_index\":3,\"message\":\"late\"}]}");
     }
 
     @Test
     void valueOfReturnsValueOnSuccessAndThrowsHttpErrorOnFailure() {
-        assertThat(KafkaToHttpError.valueOf(ResultOrError.of(7))).isEqualTo(7);
-        assertThatThrownBy(() -> KafkaToHttpError.valueOf(ResultOrError.failure(KafkaError.INVALID_RECORD, "bad")))
+        assertThat(HttpErrorConverter.valueOf(ResultOrError.of(7))).isEqualTo(7);
+        assertThatThrownBy(() -> HttpErrorConverter.valueOf(ResultOrError.failure(KafkaError.INVALID_RECORD, "bad")))
                 .isInstanceOf(HttpErrorException.class)
                 .hasMessage("bad");
     }

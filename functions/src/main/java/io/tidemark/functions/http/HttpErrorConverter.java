@@ -8,12 +8,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Converts Kafka's errors to HTTP errors. */
-public final class KafkaToHttpError {
+public final class HttpErrorConverter {
     private static final Map<String, String> RETRY_AFTER_ONE_SECOND = Map.of("retry-after", "1");
     private static final int INVALID_INPUT = 42200;
     private static final int OUTCOME_UNKNOWN = 50400;
 
-    private KafkaToHttpError() {}
+    private HttpErrorConverter() {}
 
     public static HttpError problem(KafkaErrorDetails refusal) {
         int code = errorCode(refusal.error());
