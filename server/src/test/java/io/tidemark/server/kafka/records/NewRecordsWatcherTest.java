@@ -6,13 +6,11 @@ import io.tidemark.log.PartitionOffsets;
 import io.tidemark.log.PartitionStatus;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.simulation.ManualClock;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneId;
-import java.time.ZoneOffset;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,28 +23,10 @@ final class NewRecordsWatcherTest {
     private static final TopicPartition ORDERS = new TopicPartition(new TopicName("orders"), 0);
 
     private final Map<TopicPartition, Long> ends = new HashMap<>();
-    private final ManualClock clock = new ManualClock();
+    private final ManualClock clock =
+            new ManualClock(Instant.parse("2026-01-01T00:00:00Z").toEpochMilli());
     private final NewRecordsWatcher watcher = new NewRecordsWatcher(this::read, clock);
     private int reads;
-
-    private static final class ManualClock extends Clock {
-        private Instant now = Instant.parse("2026-01-01T00:00:00Z");
-
-        @Override
-        public Instant instant() {
-            return now;
-        }
-
-        @Override
-        public ZoneId getZone() {
-            return ZoneOffset.UTC;
-        }
-
-        @Override
-        public Clock withZone(ZoneId zone) {
-            return this;
-        }
-    }
 
     private List<ResultOrError<PartitionStatus>> read(List<TopicPartition> partitions) {
         reads++;
@@ -69,7 +49,7 @@ final class NewRecordsWatcherTest {
 
     private void runChecks(int count) {
         for (int i = 0; i < count; i++) {
-            clock.now = clock.now.plus(NewRecordsWatcher.CHECK_INTERVAL);
+            clock.advance(NewRecordsWatcher.CHECK_INTERVAL);
             watcher.checkDuePartitions();
         }
     }
@@ -134,7 +114,7 @@ final class NewRecordsWatcherTest {
         for (TopicPartition partition : partitions) {
             ends.put(partition, 5L);
             assertThat(waitAtEnd(partition)).isNotDone();
-            clock.now = clock.now.plusMillis(7);
+            clock.advance(Duration.ofMillis(7));
         }
 
         int checksPerMinute = 240;
@@ -177,7 +157,7 @@ final class NewRecordsWatcherTest {
         assertThat(watcher.recentOffsets(ORDERS)).contains(offsets(5));
         assertThat(change.complete(false)).isTrue();
 
-        clock.now = clock.now.plus(Duration.ofSeconds(1));
+        clock.advance(Duration.ofSeconds(1));
 
         assertThat(watcher.recentOffsets(ORDERS)).isEmpty();
     }
