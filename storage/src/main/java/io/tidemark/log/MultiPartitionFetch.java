@@ -96,8 +96,8 @@ public final class MultiPartitionFetch {
     }
 
     /**
-     * Removes all batches from an answer that exceeds the size limit. Such an answer is possible because a fetch always
-     * returns its first batch, whatever its size.
+     * Removes all batches from an answer that exceeds the size limit. This happens if the first batch alone is too
+     * large, because {@link Fetch} returns this batch anyway.
      */
     private static FetchResult withoutLargeBatch(FetchRequest request, FetchResult answer, long allowed) {
         if (answer instanceof FetchedBatches fetched && sizeBytes(answer) > allowed) {
