@@ -141,15 +141,13 @@ public final class Tidemark {
     }
 
     /**
-     * Queues batches for their partitions, in the order of the calls, but does not append them yet. This keeps the
-     * batches in order if a client has several requests in flight.
+     * Reserves the append order for batches, but does not append them yet. This keeps the batches in order if a client
+     * has several requests in flight.
      *
-     * @param requests requests in the order in which they arrived. Their batches are stored in one object, and can be
-     *     committed together.
-     * @param source the source of the requests, such as a connection. The batches of a source are appended in the order
-     *     of the calls.
-     * @return a function that appends the batches, and returns the answers of each request. The caller must run it,
-     *     because the queued batches block later ones.
+     * @param requests the requests, in arrival order. Their batches share one object, and can be committed together.
+     * @param source identifies the sender, such as a connection. The order is kept per sender.
+     * @return a supplier that appends the batches, and returns the results of each request. Always call it. Otherwise
+     *     the reserved batches block later ones.
      */
     public Supplier<List<List<ResultOrError<BatchAppendResult>>>> beginProduce(
             List<ProduceRequest> requests, Object source) {
@@ -194,10 +192,7 @@ public final class Tidemark {
         return answers;
     }
 
-    /**
-     * Sets a function that this object calls after each append, with the partition as argument. Appends of other
-     * processes do not call the function. It must be fast, and must not throw exceptions.
-     */
+    /** Sets a listener for the appends of this instance. The listener must be fast, and must not throw. */
     public void onAppend(Consumer<TopicPartition> listener) {
         appendListener = listener;
     }

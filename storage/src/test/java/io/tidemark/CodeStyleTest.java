@@ -25,7 +25,7 @@ class CodeStyleTest {
     private static final Path REPOSITORY = repository();
 
     @Test
-    void javaFilesFollowTheStyleRulesOrAreListedAsExceptions() throws IOException {
+    void javaFilesFollowTheStyleRules() throws IOException {
         Map<String, String> sources = sources();
         List<Violation> found = new ArrayList<>(checkPackages(sources));
         found.addAll(CodeStyleRules.check(sources));
@@ -40,7 +40,7 @@ class CodeStyleTest {
 
     @ParameterizedTest
     @CsvSource({"file-lines,350", "method-lines,50", "parameters,5", "components,8"})
-    void tooLongFileOrMethodOrParameterListIsRejected(String rule, int max) {
+    void codeAboveALengthLimitIsRejected(String rule, int max) {
         assertThat(violatedRules(sample(rule, max - 1))).isEmpty();
         assertThat(violatedRules(sample(rule, max))).isEmpty();
         assertThat(violatedRules(sample(rule, max + 1))).containsExactly(rule);

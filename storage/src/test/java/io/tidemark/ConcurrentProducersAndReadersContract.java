@@ -53,10 +53,8 @@ public abstract class ConcurrentProducersAndReadersContract {
     private final ExecutorService pool = Executors.newCachedThreadPool();
     private final TopicPartition partition = new TopicPartition(new TopicName("concurrent-" + UUID.randomUUID()), 0);
 
-    /** Returns the item store to test. */
     protected abstract ItemStore items();
 
-    /** Returns the object store to test. */
     protected abstract ObjectStore objects();
 
     protected abstract int producers();

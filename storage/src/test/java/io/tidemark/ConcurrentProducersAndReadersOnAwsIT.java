@@ -7,9 +7,7 @@ import io.tidemark.store.aws.AwsTestEndpoint;
 import io.tidemark.store.aws.NeedsAws;
 import org.junit.jupiter.api.AfterAll;
 
-/**
- * Runs the tests with the AWS emulator. There are few appends, because the emulator is slow: it has only one thread.
- */
+/** Runs the inherited tests against the AWS emulator, with few appends because the emulator is slow. */
 @NeedsAws
 class ConcurrentProducersAndReadersOnAwsIT extends ConcurrentProducersAndReadersContract {
     private static final AwsStores STORES = AwsTestEndpoint.open(AwsTestEndpoint.newStores());

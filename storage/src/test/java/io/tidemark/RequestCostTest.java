@@ -120,7 +120,7 @@ final class RequestCostTest {
     }
 
     @Test
-    void writeUnitsPerAppendStayLowWithAThousandNewProducersAnHour() {
+    void writeCostStaysLowWithManyShortLivedProducers() {
         Duration betweenStarts = Duration.ofHours(1).dividedBy(1_000);
         int appendsBetweenStarts = 20;
         StoreUsage before = meter.reading();

@@ -23,16 +23,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Adds partitions to topics. First writes the head of each new partition, which is the item with its state. Then
- * commits the new partitions by raising the partition count in the topic item. Thread-safe.
+ * Adds partitions to a topic. Writes a {@link PartitionHead} for each new partition, and then commits by raising the
+ * topic's partition count. Thread-safe.
  *
- * <p>Before the commit, each subscription of the topic gets a cursor in each new partition. So a subscription gets all
- * records of the new partitions. If a subscription is created at the same time, {@link #restart} makes the request that
- * adds partitions start again.
+ * <p>Subscriptions get their cursors before the commit, so that they miss no record of a new partition. For
+ * subscriptions that are created concurrently, see {@link #restart}.
  *
- * <p>A crash before the commit leaves heads above the partition count. Nobody can use these heads until the next
- * request that adds partitions. If the topic is deleted, {@link TopicDeletion} finds and deletes them, because heads
- * are written in order, without gaps.
+ * <p>A crash before the commit leaves unused heads. Write the heads in partition order, without gaps. Otherwise,
+ * {@link TopicDeletion} cannot find the unused heads.
  */
 final class PartitionCountIncrease {
     /**
@@ -105,9 +103,10 @@ final class PartitionCountIncrease {
     }
 
     /**
-     * Writes the empty head of a new partition. The partition rejects batches uploaded before {@code floorMs}. If a
-     * crashed request has left a head, only raises its floor to {@code floorMs}. The old floor may be stale, because
-     * the orphan sweep skips heads above the partition count.
+     * Creates the head of a new partition, which rejects batches uploaded before {@code floorMs}.
+     *
+     * <p>If a crashed request has left a head, raises its {@link PartitionHead#FLOOR} instead. Otherwise, the partition
+     * could accept a batch whose object the orphan sweep has deleted.
      */
     private void putHead(PartitionId partition, long floorMs) {
         ItemKey key = PartitionHead.key(partition);
@@ -132,7 +131,7 @@ final class PartitionCountIncrease {
             for (int i = current.partitionCount(); i < grown.partitionCount(); i++) {
                 subscriptions.createCursor(subscription, grown.partition(i), () -> 0);
                 if (!subscription.paused()) {
-                    // an earlier try may have created a paused cursor before the subscription was resumed
+                    // the cursor may be left over from an earlier attempt, when the subscription was still paused
                     subscriptions.resume(subscription, grown.partition(i));
                 }
                 subscriptions.wake(grown.partition(i));
@@ -141,8 +140,8 @@ final class PartitionCountIncrease {
     }
 
     /**
-     * Forces running requests that add partitions to this topic to retry. The retry sees all subscriptions that were
-     * stored before this call.
+     * Makes concurrent CreatePartitions requests retry, by incrementing the topic's revision. The retry sees all
+     * subscriptions that were stored before this call.
      *
      * @return the current topic, or UNKNOWN_TOPIC_OR_PARTITION if it was deleted
      */
@@ -166,8 +165,8 @@ final class PartitionCountIncrease {
     }
 
     /**
-     * Deletes the heads of the new partitions if another request has deleted the topic in the meantime. That request
-     * may not have found these heads.
+     * Deletes the heads of the new partitions if the topic was deleted concurrently. The topic deletion may have missed
+     * these heads.
      */
     private void deleteHeadsOfDeletedTopic(Topic before, Topic grown) {
         Optional<Topic> now = topics.findByKey(before.name())

@@ -102,8 +102,8 @@ public final class TopicAdmin {
     }
 
     /**
-     * Forces running requests that add partitions to this topic to retry. The retry sees all subscriptions that were
-     * stored before this call.
+     * Forces concurrent {@link #grow} calls on this topic to retry. Call this after storing a subscription. Otherwise
+     * they could miss the subscription, and create no cursors for the new partitions.
      *
      * @return the topic with its current number of partitions, or UNKNOWN_TOPIC_OR_PARTITION
      */

@@ -101,8 +101,8 @@ final class TopicCreation {
      * Commits the new topic by writing the topic item. If an older topic with this name is still being deleted,
      * finishes that deletion first.
      *
-     * <p>The caller has scheduled a cleanup, and then written the partition heads. If the commit fails, this cleanup
-     * deletes the heads.
+     * <p>The caller must first write a {@link PendingTopicPurge}, and then the partition heads. If the commit fails,
+     * the purge deletes the heads.
      */
     private ResultOrError<Topic> commit(Topic topic) {
         for (int i = 0; i < MAX_TRIES && isInTime(topic); i++) {
@@ -129,8 +129,8 @@ final class TopicCreation {
     /**
      * Writes the topic item if the name is free. If the name is taken, returns the existing topic.
      *
-     * <p>If the reply of the store is lost, reads the item to find out whether it was written. Does not retry the
-     * write: if another request has deleted the new topic meanwhile, a retry would recreate it without heads.
+     * <p>If the reply of the store is lost, reads the item to find out whether it was written. Never retry the write.
+     * Otherwise, a topic that was deleted meanwhile would reappear without partition heads.
      */
     private Optional<Topic> putIfAbsent(Topic topic) {
         ItemKey key = TopicItem.key(topic.name());

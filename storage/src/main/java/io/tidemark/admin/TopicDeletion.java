@@ -22,10 +22,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.function.Predicate;
 
-/**
- * Deletes topics, their heads and their subscriptions. Maintenance later deletes the other items, such as pages.
- * Thread-safe.
- */
+/** Deletes topics with their partition heads and subscriptions. Maintenance deletes the log data later. Thread-safe. */
 final class TopicDeletion {
     private final ItemStore items;
     private final Clock clock;
@@ -104,10 +101,7 @@ final class TopicDeletion {
         items.delete(TopicItem.key(topic.name()), TopicItem.sameTopicConditions(topic.id()));
     }
 
-    /**
-     * Deletes heads whose partition number is above the partition count. A crash during {@link PartitionCountIncrease}
-     * can leave such heads behind.
-     */
+    /** Deletes the surplus partition heads that a crash during {@link PartitionCountIncrease} can leave behind. */
     private void removeHeadsOfInterruptedGrowth(Topic topic) {
         int next = topic.partitionCount();
         while (items.delete(

@@ -26,8 +26,8 @@ public enum AuditRule {
             "Reads of these offsets return KAFKA_STORAGE_ERROR. Restore the table to a time before the problem, or"
                     + " delete the records up to the end of the gap."),
     /**
-     * Every page and segment is committed in the head. Only the newest page and the newest segment may be uncommitted,
-     * because they are written before the head is updated.
+     * At most the newest page and the newest segment are unknown to the partition head. These two are allowed, because
+     * a page or segment is written before the head is updated.
      */
     NO_UNEXPECTED_ITEM(
             "A page or segment exists that the head does not include. Readers ignore it, but a later seal or merge may"

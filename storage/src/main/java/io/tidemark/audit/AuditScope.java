@@ -8,16 +8,12 @@ import java.util.Set;
  * Says which data an audit checks, and how thoroughly.
  *
  * @param deep if true, reads and checks every batch; if false, only checks that the objects of the batches exist
- * @param maxOrphanAge age limit for orphans, which are objects that no item refers to. The audit reports older orphans,
- *     unless a sweep has started within the last {@code maxOrphanAge}. For segment objects, the limit is one day
- *     longer.
+ * @param maxOrphanAge age at which an unreferenced object is reported; segment objects get one extra day. No such
+ *     object is reported if an orphan sweep has started within the last {@code maxOrphanAge}.
  * @param topics the topics to check; if empty, all stored data is checked
  */
 public record AuditScope(boolean deep, Duration maxOrphanAge, Set<TopicName> topics) {
-    /**
-     * If an object without references is older than this, the audit reports a problem. Sweeps should delete such an
-     * object earlier: a sweep starts every day, and needs at most one more day to finish.
-     */
+    /** Age at which an unreferenced object should be gone: the orphan sweep starts daily, and takes up to a day. */
     public static final Duration DEFAULT_MAX_ORPHAN_AGE = Duration.ofDays(2);
 
     public AuditScope {

@@ -11,8 +11,8 @@ import io.tidemark.store.ObjectStore;
 import java.util.Optional;
 
 /**
- * Checks the batches to which the tail and the pages of one partition refer. {@link SegmentAudit} checks the batches in
- * segments. Not thread-safe.
+ * Audits the batches in the tail and the pages of one partition. {@link SegmentAudit} audits the batches in segments.
+ * Not thread-safe.
  */
 record BatchAudit(
         ObjectStore objects,

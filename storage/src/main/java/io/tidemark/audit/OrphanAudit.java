@@ -87,10 +87,7 @@ final class OrphanAudit {
                 .forEach(reference -> referenced.add(reference.object()));
     }
 
-    /**
-     * Returns true if no sweep has started recently, or if the start time of the last sweep cannot be read. The audit
-     * reports old orphans only in these cases.
-     */
+    /** Returns true unless an {@code OrphanObjectSweep} is known to have started recently. */
     private boolean isSweepLate() {
         try {
             return items.get(OrphanSweepCursor.key())

@@ -116,8 +116,7 @@ record PartitionAudit(
     }
 
     /**
-     * Checks that there is no gap before a page or segment: it must contain {@code next}, the first offset that was not
-     * checked yet. Returns the next offset to check.
+     * Reports a gap if {@code next} is not between {@code first} and {@code last}. Returns the next offset to check.
      */
     private long checkNext(long next, long first, long last, String kind) {
         if (first > next) {

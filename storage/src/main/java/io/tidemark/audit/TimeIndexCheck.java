@@ -25,8 +25,8 @@ final class TimeIndexCheck {
 
     private final List<TimeIndexEntry> byOffset;
     /**
-     * Element {@code i} is the minimum {@code previousMaxMs} of the entries in {@link #byOffset} from index {@code i}
-     * on. A batch can contradict one of these entries only if it has a timestamp above this minimum.
+     * Suffix minimums of {@code previousMaxMs} in {@link #byOffset}: the values 5, 3, 8 give 3, 3, 8. Lets
+     * {@link #check} stop as soon as no later entry can be wrong.
      */
     private final long[] lowestPreviousMax;
 
@@ -68,11 +68,9 @@ final class TimeIndexCheck {
     }
 
     /**
-     * Reports time-index entries that are wrong, because a batch has a larger timestamp than they allow. Checks one
-     * batch, or a whole block of a segment.
+     * Reports the index entries whose {@code previousMaxMs} is too low for one batch, or for a block of batches.
      *
-     * <p>For a block, ignores the entries whose offset is inside the block. Such an entry covers only the batches
-     * before its offset, but the block's largest timestamp may be in a later batch.
+     * <p>Skips entries that point into the block, because the block's largest timestamp may come after their offset.
      *
      * @param firstOffset base offset of the first batch
      * @param lastOffset base offset of the last batch; may also be a higher offset in the same block

@@ -29,10 +29,7 @@ final class TransactionCheck {
     private final PartitionUnderAudit partition;
     private final PartitionHead head;
     private final AuditReportBuilder findings;
-    /**
-     * The aborted transactions of the partition, as the {@code A#} items describe them. The key is the offset of the
-     * abort marker.
-     */
+    /** The partition's {@link AbortedTransaction} items, by the offset of their abort marker. */
     private final Map<Long, AbortedTransaction> aborted = new HashMap<>();
 
     private boolean allAbortedLoaded;
@@ -95,10 +92,9 @@ final class TransactionCheck {
     }
 
     /**
-     * Checks the offsets of one aborted transaction. Its first offset must be at least {@code stableOffset}, because
-     * all transactions that began below {@code stableOffset} ended earlier.
+     * Checks that an aborted transaction starts before its marker, and not below {@code stableOffset}.
      *
-     * @param stableOffset highest last stable offset that was stored with an earlier abort
+     * @param stableOffset the highest last stable offset of the earlier aborts. No transaction was still open below it.
      */
     private void checkAborted(AbortedTransaction transaction, long stableOffset) {
         aborted.put(transaction.markerOffset(), transaction);

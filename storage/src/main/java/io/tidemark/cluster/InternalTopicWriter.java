@@ -92,10 +92,10 @@ public final class InternalTopicWriter {
     }
 
     /**
-     * Adds the partition to the transaction of a producer. The leader must call this before it appends a batch of this
-     * transaction to the partition.
+     * Adds the partition to a producer's transaction. The leader must call this before it appends a batch of the
+     * transaction.
      *
-     * @param adds whether to add the partition. If false, only checks that the client has already added it.
+     * @param adds false to only verify that the partition is already in the transaction
      */
     public ResultOrError<ProducerTransaction> addToTransaction(
             TopicPartition partition, String transactionalId, ProducerEpoch producer, boolean adds) {

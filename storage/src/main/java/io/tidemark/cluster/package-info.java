@@ -1,4 +1,7 @@
-/** Servers that use the same stores: which of them are alive, and which one leads a partition of an internal topic. */
+/**
+ * Cluster membership, and leader election for the partitions of internal topics. A cluster is the set of servers that
+ * share the same stores.
+ */
 @NullMarked
 package io.tidemark.cluster;
 

@@ -49,7 +49,7 @@ final class AbortedTransactionLoader {
             ItemQueryResult.Entry entry = entries.next();
             AbortedTransaction aborted = AbortedTransaction.decode(entry.key(), entry.item());
             loaded.add(aborted);
-            // the aborted transactions that are not loaded yet have no records below this offset
+            // Every aborted transaction that is still unread starts at or above this offset.
             long stableOffset = aborted.stableOffset();
             boolean isFull = loaded.size() >= MAX_LOADED && stableOffset > from;
             if (stableOffset >= to || isFull) {
@@ -68,19 +68,17 @@ final class AbortedTransactionLoader {
     }
 
     /**
-     * Creates a {@link RemovableTransactionTracker}, which finds the batches of these aborted transactions. The
-     * compaction pass must give it each batch, in offset order.
+     * Creates a tracker that recognizes the batches of the loaded transactions. Feed it every batch in offset order.
      *
-     * @param openProducers ids of the producers whose transaction is open where the pass starts to read
+     * @param openProducers ids of the producers with an open transaction at the first offset to read
      */
     RemovableTransactionTracker newTracker(Set<Long> openProducers) {
         return new RemovableTransactionTracker(loaded, openProducers);
     }
 
     /**
-     * Deletes the items of aborted transactions whose markers this compaction pass has removed. Such a transaction has
-     * no records left, so readers do not need its item. Checks only the markers from {@code firstOffset} to
-     * {@code lastOffset}.
+     * Deletes each {@link AbortedTransaction} whose abort marker compaction has removed. Its records are already gone.
+     * Checks only markers from {@code firstOffset} to {@code lastOffset}.
      */
     void deleteWithoutMarker(OutdatedRecordRemover filter, long firstOffset, long lastOffset) {
         if (isEmpty) {

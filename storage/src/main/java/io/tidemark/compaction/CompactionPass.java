@@ -182,7 +182,7 @@ final class CompactionPass {
                 "the segment at offset " + segment.beginOffset() + " was replaced or removed meanwhile"));
     }
 
-    /** Stores how far this compaction pass has come, so that the next maintenance run can continue it. */
+    /** Saves the progress, so that the next maintenance run can resume this compaction. */
     private void saveCursor(NewestOffsetByKey keys, long next, RemovableTransactionTracker transactions) {
         CompactionCursor cursor =
                 new CompactionCursor(task.head().offsets().cleaned(), keys.end(), next, transactions.openProducers());
@@ -210,7 +210,7 @@ final class CompactionPass {
                 instanceof ConditionalWriteResult.Applied<PartitionHead> applied)) {
             return new CompactionOutcome.Overtaken("another run has compacted the partition");
         }
-        // the pass is complete, so delete the progress that an earlier run has saved
+        // compaction is complete, so its saved progress is no longer needed
         cursor.ifPresent(
                 found -> items.delete(CompactionCursor.key(task.partition()), List.of(found.samePassCondition())));
         LOG.info(

@@ -8,29 +8,27 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The offsets at which a maintenance run starts a compaction pass, or continues the pass of an earlier run. Does no
- * I/O.
+ * The offsets at which a compaction pass starts or resumes. A pass is one compaction of a partition, and can take
+ * several maintenance runs.
  *
- * @param mapTo the run reads the record keys below this offset
- * @param next the run removes outdated records from this offset on. In a continued pass, earlier runs have already
- *     handled the records below it.
+ * @param mapTo end (exclusive) of the offsets whose keys are read into the key map
+ * @param next offset from which outdated records are still to be removed
  * @param openProducers ids of the producers whose transaction is open at the offset {@code next}
- * @param isContinued whether an earlier run has started the pass
+ * @param isContinued whether the pass resumes the work of an earlier maintenance run
  */
 record CompactionPassOffsets(long mapTo, long next, Set<Long> openProducers, boolean isContinued) {
     /**
-     * Returns where to continue the unfinished pass of an earlier run. If no pass is unfinished, returns where to start
-     * a new pass.
+     * Returns where to resume an unfinished compaction, or else where to start a new one.
      *
-     * <p>A continued pass must not read keys beyond the offset where the earlier run stopped reading. The segments that
-     * are already rewritten may still contain older records with those keys.
+     * <p>A resumed compaction must not extend its key map beyond the saved end offset. The segments that are already
+     * rewritten were never checked against the additional keys, so outdated records would survive there.
      *
-     * @param cursor the saved progress of the earlier run; ignored if another pass was completed since then
+     * @param cursor the saved progress; ignored if another compaction has completed since it was saved
      */
     static CompactionPassOffsets of(CompactionInput task, UncompactedRange range, Optional<CompactionCursor> cursor) {
         PartitionHead.Offsets offsets = task.head().offsets();
         boolean isContinued = cursor.filter(found -> found.cleaned() == offsets.cleaned())
-                // if retention has deleted all records that the unfinished pass had to compact, start a new pass
+                // start over if retention has deleted the whole range that was being compacted
                 .filter(found -> found.mappedTo() > range.from())
                 .isPresent();
         if (!isContinued) {
@@ -42,9 +40,8 @@ record CompactionPassOffsets(long mapTo, long next, Set<Long> openProducers, boo
     }
 
     /**
-     * Returns the deadline for reading record keys, which leaves time to rewrite the segments. A new compaction pass
-     * gets half of the remaining time. A continued pass gets three quarters, because it must read the keys of the
-     * earlier maintenance run again.
+     * Returns the deadline for building the key map, which leaves time to rewrite the segments. A new compaction may
+     * use 50% of the remaining time. A resumed one may use 75%, because it must rebuild its earlier map.
      */
     Instant mapUntil(Instant now, Instant end) {
         Duration quarter = Duration.between(now, end).dividedBy(4);

@@ -33,10 +33,7 @@ final class KeyOffsetTable {
     private final byte[] hash = new byte[DIGEST_SIZE_BYTES];
     private int size;
 
-    /**
-     * @param maxKeys maximum number of different keys. If this is a small number, the table needs less memory than
-     *     {@code maxSizeBytes}.
-     */
+    /** Creates a table for {@code maxKeys} distinct keys, or for fewer if they do not fit into {@code maxSizeBytes}. */
     KeyOffsetTable(long maxKeys, int maxSizeBytes) {
         long wanted = Math.min(maxKeys, maxSizeBytes) * 10 / USED_TENTHS + 2;
         this.slots = (int) Math.max(2, Math.min(wanted, maxSizeBytes / SLOT_SIZE_BYTES));

@@ -85,8 +85,8 @@ public final class LogCompaction {
     }
 
     /**
-     * Returns the lowest timestamp of these segments, in epoch milliseconds. As in Kafka, the timestamp of a segment is
-     * the largest timestamp in its first batch. Returns empty if no segment has a timestamp.
+     * Returns the timestamp of the oldest segment, in epoch milliseconds; empty if no segment has one. As in Kafka, a
+     * segment is dated by the {@code maxTimestamp} of its first batch.
      */
     private Optional<Long> oldestMs(PartitionId partition, List<LogSegment> segments) {
         List<LogSegment> withObject =
@@ -106,8 +106,8 @@ public final class LogCompaction {
     }
 
     /**
-     * Handles a missing segment item or segment object. Returns {@code Overtaken} if the log start has moved since the
-     * head was read: another process has deleted old data. Otherwise throws, because the partition is damaged.
+     * Handles a missing segment. If the log start has moved meanwhile, another process deleted the segment, and the
+     * result is {@code Overtaken}. Otherwise the partition is damaged, and this method throws.
      */
     private CompactionOutcome overtakenOrDamaged(CompactionInput task, DataMovedException missing) {
         long logStart = task.head().offsets().low();

@@ -18,8 +18,8 @@ final class NewestOffsetByKey {
     private boolean isFull;
 
     /**
-     * Creates an empty map for the keys of the records from {@code from} to {@code end - 1}. The map covers a shorter
-     * offset range if {@code maxSizeBytes} is too small for these keys.
+     * Creates an empty map for the offsets {@code from} to {@code end - 1}. If the keys outgrow {@code maxSizeBytes},
+     * the range ends earlier; see {@link #end()}.
      */
     NewestOffsetByKey(long from, long end, int maxSizeBytes) {
         this.newestOffsets = new KeyOffsetTable(end - from, maxSizeBytes);
@@ -35,15 +35,12 @@ final class NewestOffsetByKey {
         return isFull;
     }
 
-    /** Returns the offset up to which the map covers the uncompacted records, exclusive. */
+    /** Returns the exclusive end of the offset range that this map covers. */
     long end() {
         return end;
     }
 
-    /**
-     * Limits the map to the records below {@code offset}. Call this if there is no time to add the keys of later
-     * segments.
-     */
+    /** Ends the map's offset range at {@code offset}, exclusive. Used when compaction runs out of time. */
     void endAt(long offset) {
         end = Math.min(end, offset);
     }

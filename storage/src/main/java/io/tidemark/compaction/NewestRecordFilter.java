@@ -8,17 +8,15 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Decides which records of a batch remain after compaction. Does no I/O.
+ * Decides which records of a batch remain after compaction, like Kafka's {@code Cleaner.shouldRetainRecord}. Does no
+ * I/O.
  *
- * <p>The newest record of each key remains. If this record is a tombstone, it remains only until its delete horizon.
- * This is a time that the first compaction pass writes into the batch header.
- *
- * <p>Source in Kafka: {@code Cleaner.shouldRetainRecord}.
+ * <p>The newest record of each key remains. A tombstone remains only until the delete horizon of its batch (KIP-534).
  *
  * @param keys the newest offset of each key
- * @param mappedTo the pass has read the keys of all records below this offset. All records from this offset on remain.
+ * @param mappedTo the exclusive end of the offsets that {@code keys} covers. Records from this offset on always remain.
  * @param isMapped whether the whole batch is below {@code mappedTo}; only such a batch gets a delete horizon
- * @param horizonHasPassed whether the batch has a delete horizon, and this time has passed
+ * @param horizonHasPassed whether the batch has a delete horizon that has passed
  */
 record NewestRecordFilter(KeyOffsetTable keys, long mappedTo, boolean isMapped, boolean horizonHasPassed)
         implements CompactionRecordFilter {

@@ -22,10 +22,7 @@ final class RemovableTransactionTracker {
      */
     private final Map<Long, NavigableMap<Long, Long>> aborted = new HashMap<>();
 
-    /**
-     * Ids of the producers with an open transaction: the pass has found batches of the transaction, but not its marker
-     * yet.
-     */
+    /** Ids of the producers whose transaction is open at the offset that compaction has reached. */
     private final Set<Long> openProducers;
 
     /**
@@ -49,8 +46,8 @@ final class RemovableTransactionTracker {
     }
 
     /**
-     * Remembers that the transaction of this batch has records, so that its marker is kept. Call this also for batches
-     * that the compaction pass removes.
+     * Records that the batch's transaction is not empty, so that compaction keeps its marker. Must also be called for
+     * batches that compaction removes.
      */
     void addBatch(StoredBatch batch) {
         if (batch.isTransactional()) {
@@ -59,8 +56,8 @@ final class RemovableTransactionTracker {
     }
 
     /**
-     * Remembers that this marker ends the transaction of its producer. Returns whether the transaction had batches. If
-     * so, compaction must keep the marker.
+     * Ends the transaction of the marker's producer. Returns true if the transaction had batches, so compaction must
+     * keep the marker.
      */
     boolean endWithMarker(StoredBatch marker) {
         return marker.producerId().map(openProducers::remove).orElse(false);

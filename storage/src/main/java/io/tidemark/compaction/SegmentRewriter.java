@@ -42,7 +42,7 @@ final class SegmentRewriter implements AutoCloseable {
             List<StoredBatch> read = batches.load(pieces.get(i));
             List<StoredBatch> kept =
                     read.stream().flatMap(batch -> filter.apply(batch).stream()).toList();
-            // the filter returns the same object for an unchanged batch, so the lists are equal if nothing has changed
+            // equals() works here, because the filter returns the same instance for an unchanged batch
             boolean pieceChanged = !read.equals(kept);
             if (pieceChanged && !changed) {
                 changed = true;

@@ -27,8 +27,7 @@ record UncompactedRange(long from, long to, long cleanSizeBytes, long dirtySizeB
      *
      * @param segments all segments of the partition from the log start on, without gaps
      * @param from the first offset that is not compacted yet
-     * @param before compaction must end at or below this offset. Later data is not in segments yet, or belongs to an
-     *     open transaction.
+     * @param before exclusive upper bound: the first offset that is not in a segment yet, or is in an open transaction
      */
     static UncompactedRange of(
             List<SegmentStatistics> segments, long from, long before, TopicConfig config, Instant now) {

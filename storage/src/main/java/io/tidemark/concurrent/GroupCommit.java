@@ -78,7 +78,7 @@ public final class GroupCommit<Q, R> {
         return own.signal().join().orElseGet(() -> commitGroup(own)).get();
     }
 
-    /** Waits until another thread has committed the request, or until the calling thread must commit the next group. */
+    /** Blocks until another thread has committed the request, or until it is this thread's turn to commit. */
     private Waiting<Q, R> enter(Q request) {
         Waiting<Q, R> own = new Waiting<>(request, new CompletableFuture<>());
         synchronized (queue) {

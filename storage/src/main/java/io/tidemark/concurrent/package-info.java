@@ -1,4 +1,4 @@
-/** A cache, and a queue that handles waiting requests in groups. Both are used by many threads. */
+/** Thread-safe utilities: an LRU cache and a group-commit queue. */
 @NullMarked
 package io.tidemark.concurrent;
 

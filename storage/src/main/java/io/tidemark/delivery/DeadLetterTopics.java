@@ -55,7 +55,6 @@ final class DeadLetterTopics {
         this.produce = produce;
     }
 
-    /** Returns whether the topic has the name of a topic for dead letters. */
     static boolean isDeadLetterTopic(TopicName topic) {
         return topic.value().endsWith(SUFFIX);
     }
@@ -118,7 +117,7 @@ final class DeadLetterTopics {
                     record.offset(), record.timestampMs(), record.key(), record.value(), withoutOurs(record.headers()));
             return new DeliveredRecord(source, offset, letter.timestampType(), first);
         } catch (IllegalArgumentException e) {
-            // no headers describe the record's origin, so a client has written it directly to the dead-letter topic
+            // the origin headers are missing or invalid: a client wrote this record directly to the dead-letter topic
             return letter;
         }
     }

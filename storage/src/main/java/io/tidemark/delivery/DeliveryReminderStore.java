@@ -9,8 +9,10 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * Stores and reads reminders to check subscriptions for undelivered records. A process skips reminders that it has
- * already stored. This is safe, because a reminder is never deleted before it is due. Thread-safe.
+ * Stores and reads {@link DeliveryReminder}s. Thread-safe.
+ *
+ * <p>A process skips writing a reminder that it has already stored. This is safe, because a reminder is never deleted
+ * before its scheduled time.
  */
 final class DeliveryReminderStore {
     private static final int MAX_REMEMBERED = 10_000;
@@ -24,8 +26,8 @@ final class DeliveryReminderStore {
     }
 
     /**
-     * Stores a reminder that starts the delivery again after one to two minutes, in case the original start request is
-     * lost. By that time, the original request has expired: Lambda drops an asynchronous call after one minute.
+     * Schedules a retry in one to two minutes, in case the asynchronous invocation that starts the delivery is lost.
+     * Lambda discards that invocation if it is still queued after one minute.
      */
     void putForStart(SubscribedPartition partition, Instant now) {
         put(DeliveryReminder.notBefore(now.plus(DeliveryReminder.STEP), partition), now);

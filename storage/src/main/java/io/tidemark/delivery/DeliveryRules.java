@@ -12,11 +12,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides how delivery continues after a call of the function. Does no I/O.
+ * Retry policy for invocations of a subscription's function. Does no I/O.
  *
- * <p>If the function fails, it gets half as many records in the next call, until a call contains only the bad record.
- * This record is retried with growing delays. After the last try, it becomes a dead letter. If the subscription stores
- * no dead letters, or if too many records in a row became dead letters, delivery waits at the bad record.
+ * <p>Each failure halves the batch (8, 4, 2, 1 records) to isolate the bad record. That record is retried with backoff,
+ * and finally becomes a dead letter. Delivery blocks at the record instead if dead letters are disabled, or after
+ * {@link #MAX_DEAD_IN_A_ROW} consecutive dead letters.
  */
 record DeliveryRules(Subscription subscription) {
     /**
@@ -44,10 +44,10 @@ record DeliveryRules(Subscription subscription) {
     private static final int MAX_ERROR_LENGTH = 200;
 
     /**
-     * The decision how delivery continues.
+     * What to store before delivery continues.
      *
      * @param cursor the new cursor
-     * @param deadLetter a record that must be stored as a dead letter, before the cursor is stored; usually empty
+     * @param deadLetter the record to store as a dead letter, if any. It must be stored before the cursor.
      */
     record Decision(SubscriptionCursor cursor, Optional<DeliveredRecord> deadLetter) {
         private static Decision goOn(SubscriptionCursor cursor) {

@@ -23,11 +23,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts {@link PartitionDelivery} for partitions in which a subscription has undelivered records. Does not wait until
- * the records are delivered. Thread-safe.
+ * Asynchronously starts a {@link PartitionDelivery} for each partition with undelivered records. Thread-safe.
  *
- * <p>A delivery run can be lost before it starts, or crash. So this class first stores a reminder. When the reminder is
- * due and there are still undelivered records, {@link #wakeDue} starts the run again.
+ * <p>A delivery can crash or never start. So this class first stores a {@link DeliveryReminder}, a durable timer. If
+ * records are still undelivered when the timer expires, {@link #wakeDue} restarts the delivery.
  */
 final class DeliveryStarter {
     private static final int PARALLEL = 32;
@@ -51,9 +50,9 @@ final class DeliveryStarter {
     }
 
     /**
-     * Starts delivery runs for the changed partitions, if a subscription has undelivered records there.
+     * Starts delivery for each subscription that has undelivered records in a changed partition.
      *
-     * @param start starts a run, and returns without waiting for it
+     * @param start starts one delivery asynchronously
      */
     void wake(List<PartitionId> changed, Consumer<SubscribedPartition> start) {
         heads.readAll(changed)
@@ -69,7 +68,7 @@ final class DeliveryStarter {
         Instant now = environment.clock().instant();
         boolean isLeased = leaseEnd(cursor).isAfter(now);
         if (!isLeased && cursor.attempts().notBefore().isAfter(now)) {
-            // do not start delivery during a retry delay: a stored reminder starts it when the delay ends
+            // delivery is backing off after a failure; a stored DeliveryReminder restarts it later
             return;
         }
         reminders.putForStart(id, now);
@@ -79,8 +78,8 @@ final class DeliveryStarter {
     }
 
     /**
-     * Handles all reminders that are due. A reminder that causes an error stays due, and does not block the other
-     * reminders.
+     * Handles each {@link DeliveryReminder} whose time has come. A reminder that fails is retried later, and does not
+     * block other reminders.
      */
     void wakeDue(Consumer<SubscribedPartition> start) {
         Instant now = environment.clock().instant();

@@ -73,13 +73,13 @@ final class PartitionDelivery {
     }
 
     /**
-     * Delivers records until all are delivered, until a longer pause is needed after a failure, or until the deadline.
+     * Delivers records until none are left, a failure requires a long backoff, or the deadline passes.
      *
-     * @param deadline after this time, the run does not call the function again
+     * @param deadline no invocation of the subscribed function starts after this time
      */
     void run(SubscribedPartition id, SubscriberInvoker invoker, CommitDeadline deadline) {
-        // Read the cursor before the subscription, because they are created in the opposite order. With this order, a
-        // missing subscription proves that the cursor is an orphan.
+        // Read the cursor before the subscription (they are created in the opposite order). Otherwise we could miss a
+        // subscription that is being created, and delete its cursor as an orphan.
         Optional<SubscriptionCursor> cursor = subscriptions.cursor(id);
         if (cursor.isEmpty()) {
             return;
@@ -92,8 +92,7 @@ final class PartitionDelivery {
             return;
         }
         if (subscription.get().paused()) {
-            // The subscription is paused, so pause its cursor too. The cursor can still be active if the partition was
-            // added while the user paused the subscription.
+            // Pause the cursor too. It can still be active if adding the partition raced with pausing the subscription.
             SubscriptionCursor paused =
                     cursor.get().with(State.PAUSED, cursor.get().attempts());
             subscriptions.replace(id, cursor, paused);
@@ -115,7 +114,7 @@ final class PartitionDelivery {
                 : Optional.empty();
     }
 
-    /** One call of {@link PartitionDelivery#run}. Used by one thread. */
+    /** The state of one execution of {@link PartitionDelivery#run}. Used by one thread. */
     private final class Run {
         private final SubscribedPartition id;
         private final Subscription subscription;
@@ -262,8 +261,8 @@ final class PartitionDelivery {
         }
 
         /**
-         * Stores the new cursor. Keeps the lease if more records can be delivered soon. If the retry delay exceeds
-         * {@code MAX_PAUSE}, stores a reminder that starts a new delivery run after the delay.
+         * Stores the new cursor. Keeps the lease only if more records can be delivered within {@link #MAX_PAUSE}. For a
+         * longer backoff, schedules the retry with a {@link DeliveryReminder}.
          */
         private Optional<SubscriptionCursor> goOn(
                 SubscriptionCursor expected, SubscriptionCursor next, boolean hasMore) {

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The next records of a subscription, for one call of its function.
+ * The records for one invocation of a subscriber function.
  *
  * @param records empty if the offsets up to {@code end} have no committed records
  * @param end the offset after these records. Delivery continues there.
@@ -27,7 +27,7 @@ record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, bo
         records = List.copyOf(records);
     }
 
-    /** Chooses the records for the next call: as many as the subscription allows and as fit into the payload. */
+    /** Selects the records for the next invocation, up to the subscription's batch size and the payload limit. */
     static RecordsToDeliver of(
             Subscription subscription, TopicPartition partition, SubscriptionCursor cursor, FetchedBatches fetched) {
         long stable = Math.min(fetched.lastStableOffset(), cursor.until().orElse(Long.MAX_VALUE));
@@ -44,7 +44,7 @@ record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, bo
         return new RecordsToDeliver(collector.records, end, stable, collector.isTooLarge);
     }
 
-    /** Collects records until the payload of the function call is full. */
+    /** Collects records until the invocation payload is full. */
     private static final class Collector implements StoredBatch.RecordSink {
         private final boolean restoresSource;
         private final TopicPartition partition;

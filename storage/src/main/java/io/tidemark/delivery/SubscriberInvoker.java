@@ -11,8 +11,8 @@ public interface SubscriberInvoker {
     Duration CALL_LIMIT = Duration.ofMinutes(5);
 
     /**
-     * How long to wait for the answer of a function. This is longer than a function may run. Otherwise, the next call
-     * could begin while the function still handles the previous call.
+     * How long to wait for a function's response. Must exceed {@link #CALL_LIMIT}. Otherwise the next invocation could
+     * overlap with one that is still running.
      */
     Duration CALL_TIMEOUT = CALL_LIMIT.plusSeconds(10);
 

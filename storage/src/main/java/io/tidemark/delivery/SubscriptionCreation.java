@@ -23,10 +23,7 @@ import java.util.stream.IntStream;
  * subscription. Thread-safe.
  */
 final class SubscriptionCreation {
-    /**
-     * Name of the subscription that sends dead letters to the function again. Users cannot give this name to their own
-     * subscriptions.
-     */
+    /** Reserved name of the subscription that redelivers dead-letter records. */
     static final SubscriptionName REDRIVE = new SubscriptionName("redrive");
 
     static final int MAX_BATCH_SIZE = 10_000;
@@ -112,8 +109,8 @@ final class SubscriptionCreation {
     }
 
     /**
-     * Refuses a new subscription if all subscriptions together would have too many partitions. The reason for the
-     * limit: a function that hangs can block one delivery run for each partition.
+     * Rejects a new subscription if the total number of subscribed partitions would exceed the limit. Each subscribed
+     * partition can tie up Lambda concurrency if its subscriber hangs.
      */
     private ResultOrError<Settings> checkTotal(Settings settings, Topic topic, int maxPartitions) {
         long partitions = topic.partitionCount();
@@ -158,8 +155,8 @@ final class SubscriptionCreation {
                     "Another request has created or deleted this subscription. Try again.");
         }
         Subscription stored = saved.get();
-        // A concurrent request that adds partitions may have missed this subscription. Force that request to retry, so
-        // that it creates the cursors of the new partitions. The existing partitions get their cursors here.
+        // Force any concurrent CreatePartitions request to retry. Otherwise it could miss this subscription, and its
+        // new partitions would get no cursors.
         return topics.restartGrowth(topic).map(current -> {
             forEachPartition(
                     current,

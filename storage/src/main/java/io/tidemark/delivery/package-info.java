@@ -1,11 +1,11 @@
 /**
  * Delivers the records of topics to functions. {@link io.tidemark.delivery.DeliveryStarter} finds partitions with
  * undelivered records, and {@link io.tidemark.delivery.PartitionDelivery} calls the function for one of them.
- * {@link io.tidemark.delivery.SubscriptionService} has all operations.
+ * {@link io.tidemark.delivery.SubscriptionService} is the entry point.
  *
- * <p>Each subscription has a cursor in each partition. Before a run calls the function, it stores a lease in the
- * cursor. After the call, it moves the cursor. Reminders ({@link io.tidemark.layout.DeliveryReminder}) make sure that a
- * crashed run is started again.
+ * <p>Each subscription has a cursor in each partition. A delivery takes a lease on the cursor, invokes the function,
+ * and then advances the cursor. After a crash, a stored timer ({@link io.tidemark.layout.DeliveryReminder}) restarts
+ * the delivery.
  */
 @NullMarked
 package io.tidemark.delivery;

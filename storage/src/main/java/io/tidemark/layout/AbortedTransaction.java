@@ -15,8 +15,7 @@ import io.tidemark.topic.PartitionId;
  * @param markerOffset the offset of the abort marker
  * @param firstOffset the offset of the transaction's first record. It may be below the log start, if this record was
  *     deleted.
- * @param stableOffset aborted transactions with a later marker begin at or above this offset. A reader of lower offsets
- *     does not have to load those transactions. 0 if unknown.
+ * @param stableOffset lower bound for the {@code firstOffset} of all transactions that are aborted later; 0 if unknown
  */
 public record AbortedTransaction(long markerOffset, long producerId, long firstOffset, long stableOffset) {
     private static final String PREFIX = "A#";

@@ -11,13 +11,14 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * A reminder to check at the time {@code at} whether a subscription has undelivered records. The item has the partition
- * key {@code W} and the sort key {@code <time>#<topic id>#<partition>#<subscription>}.
+ * A stored timer that triggers a check for undelivered records in one partition of a subscription.
  *
- * @param at a multiple of {@link #STEP}
+ * <p>The item has the partition key {@code W} and the sort key {@code <time>#<topic id>#<partition>#<subscription>}.
+ *
+ * @param at when the timer fires; a multiple of {@link #STEP}
  */
 public record DeliveryReminder(Instant at, SubscribedPartition partition) {
-    /** Time between two checks for due reminders. Each reminder is due at a multiple of this duration. */
+    /** Polling interval for reminders. The time of a reminder is rounded up to a multiple of this interval. */
     public static final Duration STEP = Duration.ofMinutes(1);
 
     private static final String PARTITION_KEY = "W";

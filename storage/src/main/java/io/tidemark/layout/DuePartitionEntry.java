@@ -62,10 +62,7 @@ public record DuePartitionEntry(TopicName topic, PartitionId partition, Instant 
                         + partition.partition());
     }
 
-    /**
-     * Returns the query for the entries of one shard that are due at the time {@code now} or were due before. A shard
-     * is one of the partition keys {@code N#0} to {@code N#15}.
-     */
+    /** Returns the query for the entries of one queue shard that are scheduled at or before {@code now}. */
     public static ItemRangeQuery due(int shard, Instant now, int limit) {
         return ItemRangeQuery.ascending(
                 PARTITION_KEY_PREFIX + shard,

@@ -12,17 +12,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The start time of the last scheduled maintenance run: the item with the partition key {@code N} and the sort key
- * {@code run}. It is only used to report how much time has passed between two runs.
+ * Start time of the last scheduled maintenance run. Only used to report the interval between runs. Thread-safe.
  *
- * <p>A process keeps the time in memory, and stores it only every {@link #STORE_INTERVAL}. So most runs send no request
- * to the store. Thread-safe.
+ * <p>The time is kept in memory and stored at most once per {@link #STORE_INTERVAL}. The item has the partition key
+ * {@code N} and the sort key {@code run}.
  */
 public final class LastMaintenanceRun {
-    /**
-     * Minimum time between two writes of the start time to the store. A restarted process can overestimate the time
-     * since the last maintenance run by up to this duration.
-     */
+    /** Minimum interval between writes to the store. The stored start time can be stale by this much. */
     static final Duration STORE_INTERVAL = Duration.ofMinutes(10);
 
     private static final ItemKey KEY = new ItemKey("N", "run");
@@ -39,10 +35,8 @@ public final class LastMaintenanceRun {
     }
 
     /**
-     * Remembers that a maintenance run starts now, and returns the time since the start of the previous run.
-     *
-     * <p>Returns empty if the start of the previous run is unknown: in the very first run, or if the store fails. A
-     * failure of the store does not make the run fail.
+     * Records that maintenance starts now, and returns the time since its previous start, if known. Store failures are
+     * only logged.
      */
     public synchronized Optional<Duration> replace(Instant now) {
         Optional<Instant> previous = last;

@@ -8,9 +8,10 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * The id of a stored object. It is a ULID: 48 bits of time in epoch milliseconds, and 80 random bits. The sweep, which
- * deletes unused objects, uses this time to find out how old an object is. If the highest bit of the time is set, the
- * object is small, and is stored in the table instead of the bucket ({@link SmallObjectItem}).
+ * The id of a stored object. It is a ULID: 48 bits of time in epoch milliseconds, and 80 random bits. Orphan cleanup
+ * derives the object's age from this time.
+ *
+ * <p>The highest bit marks a small object, which is stored in DynamoDB instead of S3 ({@link SmallObjectItem}).
  *
  * @param bytes 16 bytes, big-endian
  */

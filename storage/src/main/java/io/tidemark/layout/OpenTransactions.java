@@ -8,13 +8,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The open transactions of a partition. The head stores them in two maps with the keys
- * {@code <producer id>.<epoch>.<number>}. The head attribute {@code tx} stores the map {@code open}, and the attribute
- * {@code ab} stores the map {@code aborting}.
+ * The open transactions of a partition, as stored in its head. Map keys are encoded as
+ * {@code <producer id>.<epoch>.<number>}.
  *
- * @param open the first offset of each transaction that has records in this partition and has not ended
- * @param aborting the offset of the abort marker of each open transaction that already has such a marker. After its
- *     {@link AbortedTransaction} item is written, the transaction is removed from both maps.
+ * @param open the first offset of each open transaction (head attribute {@code tx})
+ * @param aborting the marker offset of each abort in progress (head attribute {@code ab}). The transaction stays in
+ *     both maps until its {@link AbortedTransaction} item is written.
  */
 public record OpenTransactions(Map<ProducerTransaction, Long> open, Map<ProducerTransaction, Long> aborting) {
     public static final OpenTransactions NONE = new OpenTransactions(Map.of(), Map.of());

@@ -9,19 +9,18 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * The progress of a sweep, which deletes objects that no item refers to. The item has the partition key {@code N} and
+ * Saved progress of the orphan sweep, which deletes unreferenced objects. The item has the partition key {@code N} and
  * the sort key {@code sweep}.
  *
- * <p>A sweep keeps the ids of all objects in use in memory. If there are too many ids, the sweep checks one group of
- * slices after the other. {@link ObjectId#SLICES} explains what a slice is.
+ * <p>The sweep keeps the ids of referenced objects in memory. If they do not all fit, it checks one range of key
+ * prefixes at a time. Each key prefix has a number, its {@linkplain ObjectId#SLICES slice}.
  *
- * <p>The cursor only says where the next maintenance run continues to list objects. Before a run deletes anything, it
- * finds out again which objects are in use. So a lost or outdated cursor does no harm.
+ * <p>A lost or stale cursor is harmless: maintenance always reloads the referenced ids before it deletes anything.
  *
  * @param begunAt when this sweep began, with millisecond precision
- * @param fromSlice the first slice of the current group
- * @param toSlice the end of the current group of slices, exclusive
- * @param after the last object key that was listed; empty if no object of the current group was listed yet
+ * @param fromSlice start of the current range of key prefixes, inclusive
+ * @param toSlice end of the current range of key prefixes, exclusive
+ * @param after the last listed object key; empty if nothing in the current range was listed yet
  * @param done whether the sweep has finished
  */
 public record OrphanSweepCursor(Instant begunAt, int fromSlice, int toSlice, String after, boolean done) {
@@ -48,8 +47,8 @@ public record OrphanSweepCursor(Instant begunAt, int fromSlice, int toSlice, Str
     }
 
     /**
-     * Returns a cursor whose current group of key prefixes (slices) ends before {@code slice}. Call this if the ids of
-     * all objects in use do not fit into memory.
+     * Returns a cursor for a shorter range of key prefixes, which ends before {@code slice}. Use it if the ids of the
+     * referenced objects do not fit into memory.
      */
     public OrphanSweepCursor narrowedTo(int slice) {
         return new OrphanSweepCursor(begunAt, fromSlice, slice, after, done);
@@ -59,10 +58,7 @@ public record OrphanSweepCursor(Instant begunAt, int fromSlice, int toSlice, Str
         return new OrphanSweepCursor(begunAt, fromSlice, toSlice, key, done);
     }
 
-    /**
-     * Returns the cursor for the key prefixes (slices) after the current group. If none are left, the returned cursor
-     * says that the sweep has finished.
-     */
+    /** Returns the cursor for the remaining key prefixes, or a finished cursor if none remain. */
     public OrphanSweepCursor afterGroup() {
         return toSlice == ObjectId.SLICES
                 ? new OrphanSweepCursor(begunAt, fromSlice, toSlice, after, true)

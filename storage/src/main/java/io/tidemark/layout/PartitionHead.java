@@ -47,8 +47,8 @@ public record PartitionHead(
     public static final AttributePath SIZE = AttributePath.of("bytes");
 
     /**
-     * Attribute that marks the heads whose changes start a delivery of records. Its value is {@link #PUSHED} if the
-     * partition has ever had a subscription. The DynamoDB Streams filter drops the changes of all other items.
+     * Attribute that is set to {@link #PUSHED} once the partition gets its first subscription. The DynamoDB Streams
+     * filter matches this value, so only these heads trigger deliveries.
      */
     public static final AttributePath PUSH = AttributePath.of("push");
 
@@ -79,25 +79,25 @@ public record PartitionHead(
      * @param maxTimestampMs the largest timestamp of all batches from {@code since} to the end of the pages; -1 if no
      *     record has a timestamp
      * @param indexVersion the version of the time-index entries that readers use; 0 if there is no time index
-     * @param since an offset; {@code maxTimestampMs} ignores the batches below it
+     * @param since the first offset that {@code maxTimestampMs} covers
      */
     public record SealedMax(long maxTimestampMs, long indexVersion, long since) {}
 
     /**
-     * Fencing values, which make outdated appends fail. The numbers never decrease. Each append states the highest
-     * value that it accepts. If the head already contains a higher value, the append is rejected.
+     * Fencing values, which make stale appends fail. The numbers never decrease. An append is a conditional update that
+     * fails if a number is higher than the append allows.
      *
-     * @param floorMs a time in epoch milliseconds. Batch objects that are older than this time can no longer be
-     *     committed, because maintenance may have deleted them as orphans.
-     * @param turn a counter. Adding 1 rejects all appends that were planned with the old value. This is needed, for
-     *     example, if the reply to an append was lost and the append may still arrive.
-     * @param parked an offset above the newest batch of every {@link ParkedProducerItem} of this partition; 0 if no
-     *     idle producer was ever moved out of the head
-     * @param lead a text that identifies the leader: the only server that may append. Each new leader writes a text
-     *     that was never used before. Empty for the topics of clients, which have no leader.
+     * @param floorMs cutoff time in epoch milliseconds. Older batch objects cannot be committed, because maintenance
+     *     may have deleted them as orphans.
+     * @param turn a counter. Incrementing it fences all appends in flight, such as one that timed out but may still
+     *     arrive.
+     * @param parked an offset above the last batch of every producer that was evicted from the head to a
+     *     {@link ParkedProducerItem}; 0 if none was ever evicted
+     * @param lead token of the leader, the only server that may append. Each new leader writes a unique token. Empty
+     *     for client topics, which have no leader.
      */
     public record Guards(long floorMs, long turn, long parked, Optional<String> lead) {
-        /** Creates the fencing values of a partition without a leader. */
+        /** Creates the fencing values of a partition to which any server may append. */
         public Guards(long floorMs, long turn, long parked) {
             this(floorMs, turn, parked, Optional.empty());
         }
@@ -146,7 +146,7 @@ public record PartitionHead(
         return OpenTransactions.openPath(transaction);
     }
 
-    /** Returns where the head item stores the offset of this transaction's abort marker until the abort is complete. */
+    /** Returns the path of the attribute that holds the abort marker's offset while this transaction is aborting. */
     public static AttributePath abortingTransaction(ProducerTransaction transaction) {
         return OpenTransactions.abortingPath(transaction);
     }

@@ -14,17 +14,15 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Tells maintenance that a topic id may have orphaned items: items of a topic that was deleted, or whose creation
- * failed. The item has the partition key {@code N} and the sort key {@code purge#<topic id>}.
+ * Request for maintenance to delete the orphaned items of a deleted or half-created topic. The item has the partition
+ * key {@code N} and the sort key {@code purge#<topic id>}.
  *
- * <p>The entry is written before the first item of a new topic, and before a topic is deleted. So maintenance finds all
- * orphaned items after a crash.
+ * <p>Write this entry before creating or deleting a topic. Otherwise a crash leaves items that maintenance cannot find.
  *
- * <p>Maintenance deletes nothing if the topic is in use. This is the case if the topic item has this id and is not
- * marked as deleting. If the entry has {@link Cause#CREATING}, maintenance first waits one hour. After this time, no
- * process can still be creating the topic.
+ * <p>Maintenance never purges a live topic: one whose topic item has this id and is not marked as deleting. For
+ * {@link Cause#CREATING}, it first waits one hour, so that the creation cannot still be in progress.
  *
- * @param name the name of the topic. Maintenance needs the name to read the topic item.
+ * @param name the topic's name, needed to read the topic item
  * @param since when the entry was written, with millisecond precision
  */
 public record PendingTopicPurge(TopicId topic, TopicName name, int partitionCount, Cause cause, Instant since) {
@@ -56,10 +54,7 @@ public record PendingTopicPurge(TopicId topic, TopicName name, int partitionCoun
         }
     }
 
-    /**
-     * Returns the entry to store after all items of the topic were deleted. Its cause {@link Cause#PURGED} makes
-     * maintenance repeat the cleanup later.
-     */
+    /** Returns a copy marked {@link Cause#PURGED}, to be stored once the topic's items are deleted. */
     public PendingTopicPurge purgedAt(Instant time) {
         return new PendingTopicPurge(topic, name, partitionCount, Cause.PURGED, time);
     }

@@ -34,7 +34,7 @@ public record ProducerIdBlock(long end) {
         return KEY;
     }
 
-    /** Returns the item update that reserves the next block for this process. */
+    /** Returns the item update that reserves the next block of producer ids. */
     public static ItemUpdate take() {
         return ItemUpdate.builder()
                 .when(ItemFormatVersion.currentCondition())

@@ -15,12 +15,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Encodes and decodes the idempotent producers of a head. The head stores them in two maps. Their keys are the producer
- * ids in base 64. Short keys save money, because DynamoDB charges each append by the size of the head.
+ * Encodes and decodes the producer state in a partition head. The state is split over two map attributes.
  *
- * <p>The map {@code px} contains the values that are known before an append: epoch, next sequence, minute of the last
- * append, and the last batches. The map {@code po} contains the base offset of the newest batch. An append does not
- * know this offset in advance, so the store copies the high watermark into {@code po} during the head update.
+ * <p>{@code px} holds the epoch, next sequence, minute of the last append, and recent batches.
+ *
+ * <p>{@code po} holds the base offset of the newest batch. The writer does not know this offset in advance, so the head
+ * update copies it from the high watermark.
+ *
+ * <p>Both maps are keyed by the producer id in Base64. Short keys save money, because DynamoDB bills writes by item
+ * size.
  */
 public final class ProducerStateCodec {
     static final String STATES = "px";

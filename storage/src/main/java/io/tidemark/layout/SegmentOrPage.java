@@ -3,11 +3,11 @@ package io.tidemark.layout;
 import java.util.Optional;
 
 /**
- * A part of a partition's log, without gaps: a segment or a page. Retention deletes only whole parts. Readers also
- * treat each batch in the tail as a page with one batch.
+ * A contiguous offset range of a partition: a {@link LogSegment} or a {@link BatchReferencePage}. Retention deletes it
+ * only as a whole. Readers treat each batch in the tail as a one-batch page.
  */
 public sealed interface SegmentOrPage permits LogSegment, BatchReferencePage {
-    /** The value of {@link #maxTimestampMs} if no record of the part has a timestamp. */
+    /** The value of {@link #maxTimestampMs} if no record has a timestamp. */
     long NO_TIMESTAMP = -1;
 
     long beginOffset();
@@ -16,13 +16,10 @@ public sealed interface SegmentOrPage permits LogSegment, BatchReferencePage {
 
     long sizeBytes();
 
-    /** Returns the largest record timestamp of this part, or {@link #NO_TIMESTAMP}. */
+    /** Returns the largest record timestamp, or {@link #NO_TIMESTAMP}. */
     long maxTimestampMs();
 
-    /**
-     * Returns when the newest batch of this part was appended, in epoch milliseconds. This time stays the same when the
-     * part is merged or compacted.
-     */
+    /** Returns when the newest batch was appended, in epoch milliseconds. Merges and compaction preserve this time. */
     long newestObjectMs();
 
     /**

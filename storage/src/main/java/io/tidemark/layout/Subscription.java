@@ -19,10 +19,8 @@ import java.util.Optional;
  *
  * @param deadLetters the topic for records that the function cannot handle; empty if delivery must wait at such a
  *     record
- * @param paused true if no records may be delivered. The cursor of each partition also contains this state. If the
- *     topic gets a new partition, the new cursor copies the state from here.
- * @param stamp a random number that identifies this subscription. If a subscription is deleted and created again, the
- *     new one has another number. So it ignores the cursors of the deleted one.
+ * @param paused whether delivery is paused; each cursor has a copy of this flag
+ * @param stamp a random id, so that a recreated subscription ignores the cursors of the deleted subscription
  */
 public record Subscription(
         TopicName topic,
@@ -74,8 +72,8 @@ public record Subscription(
     }
 
     /**
-     * Returns whether this subscription sends dead letters to the function again. Such a subscription reads the topic
-     * with the dead letters. If the function fails again, the record is appended to the end of this topic.
+     * Returns whether this subscription redelivers dead letters. Such a subscription reads the dead-letter topic, and
+     * appends failed records to the same topic.
      */
     public boolean isRedrive() {
         return deadLetters.equals(Optional.of(topic));

@@ -60,9 +60,7 @@ public record SubscriptionCursor(
         ACTIVE,
         /** A user has paused the subscription. */
         PAUSED,
-        /**
-         * The function has failed too often for the next record. Every 15 minutes, the function gets this record again.
-         */
+        /** Delivery is blocked by a record on which the function keeps failing. It is retried every 15 minutes. */
         WAITING;
 
         private String stored() {
@@ -79,14 +77,14 @@ public record SubscriptionCursor(
     public record Lease(long holder, Instant end) {}
 
     /**
-     * Retry state: how often calls of the subscribed function have failed, and the limits for the next call.
+     * Retry state for invoking the subscribed function.
      *
-     * @param batchSize maximum number of records in the next call; 0 if only the subscription limits it
-     * @param tries how often the function has failed because of the next record
-     * @param refusals number of calls that did not reach the function since its last answer
-     * @param notBefore the next call must not begin before this time, which has millisecond precision
-     * @param deadInARow number of dead letters since the last record that was handled
-     * @param lastError why the last call failed; empty if it succeeded
+     * @param batchSize maximum number of records in the next invocation; 0 means the subscription's own limit
+     * @param tries how often the function has failed on the first undelivered record
+     * @param refusals how often the function was unreachable since its last response
+     * @param notBefore earliest time of the next invocation, with millisecond precision
+     * @param deadInARow number of records dead-lettered since the last successful delivery
+     * @param lastError why the last invocation failed; empty if it succeeded
      */
     public record Attempts(
             int batchSize, int tries, int refusals, Instant notBefore, int deadInARow, String lastError) {
@@ -102,9 +100,8 @@ public record SubscriptionCursor(
     public record Totals(long skipped, long deadLetters) {}
 
     /**
-     * Returns the cursor of a new subscription, which begins at the offset {@code next}. A subscription that resends
-     * dead letters starts with nothing to deliver: {@code until} equals {@code next}. Each redrive request raises
-     * {@code until}.
+     * Returns the cursor of a new subscription, positioned at the offset {@code next}. A dead-letter redrive
+     * subscription delivers nothing until a redrive request raises the cursor's end offset, {@code until}.
      */
     public static SubscriptionCursor first(Subscription subscription, long next) {
         return new SubscriptionCursor(

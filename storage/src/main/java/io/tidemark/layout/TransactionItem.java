@@ -16,18 +16,17 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * The state of a transactional id. The item has the transactional id as sort key. It is stored under one of
- * {@link #SHARDS} partition keys, because DynamoDB limits the write rate of each partition key.
+ * The stored state of a transactional id. Each change replaces the whole item, with optimistic locking.
  *
- * <p>Each change replaces the whole item. The change fails if another process has changed the item since it was read.
+ * <p>The sort key is the transactional id. The items are spread over {@link #SHARDS} partition keys, because DynamoDB
+ * limits the write rate per key.
  *
  * @param next the producer id and epoch of the open transaction. If no transaction is open, these are the values for
  *     the next transaction.
  * @param number number of transactions that this transactional id has begun so far, including the open one
  * @param timeout how long a transaction may stay open, with millisecond precision
  * @param changedAt when the item was last changed, with millisecond precision
- * @param revision a new random number for each change. If the reply of the store is lost, the process reads the item
- *     again. The number then shows whether the change was stored.
+ * @param revision a new random number for each write. After a lost response, it shows whether the write was applied.
  */
 public record TransactionItem(
         TransactionalId id,

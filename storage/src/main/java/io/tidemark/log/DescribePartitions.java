@@ -84,8 +84,8 @@ public final class DescribePartitions {
     }
 
     /**
-     * Returns the idempotent producers in the head of the partition, ordered by producer id. Leaves out parked
-     * producers, which are idle producers whose state was moved out of the head.
+     * Returns the partition's idempotent producers, ordered by id. Omits idle producers that were moved out of the
+     * head.
      */
     public ResultOrError<List<ActiveProducer>> producers(TopicPartition partition) {
         return PartitionErrorConverter.guard(
@@ -110,7 +110,7 @@ public final class DescribePartitions {
                 ? Optional.empty()
                 : Optional.of((state.nextSequence() - 1) & Integer.MAX_VALUE);
         Instant lastAppend = now.truncatedTo(ChronoUnit.MINUTES).minus(Duration.ofMinutes(state.idleMinutes(now)));
-        // a transaction with an abort marker has ended, although the head still lists it
+        // The head can still list an aborted transaction as open, so check for an abort marker.
         Optional<Long> transactionStart = head.transactions()
                 .openOf(producerId)
                 .filter(open -> open.producer().equals(producer)

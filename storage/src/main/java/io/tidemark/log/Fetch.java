@@ -19,9 +19,7 @@ import java.time.Duration;
  * {@code kafka.cluster.Partition.readRecords}.
  */
 public final class Fetch {
-    /**
-     * Maximum size of all batches in an answer together. It is the same as Kafka's default for {@code fetch.max.bytes}.
-     */
+    /** Maximum total size of the batches in a response. Equals Kafka's default {@code fetch.max.bytes}. */
     public static final int MAX_SIZE_BYTES = 55 << 20;
 
     /** A fetch waits at most this long for new records, even if the request allows a longer wait. */

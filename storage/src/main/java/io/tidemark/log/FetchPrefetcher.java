@@ -49,7 +49,7 @@ public final class FetchPrefetcher {
      * A read in the background.
      *
      * @param claimed set when the read begins, or when a fetch cancels it
-     * @param result completes with empty if the read has no usable answer
+     * @param result the prefetched batches; empty if they cannot be used
      */
     private record Prefetch(Instant expiry, AtomicBoolean claimed, CompletableFuture<Optional<Prefetched>> result) {}
 

@@ -11,10 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/**
- * Reads the batches for one fetch request. Returns as many complete batches as fit into the answer. The first batch is
- * always returned, even if it is too large.
- */
+/** Reads whole batches for one fetch request, up to its size limit. The first batch may exceed the limit. */
 record FetchReader(FetchRequest request, PartitionSnapshot snapshot) {
 
     FetchedBatches read() {
@@ -42,12 +39,10 @@ record FetchReader(FetchRequest request, PartitionSnapshot snapshot) {
     }
 
     /**
-     * Returns the aborted transactions that the consumer needs, to skip their records in {@code batches}. These are the
-     * transactions that begin before {@code end}.
+     * Returns the aborted transactions to list in the fetch response: those that begin before {@code end}.
      *
-     * <p>Leaves out a transaction if its marker is below {@code end}, but not in {@code batches}. Compaction has
-     * deleted the marker and all records of such a transaction. If the transaction were in the list, the consumer would
-     * skip all later records of the same producer, because it never finds the marker.
+     * <p>Omits a transaction if compaction has removed its records and its abort marker. Otherwise the consumer would
+     * never see the transaction end, and would skip all later records of that producer.
      */
     private static List<FetchedBatches.AbortedRecords> abortedWithin(
             List<StoredBatch> batches, long end, List<AbortedTransaction> aborted) {
@@ -65,8 +60,8 @@ record FetchReader(FetchRequest request, PartitionSnapshot snapshot) {
     }
 
     /**
-     * Returns the batches for the answer: as many as fit, from the requested offset to {@code end}. The result is empty
-     * only if the log has no batch in this range.
+     * Reads batches from the requested offset to {@code end}, up to the size limit. Returns an empty list only if the
+     * range has no batches.
      */
     private List<StoredBatch> batchesBefore(long end) {
         long from = request.offset();
@@ -79,8 +74,7 @@ record FetchReader(FetchRequest request, PartitionSnapshot snapshot) {
             if (!batches.isEmpty()) {
                 return batches;
             }
-            // Compaction may have deleted all batches between the requested offset and the end of the first span. If
-            // so, look for batches in the next span.
+            // Compaction may have left a gap at the requested offset. Continue with the next LogSpan.
             from = spans.get(0).lastOffset() + 1;
         }
         return List.of();
@@ -105,8 +99,8 @@ record FetchReader(FetchRequest request, PartitionSnapshot snapshot) {
             }
             if (chosen.isEmpty()) {
                 chosen.add(span);
-                // The first block can begin with batches before the requested offset. They are not part of the answer,
-                // and their size is unknown. So do not count this block against the size limit.
+                // Do not count the first segment block against the size limit: an unknown part of it lies before the
+                // requested offset.
                 left -= span.isBlock() ? 0 : span.sizeBytes();
             } else if (span.isBlock() || span.sizeBytes() <= left) {
                 chosen.add(span.cutTo(left));
@@ -119,8 +113,8 @@ record FetchReader(FetchRequest request, PartitionSnapshot snapshot) {
     }
 
     /**
-     * Selects the loaded batches that belong to the answer: from the requested offset to {@code end}, up to the size
-     * limit. The first of these batches is always returned, even if it is too large.
+     * Returns the loaded batches from the requested offset to {@code end}, up to the size limit. The first batch may
+     * exceed the limit.
      */
     private List<StoredBatch> select(List<StoredBatch> loaded, long end) {
         List<StoredBatch> batches = new ArrayList<>();

@@ -41,8 +41,8 @@ public final class ListOffsets {
     static final int MAX_TIMESTAMP = -3;
 
     /**
-     * Asks for the first offset after the segments. For Kafka's clients, segments are remote storage, and newer data is
-     * local (KIP-405).
+     * Asks for the earliest local offset (KIP-405). Segments count as tiered storage, so this is the first offset after
+     * them.
      */
     static final int EARLIEST_LOCAL = -4;
 
@@ -76,7 +76,7 @@ public final class ListOffsets {
                         request.partitions().stream().map(Entry::partition).toList()));
     }
 
-    /** Finds offsets like {@link #list}, but accepts several entries for the same partition. */
+    /** Like {@link #list}, but the request may name the same partition more than once. */
     public List<ResultOrError<FoundOffset>> listSeveral(ListOffsetsRequest request) {
         return list(request, Set.of());
     }
@@ -142,15 +142,13 @@ public final class ListOffsets {
         }
 
         /**
-         * Returns the search result {@code found}. If a compaction may have made this result wrong, throws an exception
-         * instead, and the search is repeated with a new snapshot.
+         * Returns {@code found}, or throws if compaction may have removed the correct match. The search is then retried
+         * with a new snapshot.
          *
-         * <p>Compaction deletes a record if a newer record has the same key. The newer record can be at or above {@link
-         * #end}, where this reader cannot see it. Then the search finds neither of the two records.
+         * <p>Example: this reader sees only offsets below 10. Compaction removes offset 5, because offset 12 has the
+         * same key. The search then finds neither record.
          *
-         * <p>The check is skipped if the search has found a visible record, or if all timestamps of the partition are
-         * below {@code timestampMs}. Otherwise the check runs, even if the topic is not compacted, because the cached
-         * topic config may be old.
+         * <p>Check this even if the topic does not seem to be compacted: the cached topic config may be stale.
          */
         private Optional<OffsetAndTimestamp> checked(Optional<OffsetAndTimestamp> found, long timestampMs) {
             boolean isCertain = found.filter(match -> match.timestampMs() >= timestampMs && match.offset() < end())

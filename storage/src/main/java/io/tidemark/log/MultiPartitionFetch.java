@@ -23,11 +23,10 @@ public final class MultiPartitionFetch {
     }
 
     /**
-     * Returns one answer for each request, in the order of the requests. Ignores their {@code maxWait}.
+     * Returns one result for each request, in the order of the requests. Ignores their {@code maxWait}.
      *
-     * @param maxSizeBytes maximum size of all batches together. Only the first partition that has records may exceed
-     *     this limit and the limit of its request, so that every reader makes progress. If no space is left for a
-     *     partition, its answer contains only the offsets.
+     * @param maxSizeBytes maximum size of all batches together. As in Kafka, the first batch is returned even if it is
+     *     too large. If no space is left for a partition, its result contains only the offsets.
      */
     public List<FetchResult> fetch(List<FetchRequest> requests, int maxSizeBytes) {
         List<FetchResult> answers = new ArrayList<>(requests.size());
@@ -54,9 +53,7 @@ public final class MultiPartitionFetch {
         return answers;
     }
 
-    /**
-     * Returns how many partitions can be read in parallel, so that their batches need at most about {@code left} bytes.
-     */
+    /** Returns how many of the first requests to run in parallel within {@code left} bytes; at least 1. */
     private static int countFitting(List<FetchRequest> requests, long left) {
         int count = 1;
         long size = requests.get(0).maxSizeBytes();
@@ -96,7 +93,7 @@ public final class MultiPartitionFetch {
     }
 
     /**
-     * Removes all batches from an answer that exceeds the size limit. This happens if the first batch alone is too
+     * Removes all batches from a result that exceeds the size limit. This happens if the first batch alone is too
      * large, because {@link Fetch} returns this batch anyway.
      */
     private static FetchResult withoutLargeBatch(FetchRequest request, FetchResult answer, long allowed) {

@@ -72,12 +72,10 @@ final class TimestampLookup {
     }
 
     /**
-     * Finds the first record with the largest timestamp from the log start on. Used when the largest timestamp in the
-     * head belongs to a deleted record. Compares the maximum timestamps of all spans, which are batches or blocks of
-     * segments.
+     * Finds the first record with the largest timestamp by scanning each {@link LogSpan}. Used when the maximum stored
+     * in the partition head belongs to a deleted record.
      *
-     * <p>The first span can begin below the log start. Its maximum timestamp may then belong to a deleted record, so
-     * this method reads the records of this span.
+     * <p>If the first span is partly deleted, its stored maximum may be stale too. So its records are read instead.
      */
     private Optional<OffsetAndTimestamp> maximumOfAllSpans() {
         Optional<OffsetAndTimestamp> inFirstSpan = Optional.empty();

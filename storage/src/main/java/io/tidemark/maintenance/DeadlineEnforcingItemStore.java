@@ -12,9 +12,8 @@ import java.time.Clock;
 import java.util.List;
 
 /**
- * Item store that rejects all writes after a deadline. So a maintenance run that takes too long cannot write changes
- * that are based on stale data. A rejected write is harmless, because each maintenance step can be interrupted before
- * any of its writes. Thread-safe.
+ * Item store that rejects writes after a deadline. Otherwise a stalled maintenance run could commit changes based on
+ * stale data. Every maintenance step tolerates a rejected write. Thread-safe.
  */
 final class DeadlineEnforcingItemStore extends ForwardingItemStore {
     private final Clock clock;

@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Maintenance step that deletes unused items: merged pages, and all segments and pages below the log start. The orphan
- * sweep deletes their objects later. Thread-safe.
+ * Maintenance step that deletes obsolete items: pages already merged into a segment, and all segments and pages below
+ * the log start offset. Their objects are deleted later, as orphans. Thread-safe.
  */
 final class DeleteOldItemsStep implements MaintenanceStep {
     private static final int ITEMS_PER_QUERY = 100;
@@ -108,11 +108,9 @@ final class DeleteOldItemsStep implements MaintenanceStep {
     }
 
     /**
-     * Deletes the time-index entries that point to the log start or to a lower offset. Lookups do not need them:
-     * without such an entry, a lookup begins at the log start and returns the same result.
+     * Deletes the time-index entries at or below the log start offset. Lookups fall back to the log start anyway.
      *
-     * <p>The entries are sorted by timestamp, not by offset. So the loop cannot stop at the first entry above the log
-     * start. It continues up to the largest timestamp of the deleted data.
+     * <p>The entries are sorted by timestamp, not by offset, so the scan continues up to the largest deleted timestamp.
      */
     private void removeIndexEntries(PartitionId partition, PartitionHead head, Removed removed) {
         int limit = Math.min(removed.count() + 1, ITEMS_PER_QUERY);

@@ -143,8 +143,8 @@ public final class Maintenance {
     }
 
     /**
-     * Divides the due partitions into groups. Each group is handled by one thread. All entries of one partition are in
-     * the same group, so two threads never handle the same partition.
+     * Splits the partition entries of the maintenance queue into one list per thread. All entries of a partition go to
+     * the same thread.
      */
     private List<List<DuePartitionEntry>> groups(List<MaintenanceQueueEntry> due) {
         Map<Integer, List<DuePartitionEntry>> groups = new TreeMap<>();
@@ -157,7 +157,7 @@ public final class Maintenance {
         return List.copyOf(groups.values());
     }
 
-    /** Runs the requested steps for all partitions of a topic, even for those that are not due. */
+    /** Runs the requested maintenance steps on all partitions of a topic, regardless of their schedule. */
     private void runTopic(
             TopicName name,
             PartitionMaintenance partitions,

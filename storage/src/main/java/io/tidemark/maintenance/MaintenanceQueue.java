@@ -27,8 +27,8 @@ final class MaintenanceQueue {
     private static final int MAX_PARTITIONS = 100;
 
     /**
-     * Maximum number of entries that one maintenance run reads from each shard of the queue. This is more than
-     * {@link #MAX_PARTITIONS}, so that the run also finds transactions that come after many partitions.
+     * Maximum number of entries that a maintenance run reads per queue shard. Larger than {@link #MAX_PARTITIONS}, so
+     * that a backlog of partitions does not hide the transactions queued behind it.
      */
     private static final int MAX_READ = 1_000;
 
@@ -81,18 +81,12 @@ final class MaintenanceQueue {
         }
     }
 
-    /**
-     * Replaces the partition's entry, so that the partition is due again at {@code next}. If {@code next} is empty,
-     * deletes the entry.
-     */
+    /** Reschedules the partition for {@code next}, or deletes its queue entry if {@code next} is empty. */
     void replace(DuePartitionEntry entry, Optional<Instant> next) {
         replaceBy(entry, next.map(time -> DuePartitionEntry.notBefore(entry.topic(), entry.partition(), time)));
     }
 
-    /**
-     * Replaces the entry, so that the transactional id is due again at {@code next}. If {@code next} is empty, deletes
-     * the entry.
-     */
+    /** Reschedules the transactional id for {@code next}, or deletes its queue entry if {@code next} is empty. */
     void replace(DueTransactionEntry entry, Optional<Instant> next) {
         replaceBy(entry, next.map(time -> new DueTransactionEntry(entry.id(), time)));
     }
@@ -109,8 +103,8 @@ final class MaintenanceQueue {
     }
 
     /**
-     * Replaces a queue entry. Writes the new entry before it deletes the old one. So a crash between the two writes
-     * cannot remove the partition or transactional id from the queue.
+     * Writes the new queue entry before deleting the old one. Otherwise a crash in between would lose the scheduled
+     * work.
      */
     private void replaceBy(MaintenanceQueueEntry entry, Optional<MaintenanceQueueEntry> next) {
         if (next.filter(entry::equals).isPresent()) {

@@ -56,10 +56,7 @@ final class MaintenanceReportBuilder {
         skipped.add(new Incident("", -1, Optional.of(MaintenanceStepName.END_TRANSACTIONS), id + ": " + reason));
     }
 
-    /**
-     * Reports that a step could not write its changes, because the maintenance run has passed its deadline. The
-     * partition stays due, and the next run handles it.
-     */
+    /** Reports that a maintenance step missed the deadline for its write. The next run retries the partition. */
     synchronized void tooOld(MaintenanceStepInput job, MaintenanceStepName step, RunTooOldException e) {
         LOG.warn(
                 "maintenance took too long, so it must not write, topic={} partition={} step={} unwritten={}",
@@ -112,7 +109,7 @@ final class MaintenanceReportBuilder {
         swept = Optional.of(result);
     }
 
-    /** Reports that sealed batches of a partition have waited for a merge since this time. */
+    /** Records since when a partition has been waiting for a merge. The report keeps the earliest time. */
     synchronized void unmergedSince(Instant time) {
         if (oldestUnmerged.isEmpty() || time.isBefore(oldestUnmerged.get())) {
             oldestUnmerged = Optional.of(time);

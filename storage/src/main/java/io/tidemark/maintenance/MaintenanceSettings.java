@@ -9,12 +9,11 @@ import java.time.Duration;
  *
  * @param mergeMaxAge pages of this age are merged even if they do not fill a segment. At least
  *     {@link #MIN_MERGE_MAX_AGE}, because frequent merges write many small segments.
- * @param sweepGrace how long the sweep keeps an object that no item refers to; at least
- *     {@link OrphanObjectSweep#MIN_GRACE}
- * @param parallel how many partitions a run handles at the same time, 1 to {@link #MAX_PARALLEL}. Each of them can need
- *     100 MiB of memory.
- * @param isOnlyProcess whether no other process uses the stores. If true, maintenance frees the space of deleted topics
- *     and merged objects within two runs, and never does two runs at the same time.
+ * @param sweepGrace grace period before an unreferenced object is deleted; at least {@link OrphanObjectSweep#MIN_GRACE}
+ * @param parallel how many partitions are maintained at the same time, 1 to {@link #MAX_PARALLEL}. Each can need 100
+ *     MiB of memory.
+ * @param isOnlyProcess true if no other process uses the stores. Maintenance runs then never overlap, and the space of
+ *     deleted topics and merged objects is freed within two runs.
  */
 public record MaintenanceSettings(Duration mergeMaxAge, Duration sweepGrace, int parallel, boolean isOnlyProcess) {
     public static final Duration MIN_MERGE_MAX_AGE = Duration.ofMinutes(1);

@@ -5,8 +5,6 @@ interface MaintenanceStep {
 
     MaintenanceStepName name();
 
-    /**
-     * Does a limited amount of work for this partition, if the step is due. The result says whether more work is left.
-     */
+    /** Does a bounded amount of work on one partition, if any is needed. The result says whether work remains. */
     MaintenanceStepResult run(MaintenanceStepInput job);
 }

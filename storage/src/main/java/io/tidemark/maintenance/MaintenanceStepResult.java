@@ -11,8 +11,7 @@ sealed interface MaintenanceStepResult {
      * The maintenance step had nothing to do.
      *
      * @param next when the step will have work again, if known
-     * @param unmergedSince since when the oldest sealed batches have waited for a merge; only from
-     *     {@link MergePagesStep}
+     * @param unmergedSince when the oldest sealed batches began to wait for a merge; set only by {@link MergePagesStep}
      */
     record Idle(Optional<Instant> next, Optional<Instant> unmergedSince) implements MaintenanceStepResult {
         Idle(Optional<Instant> next) {
@@ -34,7 +33,7 @@ sealed interface MaintenanceStepResult {
      */
     record Skipped(String reason) implements MaintenanceStepResult {}
 
-    /** The time of the maintenance run was over before the step was finished. The next run continues the step. */
+    /** The maintenance run reached its deadline during this step. The next run resumes the step. */
     record Unfinished() implements MaintenanceStepResult {
         static final Unfinished INSTANCE = new Unfinished();
     }

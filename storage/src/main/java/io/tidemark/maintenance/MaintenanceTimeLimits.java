@@ -14,8 +14,8 @@ final class MaintenanceTimeLimits {
     private static final Duration MAX_BUDGET = Maintenance.MAX_RUN_TIME.minusMinutes(1);
 
     /**
-     * A scheduled run reserves one fifth of its time for {@link TopicAndObjectCleanup}, so that the cleanup runs even
-     * if many partitions are due.
+     * Scheduled maintenance reserves 1/5 of its time for {@link TopicAndObjectCleanup}. Otherwise, a backlog of
+     * partitions could starve the cleanup.
      */
     private static final int RESERVED_PART = 5;
 
@@ -42,10 +42,7 @@ final class MaintenanceTimeLimits {
         return partitionsEnd;
     }
 
-    /**
-     * Returns the time after which the maintenance run must not change partitions, because the data that it has read
-     * may be stale.
-     */
+    /** Returns the deadline for writes to partitions. A later write could be based on stale reads. */
     CommitDeadline writeDeadline() {
         return new CommitDeadline(start.plus(Maintenance.MAX_RUN_TIME));
     }

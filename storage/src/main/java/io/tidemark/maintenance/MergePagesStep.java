@@ -32,9 +32,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Maintenance step that copies the batches of many pages into one segment, so that readers need fewer requests. Keeps
- * only a part of the data in memory. Afterwards, the offset {@code merged} in the head says up to where batches are in
- * segments. Thread-safe.
+ * Maintenance step that copies the batches of many pages into one segment, so that readers need fewer requests. Streams
+ * the data to limit memory use. Commits by advancing the head's {@code merged} offset. Thread-safe.
  */
 final class MergePagesStep implements MaintenanceStep {
     private static final int PAGES_PER_QUERY = 100;
@@ -85,8 +84,8 @@ final class MergePagesStep implements MaintenanceStep {
     }
 
     /**
-     * Returns the next pages to merge, as many as fit into one segment, but at least one. The first page contains the
-     * offset {@code start}. If another run has merged or deleted this page, returns an empty list.
+     * Returns the page that contains the offset {@code start}, plus as many following pages as fit into the segment.
+     * Returns an empty list if the first page was concurrently merged or deleted.
      */
     private List<BatchReferencePage> readPages(MaintenanceStepInput job, long start, int limitBytes) {
         Optional<BatchReferencePage> first = ItemIterator.first(
@@ -165,7 +164,7 @@ final class MergePagesStep implements MaintenanceStep {
         ItemKey key = LogSegment.key(job.partition(), begin);
         if (items.put(key, written.encode(), List.of(ItemFormatVersion.absentCondition()))
                 instanceof ConditionalWriteResult.ConditionFailed<Item> failed) {
-            // another run has stored a segment for the same pages first, so use that segment
+            // another merge has already stored a segment at this offset, so use that segment
             return LogSegment.decode(key, failed.current().orElseThrow());
         }
         return written;

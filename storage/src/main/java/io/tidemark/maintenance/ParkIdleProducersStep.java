@@ -41,8 +41,9 @@ final class ParkIdleProducersStep implements MaintenanceStep {
     private final ParkedProducerStore parkedProducers;
 
     /**
-     * @param nextReads cache that says when to read the parked producers of each partition next. All maintenance runs
-     *     of the process share it.
+     * Creates the step.
+     *
+     * @param nextReads time of each partition's next scan for expired producer states; shared by the whole process
      */
     ParkIdleProducersStep(ItemStore items, RuntimeEnvironment environment, LruCache<PartitionId, Instant> nextReads) {
         this.items = items;
@@ -90,8 +91,8 @@ final class ParkIdleProducersStep implements MaintenanceStep {
     }
 
     /**
-     * Scans the states of parked producers, and deletes the expired ones. Stops at the time limit of the maintenance
-     * run. Returns when the next state expires.
+     * Deletes expired {@link ParkedProducerItem}s until maintenance runs out of time. Returns when the next item
+     * expires.
      */
     private Optional<Instant> readAndDelete(MaintenanceStepInput job) {
         Optional<Instant> next = Optional.empty();

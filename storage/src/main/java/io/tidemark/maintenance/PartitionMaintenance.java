@@ -16,16 +16,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the maintenance steps for partitions. If a step fails or is not finished, the partition stays due, and the next
- * maintenance run tries again. Each run creates a new instance. Thread-safe.
+ * Runs each {@link MaintenanceStep} for queued partitions. If a step fails or does not finish, the partition stays in
+ * the queue for a retry. One instance per maintenance run. Thread-safe.
  */
 final class PartitionMaintenance {
     /** Maximum number of times that one maintenance run repeats the same step for the same partition. */
     private static final int MAX_ROUNDS = 1_000;
 
     /**
-     * Steps that must run after {@link RebuildTimeIndexStep}, because they delete segments and pages whose timestamps
-     * it needs. If an operator requests one of these steps, {@link RebuildTimeIndexStep} runs first.
+     * Steps that delete segments or pages. {@link RebuildTimeIndexStep} reads this data, so it always runs before these
+     * steps, even if the operator did not request it.
      */
     private static final Set<MaintenanceStepName> AFTER_INDEX =
             Set.of(MaintenanceStepName.REMOVE, MaintenanceStepName.MERGE);
@@ -39,7 +39,11 @@ final class PartitionMaintenance {
     private final boolean runsAllSteps;
     private final MaintenanceTimeLimits time;
 
-    /** @param requested the steps that an operator has requested; if empty, all steps run */
+    /**
+     * Creates the instance for one maintenance run.
+     *
+     * @param requested the steps that an operator has requested; if empty, all steps run
+     */
     PartitionMaintenance(
             ItemStore items,
             TopicCache topics,
@@ -92,7 +96,7 @@ final class PartitionMaintenance {
         if (!result.finished()) {
             queue.postpone(entry, time.start());
         } else if (runsAllSteps) {
-            // reschedule the partition only if all steps have run: an omitted step may still be due
+            // reschedule only after running all maintenance steps; otherwise a skipped step could be forgotten
             queue.replace(entry, result.next());
         }
     }
@@ -112,7 +116,7 @@ final class PartitionMaintenance {
      * Result of one or more maintenance steps for a partition.
      *
      * @param job the partition with its head after the steps
-     * @param next when the partition is due again, if known
+     * @param next when the partition needs maintenance again, if known
      * @param finished false if work is left for the next maintenance run
      */
     private record StepResult(MaintenanceStepInput job, Optional<Instant> next, boolean finished) {
@@ -143,7 +147,7 @@ final class PartitionMaintenance {
         return all;
     }
 
-    /** Repeats a step until it has no more work for this partition, or until the time is over. */
+    /** Repeats {@code step} until it has finished the partition, or until the deadline. */
     private StepResult repeat(MaintenanceStep step, MaintenanceStepInput first, MaintenanceReportBuilder report) {
         MaintenanceStepInput job = first;
         for (int round = 0; round < MAX_ROUNDS && !time.isOverForPartitions(); round++) {
@@ -186,8 +190,8 @@ final class PartitionMaintenance {
     }
 
     /**
-     * Returns whether another maintenance run has deleted or rewritten data of this partition since the head was read.
-     * In this case, a step may not find its data, which is not reported as a failure.
+     * Returns whether data of the partition was deleted or rewritten since {@code job.head()} was read. If so, missing
+     * data is expected, and is not reported as a failure.
      */
     private boolean hasMoved(MaintenanceStepInput job) {
         try {

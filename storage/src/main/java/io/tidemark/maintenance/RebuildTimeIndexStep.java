@@ -24,20 +24,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Maintenance step that builds a new version of a partition's time index. One head update then makes lookups use it.
+ * Maintenance step that builds a new version of a partition's time index, and then switches to it atomically.
  * Thread-safe.
  *
- * <p>The step is due if there is no index yet, or before the data with the largest timestamp is deleted. A page only
- * gets an index entry if it raises the largest timestamp. If a deleted timestamp stayed the largest one, new pages
- * would get no entries, and lookups would become slow.
+ * <p>It runs if there is no index yet, or before the record with the largest timestamp is deleted. A page is indexed
+ * only if it sets a new maximum timestamp. Without a rebuild, a deleted record from the year 2100 would keep new pages
+ * out of the index, and lookups would become slow.
  *
- * <p>A compaction can also remove the record with the largest timestamp. This does not cause a rebuild, because only a
- * scan of the whole log could detect it.
+ * <p>If compaction removes that record, there is no rebuild, because detecting this would need a full scan.
  */
 final class RebuildTimeIndexStep implements MaintenanceStep {
     /**
-     * Maximum number of tries to activate the new time index. A try fails if more data was sealed during the build. The
-     * step then indexes this data too, and tries again.
+     * Maximum number of attempts to switch to the new time index. An attempt fails if new pages were added meanwhile,
+     * because they must be indexed first.
      */
     private static final int MAX_ROUNDS = 10;
 
@@ -133,8 +132,8 @@ final class RebuildTimeIndexStep implements MaintenanceStep {
     }
 
     /**
-     * Returns the largest timestamp of the segments or pages in this range that are below the log start. Ignores data
-     * that the current time index does not cover.
+     * Returns the largest timestamp in {@code range}. Counts only segments or pages that are below the log start and
+     * covered by the current time index.
      */
     private long maxTimestamp(
             ItemRangeQuery range, BiFunction<ItemKey, Item, SegmentOrPage> decoder, PartitionHead head) {

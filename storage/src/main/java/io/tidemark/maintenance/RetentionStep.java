@@ -119,11 +119,10 @@ final class RetentionStep implements MaintenanceStep {
     private record PartSize(long lastOffset, long sizeBytes) {}
 
     /**
-     * Deletes the oldest parts of the log (segments, pages or tail batches), but keeps at least {@code limitBytes}.
-     * Also corrects the log size in the head.
+     * Enforces {@code retention.bytes}: deletes the oldest data, but keeps at least {@code limitBytes}.
      *
-     * <p>The size in the head can be too large, but never too small. If even this size allows no deletion, the method
-     * returns without scanning the log.
+     * <p>The log size in the head is only an upper bound. If the bound suggests a deletion, this method scans the log
+     * for the exact size, and corrects the head.
      */
     private MaintenanceStepResult deleteBySize(MaintenanceStepInput job, long limitBytes, Optional<Instant> next) {
         PartitionHead head = job.head();
@@ -148,10 +147,7 @@ final class RetentionStep implements MaintenanceStep {
         return correction == 0 ? new MaintenanceStepResult.Idle(next) : correctSize(job, remainingBytes, next);
     }
 
-    /**
-     * Writes the correct log size into the head. The update fails if the size in the head has changed since it was
-     * read. The new value would then be wrong.
-     */
+    /** Corrects the log size in the head. Uses compare-and-set, so that a concurrent size change is not overwritten. */
     private MaintenanceStepResult correctSize(MaintenanceStepInput job, long sizeBytes, Optional<Instant> next) {
         ItemUpdate update = ItemUpdate.builder()
                 .when(ItemFormatVersion.currentCondition())

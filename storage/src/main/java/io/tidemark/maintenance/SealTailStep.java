@@ -8,14 +8,11 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * Maintenance step that seals tails that fill too slowly, so that their batches can be merged into segments.
- * Thread-safe.
+ * Maintenance step that moves the tail of a low-traffic partition into a page ("seals" it). Only pages can be merged
+ * into segments. Thread-safe.
  */
 final class SealTailStep implements MaintenanceStep {
-    /**
-     * The step seals a tail when its oldest batch has this age. If a tail gets many batches, an append seals it
-     * earlier.
-     */
+    /** Maintenance moves the tail into a page when the tail's oldest batch reaches this age. */
     static final Duration MAX_AGE = Duration.ofMinutes(10);
 
     private final TailSealer sealer;

@@ -46,8 +46,8 @@ final class TimeIndexBuilder {
     }
 
     /**
-     * Returns the last time-index entry that an interrupted build has written, so that this build can continue there.
-     * Returns empty if there is no such entry, or if the log start has passed the entry's offset.
+     * Returns the index entry at which an interrupted build can resume: the last one written. Returns empty if there is
+     * none, or if the log start has reached its offset.
      */
     private Optional<TimeIndexEntry> highestEntry(PartitionHead head) {
         return ItemIterator.first(items, TimeIndexEntry.atOrBelow(partition, newVersion, Long.MAX_VALUE, 1))
@@ -57,11 +57,11 @@ final class TimeIndexBuilder {
     }
 
     /**
-     * Adds sealed data to the new time index, if it is not there yet.
+     * Adds the segments and pages that are not indexed yet to the new time index.
      *
-     * @param head the newest head, which says up to which offset data is sealed
-     * @param isOver returns whether the time of the maintenance run is over
-     * @return false if the time was over before all sealed data was indexed
+     * @param head the latest head, which says where the pages end
+     * @param isOver returns true once the deadline has passed
+     * @return false if the deadline passed before indexing finished
      */
     boolean extendTo(PartitionHead head, BooleanSupplier isOver) {
         LogIterator<SegmentOrPage> log = LogIterator.of(items, partition, head, builtTo);
@@ -87,12 +87,12 @@ final class TimeIndexBuilder {
     }
 
     /**
-     * Returns the head update that makes lookups use the new time index. The update fails if another run has rebuilt
-     * the index. It also fails if more data was sealed since the last call of {@link #extendTo}.
+     * Returns the head update that activates the new time index. The update fails if the index was rebuilt
+     * concurrently, or if a page was added since the last {@link #extendTo}.
      */
     ItemUpdate switchToNewVersion(PartitionHead head) {
         long sealed = head.offsets().sealed();
-        // The new index is already complete if all pages and segments end before the log start ("since").
+        // There is nothing to index if all segments and pages are below the log start.
         long indexedTo = since >= sealed ? sealed : builtTo;
         return ItemUpdate.builder()
                 .when(ItemFormatVersion.currentCondition())

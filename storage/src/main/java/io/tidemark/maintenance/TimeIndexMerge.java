@@ -14,11 +14,10 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * After a merge, replaces the time-index entries of the merged pages by a single entry. One entry is enough, because
- * the item of the new segment contains the largest timestamp of each block. Thread-safe.
+ * Replaces the time-index entries of several pages by one entry, after the pages were merged into a segment. One entry
+ * is enough, because a segment indexes its own blocks by timestamp. Thread-safe.
  *
- * <p>The new entry points to the lowest offset of the old entries. So a lookup may start too early, but it never misses
- * a record.
+ * <p>The new entry must point to the lowest offset of the old entries. Otherwise a lookup could miss records.
  */
 final class TimeIndexMerge {
     private static final int ENTRIES_PER_QUERY = 200;
@@ -50,10 +49,8 @@ final class TimeIndexMerge {
     }
 
     /**
-     * Returns the time-index entries that point into these pages, lowest timestamp first.
-     *
-     * <p>May miss an entry, because it stops reading at the first entry that points to an offset before the pages. This
-     * does no harm: the missed entry stays in the index and is still correct.
+     * Returns the time-index entries that point into these pages, lowest timestamp first. The list may be incomplete.
+     * That is harmless: a missed entry stays in the index and is still valid.
      */
     private List<TimeIndexEntry> entries(PartitionId partition, PartitionHead head, List<BatchReferencePage> merged) {
         long version = head.sealedMax().indexVersion();

@@ -21,8 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 final class TopicAndObjectCleanup {
     /**
-     * Minimum time between two checks whether the purge or the sweep is due. This saves reads, because a maintenance
-     * run starts every minute.
+     * Minimum time between checks for cleanup work. Checking in every maintenance run (each minute) would waste reads.
      */
     private static final Duration CHECK_INTERVAL = Duration.ofMinutes(10);
 
@@ -38,8 +37,8 @@ final class TopicAndObjectCleanup {
     private volatile Instant nextCheck = Instant.MIN;
 
     /**
-     * How many of the next runs must sweep, because a topic was deleted or batches were merged. The second sweep
-     * deletes the objects that were too young for the first sweep. Used only if no other process uses the stores.
+     * Remaining forced orphan sweeps, which free space after a topic deletion or a merge. One sweep is not enough,
+     * because it skips recent objects. Always 0 if other processes share the stores.
      */
     private volatile int sweepsLeft;
 

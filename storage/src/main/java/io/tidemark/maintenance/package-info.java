@@ -1,12 +1,10 @@
 /**
- * Scheduled maintenance, with one class for each step.
+ * Scheduled maintenance, with one class per step.
  *
- * <p>A step can be interrupted at any point, for example by a crash. The next maintenance run then safely repeats the
- * step.
+ * <p>Steps are idempotent. After a crash at any point, the next maintenance run repeats the step.
  *
- * <p>A step commits with one head update. The update is only rejected if another process has changed the same field of
- * the head. So maintenance and appends do not reject each other. If two maintenance runs do the same step, the slower
- * one skips it.
+ * <p>Each step commits with one conditional update of the partition head. It conflicts only with changes to the same
+ * fields, so it does not conflict with appends. If two processes race on a step, the loser skips the step.
  */
 @NullMarked
 package io.tidemark.maintenance;

@@ -14,15 +14,14 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The aborted transactions that a READ_COMMITTED reader needs, if it reads from a given offset on.
+ * The aborted transactions that a READ_COMMITTED reader must skip, from a given offset on.
  *
- * <p>A reader must load: 1. the head, 2. this list, 3. the segments and pages. In another order, it could return
- * aborted records as committed ones. Maintenance deletes first the segment or page with the abort marker, and then the
- * item of the aborted transaction. So if the item is missing in step 2, the segment or page is missing in step 3, and
- * the reader retries.
+ * <p>Load the partition head first, then this list, then the segments and pages. Otherwise, aborted records could be
+ * returned as committed. The order is safe because maintenance deletes an {@link AbortedTransaction} only after the
+ * segment or page with its marker. A reader with an incomplete list therefore finds data missing, and retries.
  *
- * <p>The tail is a part of the head, so its batches are never missing in step 3. Therefore, this class checks that the
- * list contains the aborted transaction for each abort marker in the tail.
+ * <p>Batches in the tail are loaded with the head, so they are never missing. This class checks instead that each abort
+ * marker in the tail has its transaction in the list.
  *
  * @param transactions the aborted transactions that end at or above the reader's offset and begin below {@code end}, in
  *     the order of their markers
@@ -30,10 +29,7 @@ import java.util.stream.Collectors;
  *     many aborted transactions to load them all.
  */
 public record AbortedTransactionList(List<AbortedTransaction> transactions, long end) {
-    /**
-     * Maximum number of aborted transactions that one query returns. Most readers need only a few. If there are more,
-     * the reader may have to stop before the last stable offset.
-     */
+    /** Maximum number of aborted transactions that one query returns. */
     static final int PER_QUERY = 100;
 
     public AbortedTransactionList {
@@ -48,8 +44,7 @@ public record AbortedTransactionList(List<AbortedTransaction> transactions, long
             stored.nextPage().forEach(entry -> found.add(AbortedTransaction.decode(entry.key(), entry.item())));
             if (stored.hasNextPage() && !found.isEmpty()) {
                 AbortedTransaction last = found.get(found.size() - 1);
-                // All aborted transactions that begin below last.stableOffset() are loaded. Let the reader stop there,
-                // to avoid more queries.
+                // The list is complete up to last.stableOffset(). End the fetch there, to avoid more queries.
                 if (last.stableOffset() > offset) {
                     checkTail(head, found, offset, last.markerOffset());
                     return new AbortedTransactionList(found, Math.min(lastStable, last.stableOffset()));
@@ -61,9 +56,8 @@ public record AbortedTransactionList(List<AbortedTransaction> transactions, long
     }
 
     /**
-     * Checks that {@code found} contains the aborted transaction of each abort marker in the tail, between the offsets
-     * {@code from} and {@code to}. Ignores transactions whose abort is not complete, because the reader stops before
-     * their first record.
+     * Checks that each abort marker in the tail has its transaction in {@code found}. Checks only the offsets
+     * {@code from} to {@code to}. Skips aborts in progress, because the reader stops before their records.
      *
      * @throws DataMovedException if an aborted transaction is missing
      */

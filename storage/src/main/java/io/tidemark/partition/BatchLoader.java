@@ -38,8 +38,8 @@ public final class BatchLoader {
     }
 
     /**
-     * Splits segments or pages into chunks, so that the caller needs memory for only one chunk at a time. A chunk is a
-     * list of spans for one call of {@link #load}. Leaves out the spans that end below {@code from}.
+     * Splits segments or pages into chunks, so that the caller can {@link #load} one chunk at a time to save memory.
+     * Skips batches and blocks that end below the offset {@code from}.
      */
     public static List<List<LogSpan>> chunks(PartitionId partition, List<? extends SegmentOrPage> parts, long from) {
         List<List<LogSpan>> chunks = new ArrayList<>();
@@ -61,7 +61,7 @@ public final class BatchLoader {
     }
 
     /**
-     * Reads all batches of these spans, in the same order.
+     * Reads all batches in these {@link LogSpan}s, in order.
      *
      * @throws DataMovedException if an object does not exist any more, because maintenance has compacted or deleted it
      */
@@ -82,10 +82,7 @@ public final class BatchLoader {
         return batches;
     }
 
-    /**
-     * Divides the spans into groups that can be read with one request each. The spans of a group follow each other in
-     * the same object, without gaps.
-     */
+    /** Groups {@link LogSpan}s that are contiguous in the same object, so that each group needs only one ranged GET. */
     private static List<List<LogSpan>> adjacent(List<LogSpan> spans) {
         List<List<LogSpan>> groups = new ArrayList<>();
         for (int from = 0; from < spans.size(); ) {
@@ -103,10 +100,7 @@ public final class BatchLoader {
         return groups;
     }
 
-    /**
-     * Returns the part of an object that contains these spans. Returns an empty stream for a transaction marker,
-     * because no object contains it.
-     */
+    /** Returns the byte range to read. Returns nothing for a transaction marker, which is not stored in an object. */
     private static Stream<ObjectRange> range(List<LogSpan> adjacent) {
         if (!(adjacent.get(0).source() instanceof Source.Stored source)) {
             return Stream.empty();
@@ -116,8 +110,7 @@ public final class BatchLoader {
     }
 
     /**
-     * Adds the batches of these spans to the list. The spans follow each other in an object, and {@code content} is the
-     * part of this object that contains them.
+     * Splits {@code content}, the bytes that were read for {@code adjacent}, into batches and adds them to the list.
      */
     private static void addBatches(List<StoredBatch> batches, List<LogSpan> adjacent, Optional<Bytes> content) {
         String key = ((Source.Stored) adjacent.get(0).source()).objectKey();

@@ -140,7 +140,7 @@ public final class LogIterator<T extends SegmentOrPage> implements Iterator<T> {
     }
 
     private ItemRangeQuery pages() {
-        // a page begins exactly at bounds.merged(), so a range query can start there without a lookup
+        // the first page begins at bounds.merged(), so no query is needed to find its start offset
         boolean isPageBegin = next == bounds.merged();
         if (isFirst() && !(expectedBytes > 0 && isPageBegin)) {
             return BatchReferencePage.atOrBelow(partition, next);

@@ -11,8 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A span of offsets, the smallest part of the log that is read at once: one batch of a batch object, one block of a
- * segment, or one transaction marker.
+ * The smallest unit in which the log is read: a single batch, a block of batches in a segment, or a transaction marker.
  *
  * @param lastOffset the last offset that belongs to this span. After a compaction, the last batch may end at a lower
  *     offset.
@@ -21,7 +20,7 @@ import java.util.List;
  */
 public record LogSpan(Source source, int sizeBytes, long baseOffset, long lastOffset, long maxTimestampMs) {
 
-    /** Says where the bytes of a span come from. */
+    /** Where the bytes of a {@link LogSpan} come from. */
     public sealed interface Source {
 
         /**
@@ -42,10 +41,10 @@ public record LogSpan(Source source, int sizeBytes, long baseOffset, long lastOf
         /** One batch. Its base offset is stored as 0, because it was not known when the object was written. */
         BATCH,
 
-        /** One or more batches of a segment. Their headers contain the real base offsets. */
+        /** Consecutive batches of a segment. Unlike {@link #BATCH}, they are stored with their base offsets. */
         BLOCK,
 
-        /** Only the beginning of a block. So its last batch may be incomplete. */
+        /** A truncated {@link #BLOCK}, which may end in the middle of a batch. */
         CUT_BLOCK
     }
 
@@ -98,10 +97,7 @@ public record LogSpan(Source source, int sizeBytes, long baseOffset, long lastOf
         return source instanceof Source.Stored stored && stored.content() != Content.BATCH;
     }
 
-    /**
-     * Returns the beginning of this block, with at most this many bytes. If this span is not a block, returns the whole
-     * span, because a single batch cannot be read in parts.
-     */
+    /** Returns this block truncated to at most {@code maxSizeBytes}. If this is not a block, returns it unchanged. */
     public LogSpan cutTo(long maxSizeBytes) {
         if (!isBlock() || sizeBytes <= maxSizeBytes) {
             return this;

@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
  */
 final class MaintenanceScheduler {
     /**
-     * Time between an append and the next check of the partition by maintenance. By then, other appends have sealed the
-     * tail, or the tail is old enough for maintenance to seal it.
+     * Time from an append until maintenance checks the partition. By then, the tail is old enough to be sealed
+     * ({@link TailSealer}).
      */
     private static final Duration DELAY = Duration.ofMinutes(10);
 
@@ -38,8 +38,8 @@ final class MaintenanceScheduler {
     }
 
     /**
-     * Adds this partition to the maintenance queue. If the store does not answer, only logs a warning, because the
-     * daily sweep adds missing queue entries.
+     * Adds the partition to the maintenance queue. A store outage is only logged, because maintenance restores missing
+     * queue entries once a day.
      */
     void schedule(TopicName topic, PartitionId partition) {
         Instant time = environment.clock().instant().plus(DELAY);

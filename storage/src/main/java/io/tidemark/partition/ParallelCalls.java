@@ -10,11 +10,10 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 
 /**
- * Runs calls in parallel, and returns after all calls have ended. So when a request is answered, none of its calls is
- * still running.
+ * Runs tasks in parallel and waits for all of them, so that no task outlives its request.
  *
- * <p>The calling thread also runs the calls that no other thread has started. This prevents a deadlock: if all threads
- * of the executor are busy, a call that uses this class again would otherwise wait for ever.
+ * <p>The calling thread runs the tasks that no other thread has started. Otherwise nested use of this class would
+ * deadlock when all threads of the executor are busy.
  */
 public final class ParallelCalls {
     private ParallelCalls() {}

@@ -30,10 +30,10 @@ import java.util.concurrent.Executor;
  * Kafka's clients get a new producer id at each start. Thread-safe.
  *
  * <p>A parked producer can append again. If an append does not find its producer in the head, it reads the producer's
- * item. The number {@link PartitionHead.Guards#parked} then shows whether the item may have changed since it was read.
+ * item. The append uses {@link PartitionHead.Guards#parked} to detect that this read may be stale.
  */
 public final class ParkedProducerStore {
-    /** If the head has more than this number of producers, the idle producers are parked. */
+    /** Idle producers are moved out of the head when it holds more than this many producers. */
     public static final int PARK_IDLE_ABOVE = 8;
 
     /**
@@ -103,10 +103,7 @@ public final class ParkedProducerStore {
         return items.get(key).map(item -> ParkedProducerItem.decode(key, item).state());
     }
 
-    /**
-     * Returns whether maintenance must check the partition again later, because producers in its head may become idle
-     * and must then be parked.
-     */
+    /** Returns whether the head holds so many producers that maintenance must check it again later for idle ones. */
     public static boolean mayBecomeIdle(PartitionHead head) {
         return head.producers().size()
                 > PARK_IDLE_ABOVE + head.transactions().open().size();

@@ -13,27 +13,18 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Converts an exception for one partition into a Kafka error for this partition, so that the other partitions of the
- * request still get their answers.
- */
+/** Converts an exception into a per-partition Kafka error, so that it does not fail the whole request. */
 public final class PartitionErrorConverter {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionErrorConverter.class);
 
     private PartitionErrorConverter() {}
 
-    /**
-     * Calls {@code answer} and returns its result. If it throws an exception, returns the Kafka error for this
-     * exception.
-     */
+    /** Returns the supplier's result, or the matching Kafka error if the supplier throws. */
     public static <T> ResultOrError<T> guard(TopicPartition partition, Supplier<ResultOrError<T>> answer) {
         return guard(partition, answer, ResultOrError::failure);
     }
 
-    /**
-     * Calls {@code answer} and returns its result. If it throws an exception, calls {@code refused} with the Kafka
-     * error for this exception, and returns the result of {@code refused}.
-     */
+    /** Returns the supplier's result. If the supplier throws, {@code refused} builds a result from the Kafka error. */
     public static <A> A guard(TopicPartition partition, Supplier<A> answer, Function<KafkaErrorDetails, A> refused) {
         try {
             return answer.get();

@@ -40,7 +40,7 @@ public final class PartitionHeadStore {
      * @param requestedAt the logical time at which the head was requested; see {@link PartitionHeadStore#nextMoment}
      */
     public record CachedHead(PartitionHead head, long requestedAt) {
-        /** Returns whether the head contains all changes that were stored before this logical time. */
+        /** Returns whether this head was requested after {@code moment}, and so reflects all earlier writes. */
         public boolean isNewerThan(long moment) {
             return requestedAt > moment;
         }
@@ -51,10 +51,7 @@ public final class PartitionHeadStore {
         return items;
     }
 
-    /**
-     * Returns the next moment: a logical time that orders events in this process. It comes from a counter, so each
-     * value is higher than all earlier ones.
-     */
+    /** Increments and returns the logical clock, a counter that orders events in this process. */
     public long nextMoment() {
         return moments.incrementAndGet();
     }

@@ -58,20 +58,18 @@ public final class PartitionSnapshot {
     }
 
     /**
-     * Returns the aborted transactions that a READ_COMMITTED reader needs, if it reads from this offset on. Must be
-     * called before {@link #spansFrom}. Otherwise, the reader could return aborted records as committed ones;
-     * {@link AbortedTransactionList} explains why.
+     * Returns the aborted transactions for a READ_COMMITTED read that starts at {@code offset}. Call this before
+     * {@link #spansFrom}. Otherwise aborted records could look committed; see {@link AbortedTransactionList}.
      */
     public AbortedTransactionList abortedFrom(long offset) {
         return AbortedTransactionList.read(items, partition, head, offset);
     }
 
     /**
-     * Throws an exception if records above {@code bound} may have been compacted since this snapshot was taken. In this
-     * case, the result of a search up to {@code bound} may be wrong.
+     * Checks that concurrent compaction cannot have invalidated a search that stopped at offset {@code bound}.
      *
-     * <p>Compaction deletes a record if a newer record has the same key. If the newer record is above {@code bound},
-     * the search finds neither of these two records.
+     * <p>Example: {@code bound} is 10, and a key has records at offsets 5 and 12. Compaction deletes offset 5 during
+     * the search, so the search sees neither record.
      *
      * @throws DataMovedException if records above {@code bound} may have been compacted
      */
@@ -84,17 +82,17 @@ public final class PartitionSnapshot {
     }
 
     /**
-     * Returns the spans of the log, beginning with the span that contains {@code offset}. The iterator reads the stored
-     * items only when the caller needs them.
+     * Iterates lazily over the {@link LogSpan}s (batches or segment blocks), starting with the one that contains
+     * {@code offset}.
      */
     public Iterator<LogSpan> spansFrom(long offset) {
         return spans(LogIterator.of(items, partition, head, offset), offset);
     }
 
     /**
-     * Returns the same spans as {@link #spansFrom}, but needs fewer queries for a long read.
+     * Works like {@link #spansFrom}, but reads ahead to save queries.
      *
-     * @param expectedBytes total size of the spans that the caller expects to use
+     * @param expectedBytes how many bytes of batches the caller expects to read
      */
     public Iterator<LogSpan> manySpansFrom(long offset, long expectedBytes) {
         return spans(LogIterator.of(items, partition, head, offset).expecting(expectedBytes), offset);
@@ -107,15 +105,12 @@ public final class PartitionSnapshot {
                 .iterator();
     }
 
-    /** Reads all batches of one span, and checks their checksums and offsets. */
+    /** Reads all batches of one {@link LogSpan}, and checks their checksums and offsets. */
     public List<StoredBatch> load(LogSpan span) {
         return loadAll(List.of(span));
     }
 
-    /**
-     * Reads all batches of several spans, and checks their checksums and offsets. If spans follow each other in an
-     * object, one request reads them together.
-     */
+    /** Works like {@link #load} for several {@link LogSpan}s. Adjacent byte ranges of an object share one request. */
     public List<StoredBatch> loadAll(List<LogSpan> spans) {
         return loader.load(spans);
     }

@@ -40,10 +40,10 @@ public final class TailSealer {
     }
 
     /**
-     * Seals the tail of this head.
+     * Moves the batch references of the tail into a page.
      *
-     * @return the new head, or a failed condition. The condition fails if another process has already sealed the tail.
-     *     It also fails if the log start was moved above all segments and pages.
+     * @return the new head, or {@code ConditionFailed} if another process sealed the tail first or moved the log start
+     *     past all segments and pages
      */
     public ConditionalWriteResult<PartitionHead> seal(PartitionId partition, PartitionHead head) {
         BatchReferencePage own = new BatchReferencePage(head.offsets().sealed(), head.tail());
@@ -80,8 +80,8 @@ public final class TailSealer {
     }
 
     /**
-     * Returns the time-index entry for a page. Returns empty if the partition has no time index. Also returns empty if
-     * no timestamp in the page is above the maximum of the older pages and segments.
+     * Returns the time-index entry for a page. Returns empty if the partition has no time index, or if the page sets no
+     * new maximum timestamp.
      */
     static Optional<TimeIndexEntry> indexEntry(PartitionHead head, BatchReferencePage page) {
         PartitionHead.SealedMax sealedMax = head.sealedMax();

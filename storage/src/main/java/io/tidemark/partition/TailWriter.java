@@ -16,14 +16,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Does the work that all kinds of appends have in common: seals long tails, parks idle producers, and schedules
- * maintenance. Thread-safe.
+ * Housekeeping after an append: moves a long tail into a page ("seals" it), moves idle producers out of the partition
+ * head, and schedules maintenance. Thread-safe.
  */
 public final class TailWriter {
     /**
-     * An append seals the tail if it makes the tail length reach or pass a multiple of this number. If the seal at 16
-     * batches fails, the next try is at 32. With a smaller number, several appends would often seal the same tail at
-     * the same time.
+     * An append moves the tail into a page when the tail reaches 16 batches. If that fails, the next attempts are at
+     * 32, 48, and so on. With a smaller number, concurrent appends would often race to move the same tail.
      */
     static final int SEAL_LENGTH = 16;
 
@@ -37,10 +36,10 @@ public final class TailWriter {
     private final AtomicInteger longestTail = new AtomicInteger();
     private final boolean sealsInBackground;
 
-    /** The seals that are running in the background, at most one for each partition. */
+    /** The background tasks that are running {@link #seal}, at most one per partition. */
     private final Map<PartitionId, CompletableFuture<Boolean>> backgroundSeals = new ConcurrentHashMap<>();
 
-    /** Creates a writer that seals in the thread of the append. */
+    /** Creates a writer that runs {@link #seal} synchronously, on the appending thread. */
     public TailWriter(PartitionHeadStore heads, RuntimeEnvironment environment) {
         this(heads, environment, false);
     }
@@ -68,8 +67,8 @@ public final class TailWriter {
     }
 
     /**
-     * Does the work that follows an append: schedules maintenance if the tail was empty before, and seals the tail if
-     * it has become long. Must be called after each head update that appends batches or markers.
+     * Schedules maintenance and calls {@link #seal}, each only if needed. Call this after every head update that
+     * appends batches or markers.
      *
      * @param head the head after the update
      * @param added the number of batches or markers that the update has appended
@@ -129,16 +128,17 @@ public final class TailWriter {
     /**
      * Adds this partition to the maintenance queue.
      *
-     * <p>Also call this method before you raise the log start. Otherwise, maintenance would not delete the old data
-     * until much later, if no append follows.
+     * <p>Also call this before raising the log start offset. Otherwise an idle partition keeps its deleted data for a
+     * long time.
      */
     public void scheduleMaintenance(TopicName topic, PartitionId partition) {
         scheduler.schedule(topic, partition);
     }
 
     /**
-     * Seals the tail and parks idle producers. Does nothing if another process has sealed the tail first. A failure is
-     * only logged, because the batches are already committed, and a later append or maintenance seals the tail.
+     * Moves the tail into a page, and moves idle producers out of the head. No-op if another process was faster.
+     *
+     * <p>Failures are only logged: the batches are already committed, and a later append or maintenance retries.
      */
     public void seal(PartitionId partition, PartitionHead head) {
         try {

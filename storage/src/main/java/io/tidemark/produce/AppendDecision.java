@@ -17,16 +17,15 @@ import java.util.Optional;
 
 /** Says what to do next with a batch. This depends on the batch and on the head of its partition. */
 sealed interface AppendDecision {
-    /** Maximum number of batches in a tail. If a tail is full, appends must wait until it is sealed. */
+    /** Maximum number of batches in the tail. Further appends wait until the batches have moved to a page. */
     int MAX_TAIL_LENGTH = BatchReferencePage.MAX_REFERENCES;
 
     /** Maximum number of idempotent producers in a head. */
     int MAX_PRODUCERS = 1_000;
 
     /**
-     * Retriable error for a batch whose sequence number was already used in an earlier transaction. The batch may be
-     * new, or a delayed duplicate. A client retries only if the batch is new, so Tidemark accepts the batch when it
-     * arrives a second time.
+     * Retriable error for a batch that reuses a sequence number of an earlier transaction. It filters out delayed
+     * duplicates: a client retries only a new batch, and Tidemark accepts the retry.
      */
     KafkaErrorDetails USED_SEQUENCE = new KafkaErrorDetails(
             KafkaError.NOT_LEADER_OR_FOLLOWER,
@@ -42,14 +41,15 @@ sealed interface AppendDecision {
     /**
      * Append the batch.
      *
-     * @param producer how the append changes the producer's entry in the head; empty for a batch without producer
+     * @param producer how the append changes the producer's state in the partition head; empty for a batch without
+     *     producer
      */
     record Append(Optional<ProducerChange> producer) implements AppendDecision {}
 
     /**
-     * How the append of an idempotent batch changes the entry of its producer in the head.
+     * The change that an idempotent append makes to the {@link ProducerState} in the partition head.
      *
-     * @param before the entry that the decision was based on; empty if the head does not contain the producer
+     * @param before the state before the append; empty if the head does not contain the producer
      * @param next the sequence number after this batch, and the older batches that are still remembered
      * @param begun the transaction, if this is its first batch in the partition
      */
@@ -60,7 +60,7 @@ sealed interface AppendDecision {
             Optional<ProducerTransaction> begun) {
 
         /**
-         * Returns the producer's entry after the append.
+         * Returns the producer's state after the append.
          *
          * @param newest the appended batch
          * @param minute the current minute, see {@link ProducerState#minuteOf}
@@ -82,7 +82,7 @@ sealed interface AppendDecision {
     enum Need implements AppendDecision {
         /** Read the head again, because the cached one may be stale. */
         NEWER_HEAD,
-        /** Read the producer's parked state. The head does not contain the producer, so it may have been parked. */
+        /** Read the {@link io.tidemark.layout.ParkedProducerItem}: the producer may have been evicted from the head. */
         PARKED_STATE,
         /** Tell the coordinator that the transaction writes to this partition. */
         TRANSACTION,
@@ -93,8 +93,8 @@ sealed interface AppendDecision {
     }
 
     /**
-     * Decides what to do next with a batch. Never rejects a batch based on a head that was read before the batch
-     * arrived.
+     * Decides what to do next with a batch. Before rejecting a batch, asks for a fresh partition head if the cached
+     * head is older than the request.
      */
     static AppendDecision decide(CachedHead seen, PendingBatch batch) {
         boolean hasOtherLeader = batch.lead().isPresent()
@@ -137,8 +137,7 @@ sealed interface AppendDecision {
     private static SequenceRules.Verdict judge(
             Optional<ProducerState> known, ProducerIdAndSequence stamp, PendingBatch batch, PartitionHead head) {
         if (IdempotencyKey.isProducerId(stamp.producerId()) && known.isPresent()) {
-            // The client has repeated its request with the same idempotency key. So this is a duplicate, even if the
-            // records are different.
+            // A request that reuses an idempotency key is a duplicate, even if its records differ.
             return new SequenceRules.Verdict.Duplicate(
                     known.get().newestOffset().orElseThrow());
         }
@@ -155,8 +154,8 @@ sealed interface AppendDecision {
     }
 
     /**
-     * Returns how to append a batch that reuses a sequence number of an earlier transaction, as some older clients do.
-     * Returns empty for all other batches.
+     * Returns a verdict to append the batch if it reuses a sequence number of an earlier transaction; otherwise empty.
+     * Some older clients reuse sequence numbers.
      */
     private static Optional<SequenceRules.Verdict.Next> reuse(
             ProducerState known, PendingBatch batch, PartitionHead head) {
@@ -172,8 +171,8 @@ sealed interface AppendDecision {
     }
 
     /**
-     * Returns whether the batch must wait, because an earlier transaction of its producer is still open in this
-     * partition. The caller must first call the coordinator, which writes the marker that ends that transaction.
+     * Returns whether the producer's previous transaction is still open in this partition, and blocks the batch. The
+     * coordinator must write the marker of that transaction first.
      */
     private static boolean waitsForLastTransaction(
             SequenceRules.Verdict verdict, PendingBatch batch, PartitionHead head) {

@@ -37,12 +37,12 @@ final class AppendPlan {
     private boolean needsExactOffsets;
 
     /**
-     * The newest batch of a producer in this plan.
+     * A producer's last batch in this plan.
      *
-     * @param count number of batches of this producer in this plan
-     * @param offsetsBefore number of offsets that this plan gives to the batches before this one
-     * @param after the producer's entry in the head after this batch
-     * @param head the head before this batch
+     * @param count how many batches the producer has in this plan
+     * @param offsetsBefore the base offset of the batch, relative to the first offset of this plan
+     * @param after the producer's state after the batch
+     * @param head the partition head before the batch
      */
     private record ProducerEntry(
             int count, ProducerChange change, long offsetsBefore, ProducerState after, PartitionHead head) {
@@ -69,10 +69,7 @@ final class AppendPlan {
         return recordCount;
     }
 
-    /**
-     * Returns whether the batch must wait for the next head update. This is the case if the plan fills the tail, or has
-     * the maximum number of batches, in total or for this producer.
-     */
+    /** Returns whether the plan has reached its batch limit, either in total or for the producer of this batch. */
     boolean isFullFor(PendingBatch batch) {
         return batches.size() == room
                 || newestOf(batch)
@@ -80,7 +77,9 @@ final class AppendPlan {
                         .isPresent();
     }
 
-    /** Adds a batch. Returns false if it cannot be appended directly after the other batches. */
+    /**
+     * Adds a batch to the plan. Returns false if the batch cannot be appended now, for example if it is out of order.
+     */
     boolean add(PendingBatch batch) {
         Optional<ProducerEntry> newest = newestOf(batch);
         PartitionHead head = newest.map(ProducerEntry::headAfter).orElse(seen.head());
@@ -129,8 +128,9 @@ final class AppendPlan {
                 .setFrom(PartitionHead.producerOffset(id), PartitionHead.HIGH, newest.offsetsBefore()));
         long high = seen.head().offsets().high();
         if (mayBeParked) {
-            // The update must fail if a producer that this plan adds to the head was parked (moved out of the head)
-            // after this head was read. Parking raises the head field "parked" above the high watermark that was read.
+            // A producer looks new, because it was not in the head. Meanwhile, another process may have added it and
+            // then parked it (moved its state to a separate item). Parking raises PARKED above "high", so this update
+            // fails.
             update.when(ItemCondition.atMost(PartitionHead.PARKED, high));
         }
         if (needsExactOffsets) {

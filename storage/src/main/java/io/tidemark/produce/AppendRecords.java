@@ -36,8 +36,8 @@ import java.util.TreeMap;
  * Appends single records. Chooses their partitions as Kafka's producer does, and creates one batch for each partition.
  * Invalid records are rejected, and the valid records are appended. Thread-safe.
  *
- * <p>In an idempotent request, one invalid record rejects all records for its partition. Otherwise, the client could
- * not correct the record and send the request again.
+ * <p>In an idempotent request, one invalid record rejects all records for its partition. So the client can correct the
+ * record and retry the whole request.
  */
 public final class AppendRecords {
     private final Append append;
@@ -55,11 +55,11 @@ public final class AppendRecords {
         this.environment = environment;
     }
 
-    /** Appends the records. Returns the answers in the order of the request. */
+    /** Appends the records. Returns the results in the order of the request. */
     public List<ResultOrError<RecordAppendResult>> produce(ProduceRecordsRequest request) {
         Set<Integer> named = new HashSet<>();
         request.records().forEach(entry -> entry.partition().ifPresent(named::add));
-        // guard() needs a partition only for its message; any partition will do, because the whole topic fails
+        // the partition number is used only in the error message
         int anyPartition = named.isEmpty() ? 0 : Collections.min(named);
         ResultOrError<Topic> topic = PartitionErrorConverter.guard(
                 new TopicPartition(request.topic(), anyPartition), () -> partitions.topic(request.topic(), named));
@@ -98,8 +98,8 @@ public final class AppendRecords {
     }
 
     /**
-     * If the batch is a duplicate, returns the timestamps with which its records were first stored, by offset. Leaves
-     * out records that were deleted since. If the batch is no duplicate, returns an empty map.
+     * Returns the originally stored timestamps of a duplicate batch, by offset. Omits deleted records. Returns an empty
+     * map for a new batch.
      */
     private ResultOrError<Map<Long, Long>> storedTimestamps(PendingBatch batch, BatchAppendResult produced) {
         if (!batch.isDuplicate()) {

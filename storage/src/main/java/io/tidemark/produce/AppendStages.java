@@ -36,8 +36,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The stages of an append that use the stores. {@link Append} lists all stages. Each stage handles the batches that
- * have no answer yet. Thread-safe.
+ * Runs the I/O stages of an append; {@link Append} lists all stages. Each stage skips the batches that already have a
+ * result. Thread-safe.
  */
 final class AppendStages {
     private static final Logger LOG = LoggerFactory.getLogger(AppendStages.class);
@@ -53,7 +53,9 @@ final class AppendStages {
             "This partition has " + AppendDecision.MAX_PRODUCERS + " producers with open transactions, which is the"
                     + " limit. Try again when some of them have ended, or use fewer producers.");
 
-    /** Maximum number of times that one batch is checked. A check is repeated, for example, if the head has changed. */
+    /**
+     * Maximum attempts to accept or reject one batch. A concurrent head update, for example, causes another attempt.
+     */
     private static final int MAX_DECISIONS = 20;
 
     private static final int MAX_USED_SEQUENCES = 1_000;
@@ -66,7 +68,7 @@ final class AppendStages {
     private final TransactionPartitionAdder partitionAdder;
     private final RuntimeEnvironment environment;
 
-    /** Batches that were rejected for a used sequence number. They are kept to recognize a retry. */
+    /** Remembers batches that were rejected for reusing a sequence number, to recognize the client's retry. */
     private final LruCache<UsedSequence, Boolean> usedSequences = new LruCache<>(MAX_USED_SEQUENCES);
 
     private record UsedSequence(PartitionId partition, Optional<ProducerIdAndSequence> stamp) {
@@ -119,10 +121,10 @@ final class AppendStages {
     }
 
     /**
-     * Answers duplicates and batches with invalid sequence numbers, before anything is stored. If a transaction writes
-     * to new partitions, asks the coordinator to add all of them with one write.
+     * Filters out duplicates and batches with invalid sequence numbers, before anything is stored. Also adds new
+     * partitions to their transactions.
      *
-     * <p>Skips a batch if earlier batches of its producer are pending, because the answer depends on their outcome.
+     * <p>Checks only the first pending batch of each producer, because its later batches depend on the outcome.
      */
     private void checkProducers(List<PendingBatch> batches) {
         List<PendingBatch> first = new ArrayList<>(batches);
@@ -144,10 +146,9 @@ final class AppendStages {
     }
 
     /**
-     * Prepares a batch for its append. Loads the state that {@link AppendDecision} needs, and answers a duplicate or
-     * rejected batch.
+     * Checks a batch against the partition head. Sets the batch's result if it is a duplicate or is rejected.
      *
-     * @return present if the coordinator must add the partition to the transaction before the append
+     * @return the transaction to which the partition must be added before the append, if any
      */
     private Optional<BegunTransaction> prepare(PendingBatch batch) {
         for (int i = 0; i < MAX_DECISIONS && batch.answer().isEmpty(); i++) {
@@ -232,8 +233,8 @@ final class AppendStages {
     }
 
     /**
-     * Tries once to append the batches that have the same partition as the first batch. If a batch is neither appended
-     * nor rejected here, its request thread appends it later.
+     * Makes one attempt to append the batches of the first partition in the list. Batches that get no result here are
+     * appended later, by the thread of their request.
      */
     private void appendTogether(List<PendingBatch> stored) {
         PartitionId partition = stored.get(0).partition();
@@ -246,7 +247,7 @@ final class AppendStages {
         }
     }
 
-    /** Handles the outcome of one batch of a group. Catches errors, so that the other batches are not affected. */
+    /** Handles one batch's outcome of a group commit. Catches errors, so that the other batches are not affected. */
     private void handleWithoutRetry(PendingBatch batch, Supplier<Outcome> outcome) {
         try {
             batch.guard(() -> {
@@ -263,8 +264,8 @@ final class AppendStages {
     }
 
     /**
-     * Commits batches of one partition as a group. If batches remain unanswered, retries the oldest batch alone, and
-     * then the others as a group.
+     * Commits batches of one partition. Alternates two steps until every batch has a result: a group commit of all
+     * remaining batches, then a separate commit of the oldest remaining batch.
      */
     private void commit(List<PendingBatch> batches) {
         for (PendingBatch batch : batches) {
@@ -322,8 +323,8 @@ final class AppendStages {
     }
 
     /**
-     * Schedules maintenance, and seals the tail if it is long. Runs once per head update: for all batches except the
-     * update's first one, it does nothing.
+     * Schedules maintenance, and seals the tail if it is long. In a group commit, this is a no-op for all batches but
+     * the first.
      */
     private void finishAppend(Outcome.Appended appended, PendingBatch batch) {
         if (appended.added() == 0) {
@@ -331,8 +332,8 @@ final class AppendStages {
         }
         TopicName topic = batch.name().topic();
         if (isLate(batch)) {
-            // The deadline has passed, so leave the seal to a later append. Still schedule maintenance, because only
-            // the first append to an empty tail schedules it.
+            // Past the deadline: skip sealing, which a later append can do. Do not skip scheduling maintenance: later
+            // appends find a non-empty tail and will not schedule it.
             tails.scheduleIfBegun(topic, batch.partition(), appended.head(), appended.added());
         } else {
             tails.appended(topic, batch.partition(), appended.head(), appended.added());

@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Appends stored batches to their partitions. Batches that wait for the same partition are appended with one head
- * update. Thread-safe.
+ * Appends already uploaded batches to their partitions. Uses group commit: concurrent batches for one partition share
+ * one update of the {@link PartitionHead}. Thread-safe.
  */
 final class BatchGroupAppender {
     /** Maximum number of batches in one head update, because the size of an update expression is limited. */
@@ -48,8 +48,8 @@ final class BatchGroupAppender {
     private final RuntimeEnvironment environment;
 
     /**
-     * The queue of waiting batches for each partition. If a queue is removed from this cache, two groups may append to
-     * the partition at the same time, which does no harm.
+     * The queue of waiting batches for each partition. Evicting a queue is safe, because concurrent appends to one
+     * partition are allowed.
      */
     private final LruCache<PartitionId, GroupCommit<List<PendingBatch>, List<Supplier<Outcome>>>> partitions =
             new LruCache<>(MAX_CACHED_PARTITIONS);
@@ -65,24 +65,22 @@ final class BatchGroupAppender {
     sealed interface Outcome {
 
         /**
-         * The batch is in the log, and has its answer.
+         * The batch is in the log, and its produce result is set.
          *
-         * @param added for the first batch of a head update, the number of batches in this update; for all other
-         *     batches 0
+         * @param added number of batches appended together, reported only on the first one. For example, three batches
+         *     get 3, 0 and 0.
          */
         record Appended(PartitionHead head, int added) implements Outcome {}
 
-        /** It is not confirmed that the batch was appended. */
+        /** The append has failed, or its outcome is unknown. */
         enum NotConfirmed implements Outcome {
-            /**
-             * The batch cannot be appended to the current head. The caller must decide again what to do with the batch.
-             */
+            /** The partition's current state does not allow this append. The caller must recheck the batch. */
             DECIDE_AGAIN,
-            /** The partition has no head. */
+            /** The partition's head item does not exist. */
             NO_HEAD,
             /** The deadline of the request has passed. */
             TOO_LATE,
-            /** The store did not answer, or the head was changed too often. */
+            /** The retry limit was reached, because of store failures or write conflicts. */
             GAVE_UP,
             /** A reply was lost, so the batch may be in the log. */
             UNCLEAR
@@ -119,14 +117,14 @@ final class BatchGroupAppender {
     }
 
     /**
-     * Tries to append batches of one partition with a single head update. Does not wait for other groups. A batch that
-     * is missing from the result was not appended.
+     * Tries to append batches of one partition with a single head update, bypassing the group commit queue. A batch
+     * that is missing from the result was not appended.
      */
     Map<PendingBatch, Supplier<Outcome>> tryOnce(List<PendingBatch> batches) {
         return new Group(batches.get(0).partition(), batches).run(1);
     }
 
-    /** The batches of one group that have no outcome yet. Used by one thread. */
+    /** The state of one group commit, across its retries. Used by one thread. */
     private final class Group {
         private final PartitionId partition;
         private final Map<PendingBatch, Supplier<Outcome>> outcomes = new HashMap<>();
@@ -135,8 +133,8 @@ final class BatchGroupAppender {
         private int fullTails;
 
         /**
-         * Maximum number of batches of one producer in a head update. Drops to 1 after a conflict, because an update
-         * with several batches of one producer conflicts with every concurrent append.
+         * Maximum number of batches per producer in one head update. With more than one, any concurrent append makes
+         * the update fail. So the limit drops to 1 after the first conflict.
          */
         private int maxPerProducer = ProducerState.MAX_BATCHES;
 
@@ -249,8 +247,8 @@ final class BatchGroupAppender {
         }
 
         /**
-         * Gives each appended batch its answer. This must happen before the next group starts, because a producer's
-         * next batch needs the previous batch to be answered.
+         * Sets the produce result of each appended batch. Call this before the next group commit starts: a producer's
+         * next batch depends on the result of its previous batch.
          */
         private void appended(List<PendingBatch> batches, long baseOffset, PartitionHead head) {
             long offset = baseOffset;

@@ -25,10 +25,7 @@ import org.slf4j.LoggerFactory;
  * object. Thread-safe.
  */
 final class BatchObjectWriter {
-    /**
-     * Maximum number of objects that are written at the same time. For a local store the limit is 1, because fewer,
-     * larger objects need fewer disk syncs.
-     */
+    /** Maximum number of concurrent writes to S3. A local store writes one object at a time, to save fsyncs. */
     private static final int MAX_PARALLEL = 3;
 
     private static final int MAX_SIZE_BYTES = 8 << 20;
@@ -47,8 +44,8 @@ final class BatchObjectWriter {
     private final GroupCommit<List<PendingBatch>, Optional<KafkaErrorDetails>> puts;
 
     /**
-     * @param appendTogether called after a local store has written an object with batches of several requests. It can
-     *     append these batches at once, so that the request threads do not wait a second time.
+     * @param appendTogether appends the batches of several requests that share an object, so that each request does not
+     *     have to queue again for its append. Only called with a local store.
      */
     BatchObjectWriter(
             ObjectStore objects,
@@ -67,8 +64,8 @@ final class BatchObjectWriter {
     }
 
     /**
-     * Stores batches in one object, and sets the reference of each batch. If this fails, returns the error. If the
-     * object was written despite the error, maintenance deletes it later.
+     * Writes the batches to one object, and records in each batch where it is stored. Returns the error, if any. A
+     * failed write may leave an orphaned object, which maintenance deletes.
      */
     Optional<KafkaErrorDetails> store(List<PendingBatch> batches) {
         return puts.run(batches);
@@ -100,8 +97,8 @@ final class BatchObjectWriter {
     }
 
     /**
-     * Returns an id for a new object. The id contains the current time, raised above the highest known cutoff time of
-     * the partitions if necessary. This prevents rejected objects when the local clock is behind.
+     * Returns a new object id whose timestamp is now, or just above the highest known {@code floorMs} if that is later.
+     * Partitions reject objects older than their {@code floorMs}, so a lagging clock would otherwise fail appends.
      */
     private ObjectId newId() {
         long timeMs = Math.max(environment.clock().millis(), heads.highestFloorMs() + 1);

@@ -14,16 +14,13 @@ import java.time.Duration;
  * seal the tail, so most processes wait a moment.
  */
 final class FullTailBackoff {
-    /** In its first two tries, a process seals the tail with a probability of one in ten. Otherwise it waits. */
+    /** Tries 1 and 2 seal the tail with a probability of 1 in 10, and otherwise wait. */
     private static final int ONE_SEALS_IN = 10;
 
-    /** After this number of tries, a process always seals the tail. */
+    /** Tries 3 to 6 always seal the tail. */
     private static final int TRIES_BEFORE_ALL_SEAL = 2;
 
-    /**
-     * After this number of tries, a process seals the tail with a probability of one half. If all processes sealed it
-     * at the same time, their updates could fail again and again.
-     */
+    /** Tries 7 and later seal with a probability of 1 in 2, so that competing processes do not keep colliding. */
     private static final int TRIES_BEFORE_HALF_SEAL = 6;
 
     private static final int MAX_PAUSE_DOUBLINGS = 5;
@@ -38,10 +35,10 @@ final class FullTailBackoff {
     }
 
     /**
-     * Seals the tail, or waits a moment, so that another process can seal it. Then reads the head again. If this
-     * process is already sealing in the background, only waits for that seal.
+     * Either seals the tail or sleeps while another process may seal it, then rereads the head. If this process is
+     * already sealing in the background, only waits for that to finish.
      *
-     * @param tries how often the caller has done this before for the same batches
+     * @param tries number of earlier calls for the same batches
      */
     void sealOrWait(PartitionId partition, PartitionHead head, int tries) {
         if (tails.awaitBackgroundSeal(partition)) {

@@ -37,10 +37,9 @@ final class PartitionRecords {
     }
 
     /**
-     * Rejects only the records that this error lists as invalid, each with its own message. The remaining records can
-     * still be appended.
+     * Rejects the records that {@code refusal} lists as invalid, so that the append can be retried without them.
      *
-     * @return false if no record was rejected, because the error lists either no records or all records
+     * @return false, without changing anything, if {@code refusal} lists no records or all records
      */
     boolean rejectInvalid(KafkaErrorDetails refusal) {
         Map<Integer, RecordError> errors = errors(refusal);
@@ -61,9 +60,9 @@ final class PartitionRecords {
     }
 
     /**
-     * Returns the answer for each record. The key of the map is the index of the record in the request.
+     * Returns the result of each record, keyed by its index in the request.
      *
-     * @param storedTimestamps timestamps by offset, for records that an earlier request has appended
+     * @param storedTimestamps the original timestamps by offset, if the request is a duplicate
      */
     Map<Integer, ResultOrError<RecordAppendResult>> answers(
             ResultOrError<BatchAppendResult> produced, ResultOrError<Map<Long, Long>> storedTimestamps) {

@@ -61,23 +61,24 @@ final class PendingBatch {
             Optional<ProduceRequest.Leader> leader) {}
 
     /**
-     * The state of a parked producer, as it was read from the producer's item.
+     * Cached state of a parked producer: one that was moved out of the head into its own item.
      *
-     * @param validUpTo the state may be stale once the head field {@code parked} is above this offset
+     * @param validUpTo the state may be stale once {@link PartitionHead.Guards#parked} exceeds this offset
      */
     private record ParkedState(long validUpTo, Optional<ProducerState> state) {}
 
     /**
-     * The transaction that the coordinator has confirmed.
+     * A transaction that the transaction coordinator has confirmed as open.
      *
-     * @param turn the fencing counter {@code turn} in the head before the coordinator was asked
-     * @param highWatermark the high watermark before the coordinator was asked
+     * @param turn the value of {@link PartitionHead.Guards#turn} before the coordinator call
+     * @param highWatermark the high watermark before the coordinator call
      */
     private record ConfirmedTransaction(ProducerTransaction transaction, long turn, long highWatermark) {
         /**
-         * Returns whether the transaction may have ended in this partition since the coordinator was asked. This is
-         * possible if the fencing counter {@code turn} was raised. It is also possible if producers were parked,
-         * because a parked state with a newer epoch may have expired since.
+         * Returns whether the transaction may have ended in this partition since the coordinator call.
+         *
+         * <p>Ending a transaction increments {@link PartitionHead.Guards#turn} or stores a newer producer epoch. That
+         * epoch may be lost if producers were moved out of the head meanwhile, because their items expire.
          */
         boolean mayHaveEnded(PartitionHead now) {
             return now.guards().turn() != turn || now.guards().parked() > highWatermark;
@@ -87,7 +88,7 @@ final class PendingBatch {
     /**
      * The first batch of a transaction in a partition.
      *
-     * @param head the head as it was before the coordinator was asked
+     * @param head the partition head, read before the call to the transaction coordinator
      */
     record BegunTransaction(PendingBatch batch, PartitionHead head) {
         ProducerEpoch producer() {
@@ -95,7 +96,7 @@ final class PendingBatch {
                     batch.content().producer().orElseThrow());
         }
 
-        /** Returns a value that is equal for all batches that can share one call of the coordinator. */
+        /** Returns the grouping key: batches with equal keys share one call to the transaction coordinator. */
         List<Object> key() {
             return List.of(producer(), batch.transactionalId(), batch.addsPartitions());
         }
@@ -137,9 +138,8 @@ final class PendingBatch {
     }
 
     /**
-     * Returns the logical time when the batch arrived, or when the coordinator last confirmed its transaction. Heads
-     * that were read before this moment are stale. The batch must not be rejected or treated as a duplicate because of
-     * a stale head.
+     * Returns the logical time when the batch arrived, or when the coordinator last confirmed its transaction. A head
+     * read before this time may be stale: never use it to reject the batch or to report a duplicate.
      */
     long staleUntil() {
         return staleUntil;
@@ -169,8 +169,8 @@ final class PendingBatch {
     }
 
     /**
-     * Returns whether {@link #parkedState} is up to date. If not, the producer's item must be read again. Call this
-     * only if the head does not contain the producer.
+     * Returns whether the cached {@link #parkedState} is still valid. Call this only if the head does not contain the
+     * producer.
      */
     boolean knowsParkedState(PartitionHead head) {
         return head.guards().parked() <= parked.validUpTo();
@@ -180,7 +180,11 @@ final class PendingBatch {
         return parked.state();
     }
 
-    /** @param before the head as it was before the state was read */
+    /**
+     * Caches the producer state that was read from its {@code ParkedProducerItem}.
+     *
+     * @param before the partition head, read before that item
+     */
     void setParkedState(PartitionHead before, Optional<ProducerState> state) {
         parked = new ParkedState(before.offsets().high(), state);
     }
@@ -194,9 +198,9 @@ final class PendingBatch {
     }
 
     /**
-     * Returns whether the batch may be appended to this transaction. A batch belongs to the first open transaction that
-     * was found for it, and may not join a later one. Otherwise, a late batch could get into the next transaction,
-     * because clients before Kafka 4.0 use one epoch for many transactions.
+     * Returns whether the batch may be appended to this transaction. The first call with {@code isCurrent} binds the
+     * batch to one transaction. Otherwise, a delayed batch could join the producer's next transaction: clients before
+     * Kafka 4.0 reuse their epoch.
      *
      * @param isCurrent whether the transaction was open after the batch arrived
      */
@@ -208,10 +212,10 @@ final class PendingBatch {
     }
 
     /**
-     * Records the coordinator's answer that the transaction is open and includes this partition.
+     * Records that the transaction coordinator confirmed the transaction as open for this partition.
      *
-     * @param before the head as it was before the coordinator was asked
-     * @param moment value of the counter {@code PartitionHeadStore.nextMoment} after the answer
+     * @param before the partition head, read before the coordinator call
+     * @param moment the logical time after that call, from {@code PartitionHeadStore.nextMoment}
      */
     void transactionConfirmed(ProducerTransaction transaction, PartitionHead before, long moment) {
         confirmed = Optional.of(new ConfirmedTransaction(
@@ -219,7 +223,7 @@ final class PendingBatch {
         staleUntil = moment;
     }
 
-    /** Returns whether the client has sent the batch again after the answer {@link AppendDecision#USED_SEQUENCE}. */
+    /** Returns whether this batch is the client's retry after the error {@link AppendDecision#USED_SEQUENCE}. */
     boolean isSentAgain() {
         return isSentAgain;
     }
@@ -233,7 +237,7 @@ final class PendingBatch {
         outcomeUnknown = true;
     }
 
-    /** Returns whether the log already contained the batch. If so, the answer has the offsets of the stored batch. */
+    /** Returns whether the log already contained the batch. If so, the client gets the original offsets. */
     boolean isDuplicate() {
         return isDuplicate;
     }

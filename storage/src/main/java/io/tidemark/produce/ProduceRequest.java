@@ -26,16 +26,15 @@ public record ProduceRequest(
     }
 
     /**
-     * The server that leads a partition of an internal topic. Its transactional batches have no valid sequence numbers,
-     * so Tidemark assigns them.
+     * Identifies a server that appends to an internal topic as the partition leader. Tidemark assigns the sequence
+     * numbers of its transactional batches.
      *
-     * @param lead the value that identifies this server in the head of the partition. If the head contains another
-     *     value, the batch is rejected.
-     * @param transaction the transaction to which the batch belongs. If it has ended, the batch is rejected.
+     * @param lead the server's fencing token. The batch is rejected if the partition head holds another token.
+     * @param transaction the batch's transaction. The batch is rejected if the transaction has ended.
      */
     public record Leader(String lead, Optional<ProducerTransaction> transaction) {}
 
-    /** Creates a request of a client. */
+    /** Creates a client request, which has no {@link Leader}. */
     public ProduceRequest(
             Optional<String> transactionalId,
             List<PartitionBatch> batches,

@@ -11,8 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * Keeps the batches of each producer in the order in which they arrived. A client can send several requests without
- * waiting for answers. The batches are stored in parallel, but must get their offsets in arrival order. Thread-safe.
+ * Keeps each producer's batches in arrival order. Batches of pipelined requests are uploaded in parallel, but must get
+ * their offsets in order. Thread-safe.
  */
 final class ProducerBatchOrder {
     private final Map<Sender, Place> last = new HashMap<>();
@@ -25,11 +25,10 @@ final class ProducerBatchOrder {
     private record Sender(PartitionId partition, Object id) {}
 
     /**
-     * Adds each batch to the end of its producer's queue. Adds all batches of a request atomically, because two
-     * requests could otherwise wait for each other.
+     * Adds each batch of a request to its producer's queue. This must be atomic, or two requests could deadlock.
      *
-     * @param source the source of the request, such as a connection. Batches without a producer id are ordered per
-     *     source. They are not ordered if {@code source} is empty.
+     * @param source identifies the queue for batches without a producer id, for example by connection. If empty, such
+     *     batches are not ordered.
      */
     synchronized void enter(List<PendingBatch> batches, Optional<Object> source, long moment) {
         for (PendingBatch batch : batches) {
@@ -53,14 +52,14 @@ final class ProducerBatchOrder {
     }
 
     /**
-     * Progress of one batch. The next batch of the same sender waits for these futures.
+     * Futures of one batch, which the next batch in the queue waits for.
      *
-     * @param ready completes when the batch is ready for its head update, or has its answer
-     * @param end completes when the batch has its answer. Contains the error if the client will send the batch again.
+     * @param ready completes when the batch is ready for its head update, or has finished
+     * @param end completes when the batch has finished; holds the error if the failure is retriable
      */
     private record Progress(CompletableFuture<Boolean> ready, CompletableFuture<Optional<KafkaErrorDetails>> end) {}
 
-    /** The entry of one batch in the queue of its sender. */
+    /** A batch's position in the queue of its {@link Sender}. */
     final class Place {
         private final Sender sender;
         private final Optional<Progress> previous;
@@ -71,14 +70,14 @@ final class ProducerBatchOrder {
             this.previous = previous;
         }
 
-        /** Returns whether no earlier batch of the sender is pending. */
+        /** Returns whether the previous batch in the queue, if any, has finished. */
         boolean isFirst() {
             return previous.isEmpty() || previous.get().end().isDone();
         }
 
         /**
-         * Returns whether this batch may follow {@code batches} in the same head update. The sender's previous batch
-         * must be in that list, or must have finished without a retriable error.
+         * Returns whether this batch can join {@code batches} in one head update. Its predecessor in the queue must
+         * either be in {@code batches}, or have finished without a retriable error.
          */
         boolean mayFollow(List<PendingBatch> batches) {
             if (isFirst()) {
@@ -90,8 +89,8 @@ final class ProducerBatchOrder {
         }
 
         /**
-         * Waits until the previous batch of the sender is ready for its head update. Then marks this batch as ready.
-         * This lets one head update append several batches of the sender.
+         * Marks this batch as ready for the head update, after waiting for its predecessor to be ready. Both can then
+         * share one update.
          */
         void followPrevious(Consumer<CompletableFuture<?>> waiter) {
             previous.map(Progress::ready).ifPresent(waiter);
@@ -99,17 +98,16 @@ final class ProducerBatchOrder {
         }
 
         /**
-         * Waits until the previous batch of the sender has its answer.
+         * Waits until the previous batch in the queue has finished.
          *
-         * @return the error of the previous batch, if the client will send that batch again. To keep the order, this
-         *     batch must then fail too.
+         * @return that batch's retriable error, if any. This batch must then fail too, or it would overtake the retry.
          */
         Optional<KafkaErrorDetails> awaitPrevious(Consumer<CompletableFuture<?>> waiter) {
             previous.map(Progress::end).ifPresent(waiter);
             return previous.flatMap(before -> before.end().join());
         }
 
-        /** Allows the next batch of the sender to continue. Only the first call has an effect. */
+        /** Marks this batch as finished, which unblocks the next batch in the queue. Only the first call counts. */
         void leave(Optional<KafkaErrorDetails> refusal) {
             if (isFirst()) {
                 remove(this);
@@ -126,7 +124,7 @@ final class ProducerBatchOrder {
                                             + " both again.")));
         }
 
-        /** Leaves the queue when the request ends. If this batch has no answer yet, it counts as timed out. */
+        /** Leaves the queue when the request ends. An unfinished batch counts as timed out. */
         void leave() {
             leave(Optional.of(new KafkaErrorDetails(KafkaError.REQUEST_TIMED_OUT, "")));
         }

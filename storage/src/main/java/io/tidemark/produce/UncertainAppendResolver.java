@@ -17,20 +17,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Finds out whether an append with a lost reply has taken effect. Thread-safe.
+ * Finds out whether an append was applied although its response was lost. Thread-safe.
  *
- * <p>First raises the fencing counter {@code turn} in the head. This makes a delayed append fail, because its condition
- * requires the old counter value. Then searches the log for the batch of the append.
+ * <p>First fences the append by incrementing {@link PartitionHead#TURN}, and then searches the log for the batch.
+ * Without the fencing, a delayed append could still be applied after the search.
  */
 final class UncertainAppendResolver {
-    /** Maximum number of tries to raise the fencing counter {@code turn} in the head. */
+    /** Maximum number of attempts to increment the fencing counter {@link PartitionHead#TURN}. */
     static final int MAX_TRIES = 4;
 
     private static final int PAGES_PER_QUERY = 64;
 
     /**
-     * Maximum number of queries of one search. More queries are needed only if this process was suspended for a very
-     * long time.
+     * Maximum number of queries to find one batch. Only a process that was suspended for very long reaches this limit.
      */
     private static final int MAX_QUERIES = 32;
 
@@ -53,17 +52,14 @@ final class UncertainAppendResolver {
         /** The append has not taken effect, and never will. */
         record NotAppended() implements Result {}
 
-        /**
-         * It stays unknown whether the append has taken effect: the store does not answer, or the pages to search were
-         * deleted.
-         */
+        /** The outcome is still unknown: the store is unavailable, or the items that could list the batch are gone. */
         record Unclear() implements Result {}
     }
 
     /**
-     * Finds out whether a lost append has taken effect.
+     * Finds out whether an append was applied although its response was lost.
      *
-     * @param reference the first batch of the lost append
+     * @param reference the first batch of the append
      * @param from the high watermark before the append was sent. The batch cannot have a lower offset.
      */
     Result find(PartitionId partition, BatchReference.InObject reference, long from) {
@@ -72,7 +68,7 @@ final class UncertainAppendResolver {
             return new Result.Unclear();
         }
         if (!(outcome.get() instanceof ConditionalWriteResult.Applied<PartitionHead> applied)) {
-            // the partition was deleted, so the next try to append returns an error
+            // the partition was deleted; the caller notices that when it retries the append
             return new Result.NotAppended();
         }
         PartitionHead head = applied.item();
@@ -87,10 +83,7 @@ final class UncertainAppendResolver {
         }
     }
 
-    /**
-     * Raises the fencing counter {@code turn} in the head. If the reply to this update is lost too, tries again. It
-     * does no harm to raise the number more than once.
-     */
+    /** Increments the fencing counter {@link PartitionHead#TURN}, with retries. Incrementing twice is harmless. */
     private Optional<ConditionalWriteResult<PartitionHead>> raiseTurn(PartitionId partition) {
         ItemUpdate update = ItemUpdate.builder()
                 .when(ItemFormatVersion.currentCondition())
@@ -106,7 +99,7 @@ final class UncertainAppendResolver {
         return Optional.empty();
     }
 
-    /** Searches the pages from the newest to the oldest one that can contain the batch. */
+    /** Searches the {@link BatchReferencePage}s for the batch, from the newest page back to offset {@code from}. */
     private Result searchPages(PartitionId partition, BatchReference reference, PartitionHead head, long from) {
         long searchedTo = head.offsets().sealed();
         for (int query = 0; query < MAX_QUERIES && searchedTo > from; query++) {

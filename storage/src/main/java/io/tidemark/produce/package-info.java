@@ -1,8 +1,8 @@
 /**
  * Appends record batches and single records. {@link io.tidemark.produce.Append} lists the stages of a request.
  *
- * <p>Several processes can append to one partition at the same time. Their head updates only add to the head, so they
- * do not reject each other.
+ * <p>Several processes can append to one partition at the same time. Their updates of the partition head are additive,
+ * so they do not conflict.
  *
  * <p>{@link io.tidemark.produce.AppendDecision} says what to do next with a batch, and does no I/O. If the reply to a
  * head update is lost, {@link io.tidemark.produce.UncertainAppendResolver} finds out whether the batches were appended.

@@ -1,7 +1,7 @@
 package io.tidemark.producer;
 
 /**
- * Calculates with sequence numbers. After {@link Integer#MAX_VALUE}, they begin at 0 again.
+ * Arithmetic on producer sequence numbers, which wrap from {@link Integer#MAX_VALUE} to 0.
  *
  * <p>Kafka's implementation is {@code org.apache.kafka.common.record.internal.DefaultRecordBatch.incrementSequence}.
  */

@@ -15,11 +15,11 @@ import java.util.Optional;
 public final class SequenceRules {
     private SequenceRules() {}
 
-    /** The decision about a batch. */
+    /** Result of checking a batch's epoch and sequence number. */
     public sealed interface Verdict {
 
         /**
-         * The batch has the next sequence number, so it is appended.
+         * The batch is in sequence and can be appended.
          *
          * @param kept the older batches that stay in the {@link ProducerState}, newest first
          * @param nextSequence the sequence number with which the next batch must begin
@@ -33,7 +33,7 @@ public final class SequenceRules {
     }
 
     /**
-     * Decides about a batch.
+     * Decides whether to append the batch, treat it as a duplicate, or reject it.
      *
      * @param known the state of the producer in the partition; empty if the partition does not know the producer
      * @param stamp the producer id, epoch and first sequence number of the batch
@@ -75,12 +75,11 @@ public final class SequenceRules {
     }
 
     /**
-     * Decides whether a batch reuses a sequence number that the producer has already used in an earlier transaction.
-     * The client kafkajs does this if it got no answer to a request, because it counts only the records of successful
-     * requests.
+     * Accepts a new batch that reuses a sequence number from an earlier transaction. KafkaJS sends such batches after a
+     * lost response, because it advances its sequence number only on success.
      *
      * @param transactionStart the first offset of the open transaction
-     * @return how to append the batch in place of the earlier one; empty if the batch does not reuse a sequence number
+     * @return the verdict to append the batch; empty if it reuses no such sequence number
      */
     public static Optional<Verdict.Next> reuse(
             ProducerState known, ProducerIdAndSequence stamp, int recordCount, long transactionStart) {

@@ -15,7 +15,7 @@ public final class TransactionalBatchRules {
     private TransactionalBatchRules() {}
 
     /**
-     * Decides about a batch.
+     * Decides whether a batch is accepted, is a duplicate, or is rejected.
      *
      * @param known the state of the producer in the partition; empty if the partition does not know the producer
      * @param open producer id and epoch of the producer's open transaction in the partition; empty if none is open

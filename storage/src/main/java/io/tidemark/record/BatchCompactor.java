@@ -35,12 +35,10 @@ public final class BatchCompactor {
     }
 
     /**
-     * Returns the batch without the records that {@code filter} removes. Returns empty if no record remains. If the
-     * batch does not change, returns {@code batch} itself.
+     * Removes the records that {@code filter} drops from a batch.
      *
-     * @param filter decides which records are removed
-     * @param horizonMs the delete horizon for this batch. After this time, in epoch milliseconds, compaction may remove
-     *     the tombstones or the marker in the batch. It is used only if the batch needs a delete horizon and has none.
+     * @param horizonMs the delete horizon to set, in epoch milliseconds, if the batch needs one and has none yet
+     * @return the compacted batch; {@code batch} itself if nothing changes; empty if no record remains
      * @throws CorruptBatchException for the same reasons as {@link StoredBatch#records}
      */
     public static Optional<StoredBatch> compact(StoredBatch batch, CompactionRecordFilter filter, long horizonMs) {

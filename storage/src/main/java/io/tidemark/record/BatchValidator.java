@@ -25,11 +25,8 @@ import org.apache.kafka.common.utils.BufferSupplier;
  */
 public final class BatchValidator {
     /**
-     * The largest allowed value of {@code maxInflatedBytes}.
-     *
-     * <p>It is a quarter of the size that {@link StoredBatch} can read. The reason: when a batch is recompressed, its
-     * records are encoded again and can grow. In the worst case, a record of 7 bytes grows by 14 bytes. The stored
-     * batch must still be readable.
+     * Upper bound for {@code maxInflatedBytes}. Recompression can triple a record's size (7 bytes to 21), and the
+     * result must still fit the read limit of {@link StoredBatch}.
      */
     public static final int HIGHEST_LIMIT_BYTES = StoredBatch.MAX_READ_INFLATED_BYTES / 4;
 

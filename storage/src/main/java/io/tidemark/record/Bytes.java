@@ -116,10 +116,7 @@ public final class Bytes implements Comparable<Bytes> {
         return new String(array, from, size, StandardCharsets.UTF_8);
     }
 
-    /**
-     * Compares the bytes as unsigned numbers, from the first to the last. If the longer sequence begins with all bytes
-     * of the shorter sequence, the shorter sequence comes first.
-     */
+    /** Compares lexicographically, treating the bytes as unsigned. */
     @Override
     public int compareTo(Bytes other) {
         return Arrays.compareUnsigned(array, from, from + size, other.array, other.from, other.from + other.size);

@@ -6,11 +6,10 @@ import java.time.Instant;
 import java.util.function.BooleanSupplier;
 
 /**
- * The latest time at which a request may start a commit, which is the store write that makes a change visible. A
- * request always waits for the commits that it has started. So the process must run for some time after the deadline,
- * until these commits have finished.
+ * The latest time at which a request may start a commit (the store write that makes a change visible). Leave enough
+ * time after the deadline: a request always waits for the commits that it has started.
  *
- * @param isWanted returns whether the client still waits for the answer. If not, the deadline counts as passed.
+ * @param isWanted returns false once the client has stopped waiting. The deadline then expires at once.
  */
 public record CommitDeadline(Instant lastBegin, BooleanSupplier isWanted) {
     /** No deadline: commits may start at any time. */
@@ -20,7 +19,7 @@ public record CommitDeadline(Instant lastBegin, BooleanSupplier isWanted) {
         this(lastBegin, () -> true);
     }
 
-    /** Returns a deadline that passes when the client no longer waits for the answer. */
+    /** Returns a deadline that expires only when the client stops waiting for the response. */
     public static CommitDeadline whileWanted(BooleanSupplier isWanted) {
         return new CommitDeadline(Instant.MAX, isWanted);
     }

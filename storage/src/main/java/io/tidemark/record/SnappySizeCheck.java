@@ -6,16 +6,14 @@ import java.util.Arrays;
 import org.apache.kafka.common.utils.ByteUtils;
 
 /**
- * Checks the size fields of data that was compressed with snappy, before the data is decompressed.
+ * Validates the size fields of Snappy data before decompression.
  *
- * <p>Without these checks, damaged data could crash the process. The library snappy-java allocates as much memory as a
- * size field says. So a few damaged bytes could cost 2 GiB. It also calls itself for each repeated stream header, so
- * many headers could overflow the stack. No Kafka client repeats the header, so this class rejects repeated headers.
- * The other codecs do not need such checks.
+ * <p>Corrupt data could otherwise crash the process in two ways. First, snappy-java allocates whatever a size field
+ * says, up to 2 GiB. Second, it recurses on each repeated stream header and can overflow the stack. No Kafka client
+ * repeats the header, so this class rejects repeats.
  *
- * <p>There are two formats. In the first format, the data is a single compressed block. The second is the format of
- * {@code SnappyOutputStream}: a header of 16 bytes, and then chunks. Each chunk consists of its length and one
- * compressed block.
+ * <p>The data is either one raw block, or in {@code SnappyOutputStream} format: a 16-byte header followed by
+ * length-prefixed blocks.
  */
 final class SnappySizeCheck {
     private static final byte[] STREAM_MAGIC = {(byte) 0x82, 'S', 'N', 'A', 'P', 'P', 'Y', 0};

@@ -12,8 +12,8 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 /**
  * A transaction marker: the control batch that ends a producer's transaction in a partition (KIP-98).
  *
- * <p>When a transaction ends, only the values of this class are stored, in the head. Readers call {@link #bytes} to
- * build the batch from them. When maintenance merges the marker into a segment, it writes the whole batch.
+ * <p>Until the marker is merged into a segment, only its fields are stored. Readers build the batch with
+ * {@link #bytes}.
  *
  * <p>Kafka's implementation is {@code MemoryRecords.writeEndTransactionalMarker}. On a LogAppendTime topic, the marker
  * has the timestamp type LogAppendTime, as in Kafka.

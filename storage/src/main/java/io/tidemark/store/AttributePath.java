@@ -3,10 +3,10 @@ package io.tidemark.store;
 import java.util.Optional;
 
 /**
- * The place of a value in an item: an attribute, or one entry of an attribute that is a dictionary.
+ * Path to an attribute of an item, or to one entry of a map attribute, like a DynamoDB document path.
  *
  * @param attribute name of the attribute
- * @param entry name of the entry in the dictionary. If it is empty, the path means the whole attribute.
+ * @param entry key in the map; empty for the whole attribute
  */
 public record AttributePath(String attribute, Optional<String> entry) {
     public AttributePath {

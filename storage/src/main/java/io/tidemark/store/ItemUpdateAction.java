@@ -12,7 +12,7 @@ import java.util.List;
  */
 public sealed interface ItemUpdateAction {
 
-    /** Returns the place in the item that this action changes. */
+    /** Returns the path of the attribute that this action changes. */
     AttributePath path();
 
     /** Adds {@code value} to the number at the path. The item must already have a number there. */

@@ -77,8 +77,7 @@ public interface ObjectStore {
     }
 
     /**
-     * Returns whether the objects are on this machine. If so, a read takes only microseconds, and callers should read
-     * and write one object at a time.
+     * Returns whether the objects are on this machine. Local reads and writes are too fast to be worth parallelizing.
      */
     default boolean isLocal() {
         return false;

@@ -228,9 +228,10 @@ public final class SubscriptionStore {
     }
 
     /**
-     * Starts delivery for all subscriptions of a partition. Marks the partition's head as subscribed, and writes a
-     * random number into it. Every change of a subscribed head triggers delivery. Does nothing if the partition was
-     * deleted.
+     * Triggers delivery for all subscriptions of a partition. Does nothing if the partition was deleted.
+     *
+     * <p>Any change to a head with the {@link PartitionHead#PUSH} flag triggers delivery. So this method sets the flag,
+     * and writes a random number to force a change.
      */
     public void wake(PartitionId partition) {
         ItemUpdate update = ItemUpdate.builder()

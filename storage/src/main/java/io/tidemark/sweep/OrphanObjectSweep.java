@@ -32,8 +32,8 @@ public final class OrphanObjectSweep {
     public static final Duration MIN_GRACE = Duration.ofHours(1);
 
     /**
-     * Additional grace period for unreferenced segment objects, because a slow merge may still commit them. Batch
-     * objects need no additional time, because a partition head rejects the commit of an old batch object.
+     * Extra grace period for unreferenced segment objects, which a slow merge may still commit. Batch objects need
+     * none, because the partition head rejects their late commits.
      */
     public static final Duration SEGMENT_GRACE = Duration.ofHours(24);
 
@@ -143,16 +143,15 @@ public final class OrphanObjectSweep {
         }
 
         /**
-         * Deletes the objects that no item refers to. The object ids are divided into {@link ObjectId#SLICES} groups,
-         * called slices. Each pass of the loop handles as many slices as fit into memory.
+         * Deletes unreferenced objects. To bound memory, the object ids are split into {@link ObjectId#SLICES} ranges
+         * ("slices"). Each iteration handles as many ranges as fit into memory.
          */
         OrphanSweepResult sweep(OrphanSweepCursor begin) {
             OrphanSweepCursor cursor = begin;
             while (!cursor.done() && !isOver.getAsBoolean()) {
                 ReferencedObjectIds referenced = new ReferencedObjectIds(maxIds, cursor.fromSlice(), cursor.toSlice());
                 if (!finder.findAll(floorMs, referenced, onChecked(cursor), isOver)) {
-                    // the collected object ids are not stored, so the next maintenance run must read all partitions
-                    // again
+                    // The scan has no checkpoint, so the next maintenance run starts it over.
                     LOG.warn(
                             "no time to read all partitions, so the sweep deletes nothing, partitions={}",
                             partitionsRead);
@@ -170,8 +169,8 @@ public final class OrphanObjectSweep {
         }
 
         /**
-         * Returns a callback that counts the scanned partitions. At the beginning of a sweep, the callback also
-         * restores their missing entries in the maintenance queue.
+         * Returns a callback that counts scanned partitions. During the first scan of a sweep, it also restores missing
+         * entries in the maintenance queue.
          */
         private Consumer<ReferencedObjectFinder.CheckedPartition> onChecked(OrphanSweepCursor cursor) {
             if (!cursor.isAtBeginning()) {
@@ -233,8 +232,8 @@ public final class OrphanObjectSweep {
         }
 
         /**
-         * Returns whether to delete the object with this key, because it is old and no item refers to it. Always
-         * returns false for a key that Tidemark does not write.
+         * Returns whether the object is unreferenced and past its grace period. Returns false if the key is not in
+         * Tidemark's format.
          */
         private boolean isOrphan(String key, ReferencedObjectIds referenced) {
             Optional<ObjectId> segment = LogSegment.objectOfKey(key);

@@ -49,22 +49,19 @@ final class ReferencedObjectFinder {
     private record UncheckedPartition(Topic topic, PartitionId id) {}
 
     /**
-     * A partition that the sweep has scanned. The ids of its objects were added to {@link ReferencedObjectIds}.
+     * A partition that the sweep has scanned for references to objects.
      *
      * @param hasObsoleteItems whether the partition has segments or pages that maintenance must delete
      */
     record CheckedPartition(Topic topic, PartitionId partition, PartitionHead head, boolean hasObsoleteItems) {}
 
     /**
-     * Finds the referenced objects of all partitions. Does this for each partition:
+     * Collects the ids of all objects that any partition refers to.
      *
-     * <ol>
-     *   <li>Raises the floor in the head: the earliest upload time that an append may have.
-     *   <li>Adds the ids of all objects that the partition refers to.
-     *   <li>Calls {@code onChecked}.
-     * </ol>
+     * <p>Before scanning a partition, makes it reject batches uploaded before {@code floorMs}. Otherwise, a slow append
+     * could commit an object that the sweep then deletes.
      *
-     * @param floorMs the new floor; after this call, no batch object that is older can be committed
+     * @param floorMs the earliest upload time that appends may have from now on
      * @param referenced the set to which the ids are added
      * @param onChecked gets each partition after all its objects were added
      * @return false if the deadline passed before all partitions were handled
@@ -123,8 +120,8 @@ final class ReferencedObjectFinder {
     }
 
     /**
-     * Adds the ids of all objects that the partition's pages refer to. Returns whether maintenance must delete a page,
-     * because the page was merged or is below the log start.
+     * Adds the object ids in each page to {@code referenced}. Returns true if any page is obsolete: already merged, or
+     * below the log start.
      */
     private boolean addObjectsOfPages(
             PartitionId partition, PartitionHead.Offsets offsets, ReferencedObjectIds referenced) {
@@ -140,10 +137,7 @@ final class ReferencedObjectFinder {
         return hasObsolete;
     }
 
-    /**
-     * Adds the ids of the objects of all segments. Returns whether maintenance must delete a segment, because the
-     * segment is below the log start.
-     */
+    /** Adds the object id of each segment to {@code referenced}. Returns true if any segment is below the log start. */
     private boolean addObjectsOfSegments(
             PartitionId partition, PartitionHead.Offsets offsets, ReferencedObjectIds referenced) {
         boolean hasObsolete = false;

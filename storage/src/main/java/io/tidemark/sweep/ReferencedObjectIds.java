@@ -5,13 +5,13 @@ import java.util.Arrays;
 import java.util.function.LongPredicate;
 
 /**
- * Set of the ids of all objects that items refer to. The sweep deletes only objects that are not in this set.
+ * Ids of the objects that are still referenced. The sweep (garbage collection) never deletes these objects.
+ * Thread-safe.
  *
- * <p>To save memory, the set stores only 64 random bits of each id. If an unused object has the same bits by chance,
- * the sweep keeps this object, which does no harm.
+ * <p>To save memory, only 64 random bits of each id are stored. A collision is harmless: an orphan is kept.
  *
- * <p>The set covers a range of slices. A slice is a group of object ids, see {@link ObjectId#SLICES}. If the ids do not
- * fit into memory, the set shortens its range until the remaining ids fit. Thread-safe.
+ * <p>Ids are divided by their last byte into {@link ObjectId#SLICES} groups, called slices. The set tracks a range of
+ * slices, and narrows the range when it is full.
  */
 public final class ReferencedObjectIds {
     /** Maximum number of object ids in a set. Each id needs 8 bytes of memory. */
@@ -27,10 +27,10 @@ public final class ReferencedObjectIds {
     private boolean sorted;
 
     /**
-     * Creates an empty set for a range of slices. The slice of an object id is its last byte.
+     * Creates an empty set that tracks only the ids whose last byte is in the given range.
      *
      * @param maxIds maximum number of ids in the set
-     * @param fromSlice first slice of the range
+     * @param fromSlice start of the range, inclusive
      * @param toSlice end of the range, exclusive
      */
     public ReferencedObjectIds(int maxIds, int fromSlice, int toSlice) {
@@ -41,9 +41,9 @@ public final class ReferencedObjectIds {
     }
 
     /**
-     * Adds the id of an object. Ignores the id if the set does not cover its slice.
+     * Adds the id, unless it is outside the tracked range (see {@link #covers}).
      *
-     * @throws IllegalStateException if the set covers only one slice, and the ids of this slice do not fit
+     * @throws IllegalStateException if the set is full and its range cannot be narrowed further
      */
     public synchronized void add(ObjectId id) {
         if (!covers(id)) {
@@ -66,15 +66,12 @@ public final class ReferencedObjectIds {
         return Arrays.binarySearch(shortIds, 0, count, shortId(id)) >= 0;
     }
 
-    /** Returns whether the id belongs to one of the slices that this set covers. */
+    /** Returns whether the id's last byte is in the range that this set tracks. */
     public synchronized boolean covers(ObjectId id) {
         return id.slice() >= fromSlice && id.slice() < toSlice;
     }
 
-    /**
-     * Returns the end of the range of slices that this set covers, exclusive. The end decreases if the added ids do not
-     * fit into the set.
-     */
+    /** Returns the exclusive end of the tracked range. It decreases when the set runs out of space. */
     public synchronized int toSlice() {
         return toSlice;
     }
@@ -126,10 +123,7 @@ public final class ReferencedObjectIds {
         sorted = true;
     }
 
-    /**
-     * Returns the part of the id that the set stores: the last 8 bytes. The lowest byte is the number of the id's
-     * slice.
-     */
+    /** Returns the last 8 bytes of the id. The lowest byte of the result is {@link ObjectId#slice}. */
     private static long shortId(ObjectId id) {
         return id.bytes().asByteBuffer().getLong(ObjectId.SIZE_BYTES - Long.BYTES);
     }

@@ -17,25 +17,24 @@ enum TopicPurgePlan {
      * later maintenance run must repeat the deletion.
      */
     DELETE_ITEMS,
-    /** Delete all items of the topic and the purge entry. No process can write items of this topic any more. */
+    /** Delete the topic's items and its {@link PendingTopicPurge}. No late writes are possible any more. */
     DELETE_ITEMS_AND_ENTRY;
 
     /** How long the purge waits after a topic's creation or deletion began, so that writes in progress can finish. */
     static final Duration SETTLE_TIME = Duration.ofHours(1);
 
     /**
-     * Returns whether to wait, to delete the topic's items, or to drop the purge entry.
+     * Decides whether to wait, to delete the topic's items, or to drop the purge entry.
      *
-     * @param topic the topic that now has the name in the entry, if any. It can be a newer topic with another id. The
-     *     caller must first read the entry, and then the topic. If the caller read the topic first, the topic could be
-     *     created between the two reads, and its items would be deleted.
+     * <p>Read {@code entry} before {@code topic}. Otherwise a topic created between the two reads would lose its items.
+     *
+     * @param topic the current topic with the entry's name, if any; may be a newer topic with another id
      */
     static TopicPurgePlan of(PendingTopicPurge entry, Optional<Topic> topic, Instant now) {
         boolean settled = !now.isBefore(entry.since().plus(SETTLE_TIME));
         Optional<Topic> same = topic.filter(found -> found.id().equals(entry.topic()));
         if (same.isPresent() && !same.get().deleting()) {
-            // keep a recent purge entry: a running deletion may have written it, but not yet marked the topic as
-            // deleting
+            // Keep a recent entry. A DeleteTopics request may be about to mark the topic as deleting.
             return settled ? DELETE_ENTRY : WAIT;
         }
         return switch (entry.cause()) {

@@ -8,14 +8,14 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * Decides how to answer an EndTxn request, and how to change the item of the transactional id. Does no I/O.
+ * Decides the response to an EndTxn request, and the new state of the transactional id. Does no I/O.
  *
  * <p>Clients before Kafka 4.0 keep their epoch when a transaction ends. They get a new epoch only from InitProducerId,
  * or after a timeout.
  *
  * <p>Source in Kafka: {@code kafka.coordinator.transaction.TransactionCoordinator.endTransaction}. One difference: a
- * client may repeat its request while the markers are being written. It then gets the normal answer, and not
- * CONCURRENT_TRANSACTIONS as from Kafka.
+ * retry that arrives while the markers are being written gets the normal response. Kafka returns
+ * CONCURRENT_TRANSACTIONS.
  */
 final class EndTransactionRules {
     private EndTransactionRules() {}
@@ -90,8 +90,8 @@ final class EndTransactionRules {
     }
 
     /**
-     * Decides how to answer an EndTxn request if the transaction has already ended. There are two possible reasons: the
-     * client repeats its request, or maintenance has aborted the transaction after its timeout.
+     * Handles EndTxn for a transaction that has already ended: either the request is a retry, or the transaction timed
+     * out and was aborted.
      */
     private static CoordinatorDecision decideEnded(
             EndTransactionRequest request, TransactionItem item, boolean committed) {

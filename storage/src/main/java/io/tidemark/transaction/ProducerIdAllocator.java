@@ -8,8 +8,8 @@ import io.tidemark.store.ItemStore;
 import java.util.List;
 
 /**
- * Supplies unique producer ids. Reserves a block of 1,000 ids with one store call, and then supplies the ids of this
- * block. If the reply to the call is lost, this block is never used, so no id is supplied twice. Thread-safe.
+ * Allocator of unique producer ids. Reserves them in the store in blocks of 1,000. If the store's response is lost, the
+ * block is skipped, so no id is issued twice. Thread-safe.
  */
 final class ProducerIdAllocator {
     private final ItemStore items;

@@ -88,7 +88,7 @@ public final class TransactionCoordinator {
 
     private ResultOrError<ProducerEpoch> nextEpoch(TransactionalId id, InitProducerRequest request) {
         Instant now = environment.clock().instant();
-        // Do not use the cached item. If it is stale, a late request could fence a newer producer.
+        // Bypass the cache. With stale transaction state, a delayed request could fence a newer producer.
         store.removeCached(id);
         ResultOrError<TransactionItem> updated =
                 updater.apply(id, stored -> InitProducerRules.decide(id, request, stored, producerIds::take, now));

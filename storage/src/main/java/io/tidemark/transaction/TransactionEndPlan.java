@@ -20,10 +20,10 @@ import java.util.Optional;
 /**
  * Plans the head updates that end one transaction in one partition. Does no I/O.
  *
- * <p>The update that writes the marker also rejects late batches of the ended transaction. If the producer gets a new
- * epoch, the update stores this epoch. Older clients keep their epoch, so the update raises the fencing counter
- * {@code turn} in the head instead. The head then rejects all appends that were planned with a lower number. If the
- * transaction is not open in the partition, no marker is written, and the update only raises {@code turn}.
+ * <p>The update that writes the marker also fences delayed batches of the transaction, by storing the producer's new
+ * epoch. Clients before Kafka 4.0 get no new epoch. For them, the update increments {@link PartitionHead.Guards#turn},
+ * which fails all appends in flight. If the transaction is not open in the partition, no marker is written, and the
+ * update only increments {@code turn}.
  *
  * <p>An abort has three steps:
  *
@@ -44,12 +44,12 @@ record TransactionEndPlan(ProducerTransaction transaction, BatchReference.Marker
 
         record WriteMarker(ItemUpdate update) implements Step {}
 
-        /** Do two writes: first store {@code aborted} as an item, then apply {@code close} to the head. */
+        /** Complete the abort: first store the item {@code aborted}, then apply {@code close} to the head. */
         record CloseAborted(AbortedTransaction aborted, ItemUpdate close) implements Step {}
 
         /**
-         * Raise the fencing counter {@code turn} in the head, to reject late batches. No marker is needed, because the
-         * transaction is not open here.
+         * Increment {@link PartitionHead.Guards#turn} to fence delayed batches. No marker is needed, because the
+         * transaction is not open in this partition.
          */
         record RaiseTurn(ItemUpdate update) implements Step {}
 

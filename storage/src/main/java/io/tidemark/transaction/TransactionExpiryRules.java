@@ -24,8 +24,8 @@ final class TransactionExpiryRules {
     static final Duration EXPIRATION = Duration.ofDays(7);
 
     /**
-     * The time of an expiry check is rounded up to a multiple of this duration. It is long, so that a frequently used
-     * transactional id needs few entries in the maintenance queue.
+     * Expiry checks are scheduled at this coarse granularity, so that a busy transactional id adds few entries to the
+     * maintenance queue.
      */
     private static final Duration EXPIRY_STEP = Duration.ofDays(1);
 

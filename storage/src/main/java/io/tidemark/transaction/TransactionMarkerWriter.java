@@ -111,8 +111,8 @@ public final class TransactionMarkerWriter {
         }
 
         /**
-         * Performs the step and returns the next one. If the reply of the store is lost, returns the first step, so
-         * that the caller begins again. This is safe, because no step can take effect twice.
+         * Performs {@code step} and returns the next step. If the store is unavailable, restarts from the first step,
+         * which is safe because all steps are idempotent.
          */
         private Step performOrRestart(Step step, int tries) {
             try {

@@ -13,16 +13,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adds transactional ids to the maintenance queue, so that maintenance can abort transactions after their timeout.
+ * Schedules timeout checks for transactions in the maintenance queue. Thread-safe.
  *
- * <p>One queue entry can serve many transactions. If the current transaction has not timed out yet when the entry is
- * due, maintenance replaces the entry by a later one. So a producer with one transaction each second needs only one or
- * two entries a minute. Thread-safe.
+ * <p>Consecutive transactions of a producer share one queue entry. If a check finds that the current transaction has
+ * not timed out, maintenance reschedules the check.
  */
 final class TransactionTimeoutScheduler {
     /**
-     * A new transaction uses an existing queue entry only if more than this time is left until the entry is due.
-     * Otherwise, maintenance could handle and remove the entry before the transaction is stored.
+     * A new transaction reuses a scheduled timeout check only if the check is more than this far in the future.
+     * Otherwise, the check could run before the transaction is stored, and miss it.
      */
     static final Duration MIN_AHEAD = Duration.ofSeconds(30);
 
@@ -59,11 +58,11 @@ final class TransactionTimeoutScheduler {
     }
 
     /**
-     * Adds a new queue entry for this transactional id if its previous entry may already be due. Call this after the
-     * item of the id was stored.
+     * Schedules another timeout check if the previous check may already have run. Call this after storing the
+     * transaction, because an earlier check would have missed it.
      *
-     * <p>Maintenance may have handled the previous entry before the item was stored, and found nothing to do. The new
-     * entry gets a later time, and so a different key. With the same key, maintenance could delete it by mistake.
+     * <p>The new queue entry gets a later time, and so a new key. Otherwise, maintenance could delete the new entry
+     * when it means to delete the old one.
      */
     void rescheduleIfDue(TransactionalId id) {
         Instant latestHandled = environment.clock().instant().plus(MAX_CLOCK_SKEW);
@@ -72,7 +71,7 @@ final class TransactionTimeoutScheduler {
         }
     }
 
-    /** Tries to make the transactional id due now, so that the next maintenance run writes the missing markers. */
+    /** Asks maintenance to write the missing transaction markers as soon as possible (best effort). */
     void scheduleNow(TransactionalId id) {
         tryToPut(id, environment.clock().instant());
     }

@@ -150,9 +150,6 @@ final class TransactionalIdStore {
         current.ifPresentOrElse(item -> cache.put(id, item), () -> cache.remove(id));
     }
 
-    /**
-     * The items under one partition key that {@link TransactionalIdStore#list} has not returned yet: the next item, and
-     * an iterator over the items after it.
-     */
+    /** Position of {@link TransactionalIdStore#list} in the query result for one partition key. */
     private record Source(ItemQueryResult.Entry next, ItemIterator rest) {}
 }

@@ -33,9 +33,8 @@ final class TransactionalIdUpdater {
     }
 
     /**
-     * Asks the rule how to change the item of this transactional id, and stores the new item. If the rule decides to
-     * commit or abort a transaction, this method also writes the markers. If that fails, the decision stays valid, and
-     * maintenance writes the markers later.
+     * Updates the state of a transactional id as {@code rule} decides. After a commit or abort, also writes the
+     * transaction markers. If writing them fails, the decision stays valid, and maintenance writes them later.
      *
      * @return the new item, or the error if the request is refused
      */
@@ -51,9 +50,8 @@ final class TransactionalIdUpdater {
     }
 
     /**
-     * Applies the rule to the cached item first, to save a read. The cached item may be stale. If the rule changes a
-     * stale item, the write fails. If the rule does not change the item, this method reads it from the store and
-     * applies the rule again.
+     * Tries {@code rule} on the cached item first, to save a read. A stale item is harmless: writes are conditional,
+     * and a decision without a write is made again with a freshly read item.
      */
     private ResultOrError<TransactionItem> tryToApply(
             TransactionalId id, Function<Optional<TransactionItem>, CoordinatorDecision> rule) {
@@ -94,8 +92,8 @@ final class TransactionalIdUpdater {
     }
 
     /**
-     * Returns whether another request has ended the transaction or changed the epoch. In that case, the caller must not
-     * retry the current request, because it could change the next transaction by mistake.
+     * Returns whether another request has ended the transaction or changed the epoch. If so, do not retry: the retry
+     * could modify the next transaction.
      */
     private static boolean hasMovedOn(Optional<TransactionItem> before, Optional<TransactionItem> current) {
         return !before.map(TransactionItem::openOrNext).equals(current.map(TransactionItem::openOrNext));

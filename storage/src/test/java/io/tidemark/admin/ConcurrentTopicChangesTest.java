@@ -59,7 +59,7 @@ final class ConcurrentTopicChangesTest {
     }
 
     @Test
-    void concurrentCreatesAndDeletesLeaveOnlyTheTopicThatWasNotDeleted() throws InterruptedException {
+    void concurrentCreationsAndDeletionsLeaveConsistentState() throws InterruptedException {
         for (long seed : seeds()) {
             TopicAdminEnvironment env = new TopicAdminEnvironment(seed);
             Topic first = given(env.topics().create(request("a.b", 2)));
@@ -88,7 +88,7 @@ final class ConcurrentTopicChangesTest {
     }
 
     @Test
-    void topicCanBeDeletedAndCreatedAgainAfterConcurrentRequestsHaveCrashed() throws InterruptedException {
+    void topicCanBeRecreatedAfterConcurrentRequestsCrash() throws InterruptedException {
         for (long seed : seeds()) {
             TopicAdminEnvironment env = new TopicAdminEnvironment(seed);
             given(env.topics().create(request("a.b", 2)));

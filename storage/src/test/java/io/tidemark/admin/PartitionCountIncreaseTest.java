@@ -77,8 +77,8 @@ final class PartitionCountIncreaseTest {
             if (call == GROW_CALLS && stop == Stop.AFTER) {
                 assertThat(error(again)).as(description).isEqualTo(KafkaError.INVALID_PARTITIONS);
             } else {
-                // A head rejects batches that were uploaded before its floorMs. The sweep does not raise floorMs in
-                // heads that the crashed request has left behind, so the repeated request must raise it.
+                // The retry must update floorMs (the oldest upload time that a partition accepts). The sweep does not
+                // update it in partitions orphaned by the crash.
                 long floorMs = crashed.now().minusSeconds(300).toEpochMilli();
                 assertThat(crashed.head(given(again).partition(2)).floorMs())
                         .as(description)
@@ -90,7 +90,7 @@ final class PartitionCountIncreaseTest {
 
     @ParameterizedTest
     @EnumSource(Stop.class)
-    void topicDeletionRemovesPartitionHeadsThatACrashedRequestHasLeftBehind(Stop stop) {
+    void deletingTopicRemovesPartitionsOrphanedByACrash(Stop stop) {
         for (int call = 1; call <= GROW_CALLS; call++) {
             TopicAdminEnvironment crashed = crashedWhileGrowing(call, stop);
             Topic topic = crashed.stored("orders").orElseThrow().withPartitions(5);

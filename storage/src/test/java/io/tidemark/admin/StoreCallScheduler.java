@@ -41,8 +41,9 @@ final class StoreCallScheduler {
     }
 
     /**
-     * Runs the operations concurrently, until each has finished or crashed. The first operation must use the
-     * interceptor that {@link #newOperation} has returned first, and so on.
+     * Runs the operations concurrently, until each has finished or crashed.
+     *
+     * @param actions one for each call of {@link #newOperation}, in the same order
      */
     void run(List<Runnable> actions) throws InterruptedException {
         List<Runnable> actors = new ArrayList<>();

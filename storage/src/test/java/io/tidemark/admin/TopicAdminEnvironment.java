@@ -98,9 +98,8 @@ final class TopicAdminEnvironment extends TestEnvironment {
     }
 
     /**
-     * Checks that the stored items of this topic are consistent. An existing topic must have the head of each
-     * partition. A half-deleted topic must have a purge entry, so that maintenance completes the deletion. No head may
-     * be left without a topic or a purge entry.
+     * Checks three invariants. A live topic has a head for each partition. A half-deleted topic has a
+     * {@link PendingTopicPurge}. Every head belongs to the topic or to a pending purge.
      */
     void assertConsistent(String name, String description) {
         Optional<Topic> stored = stored(name);

@@ -101,7 +101,7 @@ final class TopicAdminTest {
     }
 
     @Test
-    void topicNameThatDiffersFromAnotherOnlyInDotOrUnderscoreIsRefused() {
+    void topicNamesDifferingOnlyInDotOrUnderscoreCollide() {
         given(topics.create(request("a.b", 1)));
 
         assertThat(error(topics.create(request("a_b", 1)))).isEqualTo(KafkaError.INVALID_TOPIC_EXCEPTION);
@@ -159,7 +159,7 @@ final class TopicAdminTest {
     }
 
     @Test
-    void topicWithUnfinishedDeletionIsUnknownToAllRequestsExceptDeletion() {
+    void partlyDeletedTopicIsVisibleOnlyToDeleteRequests() {
         Topic created = given(topics.create(request("orders", 2)));
         markDeleting(ORDERS);
 
@@ -171,7 +171,7 @@ final class TopicAdminTest {
     }
 
     @Test
-    void createTopicCompletesUnfinishedDeletionOfTopicWithCollidingName() {
+    void creatingTopicFinishesDeletionOfCollidingTopic() {
         Topic old = given(topics.create(request("a.b", 2)));
         markDeleting(old.name());
 

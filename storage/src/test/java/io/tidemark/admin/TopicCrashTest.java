@@ -88,7 +88,7 @@ final class TopicCrashTest {
 
     @ParameterizedTest
     @EnumSource(Stop.class)
-    void createAfterCrashedDeletionSucceedsOnlyIfOldTopicWasMarkedAsDeleting(Stop stop) {
+    void crashedDeletionFreesNameOnlyIfTopicWasMarkedDeleting(Stop stop) {
         for (int call = 1; call <= DELETE_CALLS; call++) {
             TopicAdminEnvironment env = new TopicAdminEnvironment(call);
             Topic old = given(env.topics().create(REQUEST));
@@ -114,7 +114,7 @@ final class TopicCrashTest {
      */
     @ParameterizedTest
     @EnumSource(Stop.class)
-    void createTopicCanBeRepeatedAfterCrashedDeletionAndCrashedCreate(Stop stop) {
+    void topicCanBeCreatedAfterDeletionAndRecreationBothCrash(Stop stop) {
         int calls = CREATE_CALLS + DELETE_CALLS - 2;
         for (int call = 1; call <= calls; call++) {
             TopicAdminEnvironment env = new TopicAdminEnvironment(call);
@@ -135,10 +135,7 @@ final class TopicCrashTest {
         }
     }
 
-    /**
-     * Returns the number of the last store call at which a crash prevents the creation of a topic. If the process
-     * crashes at a later call, the topic exists.
-     */
+    /** Returns the number of the last store call at which a crash still prevents the topic's creation. */
     private static int commitOfCreate(Stop stop) {
         int commit = CREATE_CALLS - 1;
         return stop == Stop.BEFORE ? commit : commit - 1;

@@ -48,7 +48,7 @@ final class TopicCreationTest {
     }
 
     @Test
-    void createTopicSucceedsEvenIfItsPurgeEntryCannotBeDeleted() {
+    void createTopicSucceedsIfStoreFailsAfterTheCommit() {
         FaultInjector store =
                 new FaultInjector().fail(call -> env.stored("orders").isPresent());
 

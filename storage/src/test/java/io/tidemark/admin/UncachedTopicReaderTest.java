@@ -63,7 +63,7 @@ final class UncachedTopicReaderTest {
     }
 
     @Test
-    void errorOfOnePartitionIsThrownAfterParallelWritesHaveFinished() {
+    void forEachPartitionWaitsForRunningTasksBeforeThrowing() {
         AtomicInteger ended = new AtomicInteger();
         CountDownLatch failed = new CountDownLatch(1);
 

@@ -121,7 +121,7 @@ final class AuditTest extends AuditTestLog {
     }
 
     @Test
-    void auditAcceptsPageOfInterruptedSealOnlyIfItMatchesTheTail() {
+    void auditAcceptsUncommittedPageOnlyIfItMatchesTheTail() {
         List<BatchReference> tail = env.head(partition).tail();
         items.put(
                 BatchReferencePage.key(partition, SEALED),
@@ -137,7 +137,7 @@ final class AuditTest extends AuditTestLog {
     }
 
     @Test
-    void auditReportsSegmentThatNoMergeHasCommitted() {
+    void auditReportsUncommittedSegment() {
         LogSegment segment = segment();
         LogSegment ahead = new LogSegment(MERGED + 1, SEALED - 1, segment.object(), segment.sizeBytes(), 5, List.of());
         items.put(LogSegment.key(partition, MERGED + 1), ahead.encode(), List.of());
@@ -172,7 +172,7 @@ final class AuditTest extends AuditTestLog {
     }
 
     @Test
-    void auditCountsAllOrphanObjectsButReportsOnlyOldOnesAsErrors() {
+    void auditReportsOnlyOldOrphansAsErrors() {
         env.garbage(Duration.ofDays(2));
         env.segmentGarbage(partition, Duration.ofDays(3));
         AuditReport young = env.audit(QUICK);
@@ -186,10 +186,7 @@ final class AuditTest extends AuditTestLog {
                 .allMatch(finding -> finding.rule() == AuditRule.ORPHANS_ARE_DELETED);
     }
 
-    /**
-     * After a merge, the old batch objects are orphans until the next daily sweep deletes them. The audit must report
-     * them as an error only if this sweep is overdue.
-     */
+    /** A merge leaves the old batch objects as orphans. They are an error only if the daily orphan sweep is overdue. */
     @Test
     void auditReportsOldOrphansOnlyIfDailySweepHasNotRun() {
         env.passes(Duration.ofDays(5));
@@ -228,7 +225,7 @@ final class AuditTest extends AuditTestLog {
     }
 
     @Test
-    void auditListsFindingsUpToTheLimitAndOnlyCountsFurtherFindings() {
+    void auditReportIsTruncatedAtMaxFindings() {
         for (int i = 0; i < AuditReport.MAX_FINDINGS + 5; i++) {
             ItemKey key = DuePartitionEntry.notBefore(topic.name(), partition, Instant.ofEpochSecond(600L * i))
                     .key();

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests that the audit finds damaged objects, batches, segment items and time-index entries. */
 final class DamagedContentAuditTest extends AuditTestLog {
     @Test
-    void auditReportsMissingObjectsInAllPartsOfTheLog() {
+    void auditReportsMissingBatchAndSegmentObjects() {
         List<BatchReference> tail = env.head(partition).tail();
         List<BatchReference> page = page().references();
         env.objects()

@@ -61,7 +61,7 @@ class InternalTopicWriterTest {
     }
 
     @Test
-    void transactionalBatchesOfTheLeaderNeedNoSequenceNumbers() {
+    void internalTopicAcceptsTransactionalBatchesWithoutSequenceNumbers() {
         Tidemark process = env.process();
         value(process.internalTopicWriter().lead(OFFSETS, Optional.empty(), "leader"));
         for (long transaction = 0; transaction < 2; transaction++) {

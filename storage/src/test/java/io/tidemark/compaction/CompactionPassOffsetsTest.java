@@ -44,8 +44,8 @@ final class CompactionPassOffsetsTest {
     }
 
     /**
-     * Returns the offsets at which an interrupted compaction continues. Its stored cursor says that the keys of offsets
-     * 100 to 199 were read, and the segments below offset 150 were rewritten.
+     * Returns the offsets for resuming a compaction. Before its interruption, the compaction had read the keys at
+     * offsets 100 to 199, and rewritten the log below offset 150.
      */
     private static CompactionPassOffsets start(long low, long cleaned, long to) {
         CompactionInput task = task(low, cleaned);
@@ -64,7 +64,7 @@ final class CompactionPassOffsetsTest {
     }
 
     @Test
-    void readingKeysTakesALimitedShareOfCompactionTime() {
+    void compactionLimitsTimeSpentReadingKeys() {
         Instant end = NOW.plusMillis(400);
 
         assertThat(new CompactionPassOffsets(1, 0, Set.of(), false).mapUntil(NOW, end))

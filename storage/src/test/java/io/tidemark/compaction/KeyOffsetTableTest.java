@@ -14,7 +14,7 @@ final class KeyOffsetTableTest {
     private static final int MIB = 1 << 20;
 
     @Test
-    void keyTableOfOneMebibyteHolds39321Keys() {
+    void keyTableRejectsNewKeysAtItsMemoryLimit() {
         KeyOffsetTable keys = new KeyOffsetTable(Long.MAX_VALUE, MIB);
         int count = 0;
         while (keys.put(key(count), count)) {

@@ -27,8 +27,7 @@ final class UncompactedRangeTest {
 
     @ParameterizedTest
     @CsvSource({
-        // Columns: first offset that is not compacted yet; offset that compaction must not reach. Then the expected
-        // result: end of the range to compact, bytes in the segments before this range, bytes in this range.
+        // Inputs: from, before. Expected UncompactedRange: to, cleanSizeBytes, dirtySizeBytes.
         "0, 30, 30, 0, 600",
         "10, 30, 30, 100, 500",
         "15, 30, 30, 300, 500",
@@ -102,7 +101,7 @@ final class UncompactedRangeTest {
     }
 
     @Test
-    void compactionIsCheckedAgainAsSoonAsMinOrMaxLagHasPassed() {
+    void nextCheckIsScheduledForTheEarlierLagDeadline() {
         TopicConfig config = config("max.compaction.lag.ms", "5000");
         UncompactedRange range = new UncompactedRange(10, 20, 1_000, 1, Optional.of(Instant.ofEpochMilli(7_000)));
         assertThat(range.nextCheck(config, Optional.of(1_000L))).contains(Instant.ofEpochMilli(6_001));

@@ -51,7 +51,7 @@ class GroupCommitTest {
                 ConditionWaiter.open(firstIsIn);
             }
             if (thread == 1) {
-                // Lets the first commit end. Requests that have arrived during this commit must wait for a later one.
+                // Unblock the first commit.
                 othersWait.countDown();
             }
             return commit.run(thread);

@@ -123,16 +123,13 @@ final class DeliveryEnvironment {
         }
     }
 
-    /** Simulates lost start requests: requests deliveries for all changed partitions, but never runs them. */
+    /** Simulates lost invocations: triggers the deliveries for all changed partitions, but never runs them. */
     void loseStarts() {
         process.subscriptions().wake(changed.stream().distinct().toList(), lost -> {});
         changed.clear();
     }
 
-    /**
-     * Moves the clock forward by this time. After each minute, runs the periodic check and the deliveries that it
-     * starts.
-     */
+    /** Advances the clock minute by minute, and runs the deliveries that are scheduled for each minute. */
     void passes(Duration time) {
         for (long minute = 0; minute < time.toMinutes(); minute++) {
             log.passes(Duration.ofMinutes(1));

@@ -25,7 +25,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Tests what the function of a subscription gets, and what happens if it fails. */
+/** Tests the delivery of records to a subscribed function, including retries and dead letters. */
 final class PartitionDeliveryTest {
     private final DeliveryEnvironment env = new DeliveryEnvironment(2);
 
@@ -120,8 +120,7 @@ final class PartitionDeliveryTest {
         env.subscribe();
         env.answer(values -> {
             env.log.passes(Duration.ofMinutes(3));
-            // The periodic check runs during the function call. The delivery still holds its lease, so the next check
-            // is due when the lease ends.
+            // Simulate the periodic check for crashed deliveries while this delivery still holds its lease.
             env.process.subscriptions().wakeDue(lost -> {});
             return failed();
         });
@@ -168,7 +167,7 @@ final class PartitionDeliveryTest {
     }
 
     @Test
-    void deliveryWaitsAfterTenDeadLettersIfTheFunctionFailsForAllRecords() {
+    void deliveryWaitsAfterTooManyConsecutiveDeadLetters() {
         env.subscribe();
         env.answer(values -> failed());
         env.append(0, IntStream.range(0, 30).mapToObj(Integer::toString).toArray(String[]::new));
@@ -206,7 +205,7 @@ final class PartitionDeliveryTest {
     }
 
     @Test
-    void functionIsNotCalledForFiveMinutesIfItsPreviousCallMayStillRun() {
+    void retryIsDelayedIfPreviousInvocationMayStillBeRunning() {
         env.subscribe();
         env.answer(values -> new Answer.Unavailable("connection lost", true));
         env.append(0, "a");
@@ -244,7 +243,7 @@ final class PartitionDeliveryTest {
     }
 
     @Test
-    void oversizedRecordAfterTenDeadLettersDoesNotBlockDelivery() {
+    void oversizedRecordDoesNotBlockDeliveryAtDeadLetterLimit() {
         env.subscribe();
         env.answer(values -> DeliveryEnvironment.failed());
         env.append(0, "1", "2", "3", "4", "5", "6", "7", "8", "9", "10");

@@ -25,7 +25,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Tests how users create, move, pause and delete subscriptions. */
+/** Tests creating, seeking, pausing and deleting subscriptions. */
 final class SubscriptionServiceTest {
     private final DeliveryEnvironment env = new DeliveryEnvironment(2);
     private final SubscriptionService subscriptions = env.process.subscriptions();
@@ -191,7 +191,7 @@ final class SubscriptionServiceTest {
     }
 
     @Test
-    void newPartitionIsNotPausedIfTheSubscriptionWasResumedBefore() {
+    void resumedSubscriptionDeliversFromNewPartition() {
         env.subscribe();
         value(subscriptions.pause(TOPIC, NAME));
         FaultInjector crash = new FaultInjector()

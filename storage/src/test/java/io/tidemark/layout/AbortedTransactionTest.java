@@ -18,7 +18,7 @@ final class AbortedTransactionTest {
     private static final StoredItemExample GOLDEN = StoredItemExample.read("aborted-transaction.txt");
 
     @Test
-    void encodedItemEqualsExampleFileAndIsDecodedUnchanged() {
+    void encodingMatchesGoldenFile() {
         assertThat(new StoredItemExample(AbortedTransaction.key(PARTITION, 1_045), ABORTED.encode()))
                 .isEqualTo(GOLDEN);
         assertThat(AbortedTransaction.decode(GOLDEN.key(), GOLDEN.item())).isEqualTo(ABORTED);

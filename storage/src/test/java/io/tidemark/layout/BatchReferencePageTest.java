@@ -24,7 +24,7 @@ final class BatchReferencePageTest {
     private static final StoredItemExample GOLDEN = StoredItemExample.read("page.txt");
 
     @Test
-    void encodedItemEqualsExampleFileAndIsDecodedUnchanged() {
+    void pageEncodingMatchesGoldenFile() {
         assertThat(new StoredItemExample(BatchReferencePage.key(PARTITION, 42), PAGE.encode()))
                 .isEqualTo(GOLDEN);
         assertThat(BatchReferencePage.decode(GOLDEN.key(), GOLDEN.item())).isEqualTo(PAGE);

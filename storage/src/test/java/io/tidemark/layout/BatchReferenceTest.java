@@ -35,7 +35,7 @@ final class BatchReferenceTest {
     static final InObject TIMELESS = new InObject(LARGE.object(), false, 20_300, 70, 2, -1);
 
     @Test
-    void encodedBatchReferenceMatchesExampleFileAndIsDecodedUnchanged() {
+    void batchReferenceEncodingMatchesGoldenFile() {
         List<Bytes> golden = StoredItemExample.text("reference.txt")
                 .lines()
                 .map(StoredItemExample::bytes)
@@ -46,7 +46,7 @@ final class BatchReferenceTest {
     }
 
     @Test
-    void encodedMarkerReferenceMatchesExampleFileAndIsDecodedUnchanged() {
+    void markerReferenceEncodingMatchesGoldenFile() {
         List<Bytes> golden = StoredItemExample.text("markers.txt")
                 .lines()
                 .map(StoredItemExample::bytes)
@@ -64,7 +64,7 @@ final class BatchReferenceTest {
     }
 
     @Test
-    void transactionMarkerBatchCanBeBuiltFromItsReference() {
+    void referenceToMarkerCanRebuildTheControlBatch() {
         ProducerEpoch transaction = new ProducerEpoch(77, (short) 9);
         for (TimestampType type : TimestampType.values()) {
             for (TransactionResult result : TransactionResult.values()) {
@@ -124,7 +124,7 @@ final class BatchReferenceTest {
     }
 
     @Test
-    void batchReferenceWithInvalidPositionOrSizeOrOffsetDeltaIsRejected() {
+    void batchReferenceRejectsOutOfRangeValues() {
         assertThatThrownBy(() -> reference(-1, 1, 0)).hasMessageContaining("position -1");
         assertThatThrownBy(() -> reference(0, 0, 0)).hasMessageContaining("size 0");
         assertThatThrownBy(() -> reference(0, 1, -1)).hasMessageContaining("last offset delta -1");

@@ -23,7 +23,7 @@ final class CompactionCursorTest {
     private static final StoredItemExample GOLDEN = StoredItemExample.read("compaction-cursor.txt");
 
     @Test
-    void encodedItemEqualsExampleFileAndIsDecodedUnchanged() {
+    void encodingMatchesGoldenFile() {
         assertThat(new StoredItemExample(CompactionCursor.key(PARTITION), CURSOR.encode()))
                 .isEqualTo(GOLDEN);
         assertThat(CompactionCursor.decode(GOLDEN.key(), GOLDEN.item())).isEqualTo(CURSOR);
@@ -47,7 +47,7 @@ final class CompactionCursorTest {
     }
 
     @Test
-    void compactionProgressIsDeletedOnlyByTheCompactionThatStoredIt() {
+    void compactionCanDeleteOnlyItsOwnCursor() {
         ItemStore items = EmbeddedStore.inMemory().items();
         items.put(GOLDEN.key(), GOLDEN.item(), List.of());
         CompactionCursor earlier = new CompactionCursor(1_039, 2_081, 523, Set.of());

@@ -16,7 +16,7 @@ final class DuePartitionEntryTest {
             new PartitionId(TopicId.parse("5d1bd9c0-5a3f-4b5e-9a5e-000000000001"), 3);
 
     @Test
-    void encodedItemEqualsExampleFileAndIsDecodedUnchanged() {
+    void encodingMatchesGoldenFile() {
         StoredItemExample golden = StoredItemExample.read("due-entry.txt");
         DuePartitionEntry entry = new DuePartitionEntry(ORDERS, PARTITION, Instant.ofEpochMilli(1_700_000_400_000L));
 

@@ -17,7 +17,7 @@ final class DueTransactionEntryTest {
     private static final DueTransactionEntry DUE = new DueTransactionEntry(new TransactionalId("orders#1"), AT);
 
     @Test
-    void encodedItemEqualsExampleFileAndIsDecodedUnchanged() {
+    void encodingMatchesGoldenFile() {
         StoredItemExample golden = StoredItemExample.read("due-transaction.txt");
 
         assertThat(new StoredItemExample(DUE.key(), DUE.encode())).isEqualTo(golden);

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 final class LastMaintenanceRunTest {
     @Test
-    void encodedItemMatchesExampleFile() {
+    void encodingMatchesGoldenFile() {
         Instant start = Instant.ofEpochMilli(1_700_000_000_789L);
         StoredItemExample golden = StoredItemExample.read("last-run.txt");
 

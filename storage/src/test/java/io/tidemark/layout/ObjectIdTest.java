@@ -38,7 +38,7 @@ final class ObjectIdTest {
     }
 
     @Test
-    void idOfSmallObjectGetsTheSmallFlagAndKeepsItsCreationTime() {
+    void objectIdIsFlaggedIfTheObjectIsSmall() {
         ObjectId small = ID.forSize(SmallObjectItem.MAX_SIZE_BYTES);
 
         assertThat(small.bytes()).isEqualTo(StoredItemExample.bytes("818bcfe569c8f6f7f8f9fafbfcfdfeff"));
@@ -94,7 +94,7 @@ final class ObjectIdTest {
                 "other/ff/01hf7yate8yvvzhyftzfyfvzqz",
                 "data/ff/x/01hf7yate8yvvzhyftzfyfvzqz"
             })
-    void objectIdIsNotReadFromInvalidObjectKey(String key) {
+    void invalidObjectKeyYieldsNoObjectId(String key) {
         assertThat(ObjectId.ofKey(key)).isEmpty();
         assertThat(LogSegment.objectOfKey(key)).isEmpty();
     }

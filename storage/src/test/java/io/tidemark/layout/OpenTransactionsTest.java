@@ -19,7 +19,7 @@ final class OpenTransactionsTest {
             new OpenTransactions(Map.of(ABORTING, 1_043L, OPEN, 39L), Map.of(ABORTING, 1_044L));
 
     @Test
-    void encodedItemEqualsExampleFileAndIsDecodedUnchanged() {
+    void encodingMatchesGoldenFile() {
         PartitionHead head = PartitionHead.decode(GOLDEN.key(), GOLDEN.item());
 
         assertThat(head.transactions()).isEqualTo(BOTH);
@@ -29,7 +29,7 @@ final class OpenTransactionsTest {
     }
 
     @Test
-    void openTransactionsAreFoundByProducerIdEpochAndNumber() {
+    void lookupsReturnOnlyTheMatchingOpenTransaction() {
         assertThat(BOTH.firstOffset(OPEN)).contains(39L);
         assertThat(BOTH.firstOffset(transaction(900, 0, 2))).isEmpty();
         assertThat(BOTH.abortMarker(ABORTING)).contains(1_044L);
@@ -55,7 +55,7 @@ final class OpenTransactionsTest {
     }
 
     @Test
-    void partitionHeadWithInvalidEntryForOpenTransactionIsRejected() {
+    void decodingRejectsMalformedOpenTransaction() {
         for (String name : List.of(
                 "5", "5.3", "5.3.", ".3.1", "x.3.1", "5.x.1", "5.3.x", "-5.3.1", "5.-3.1", "5.3.-1", "5.32768.1")) {
             assertThatThrownBy(() -> withOpen(Map.of(name, ItemValue.of(1))))

@@ -14,7 +14,7 @@ final class OrphanSweepCursorTest {
             new OrphanSweepCursor(Instant.ofEpochMilli(1_700_000_000_456L), 128, 256, "segments/x", true);
 
     @Test
-    void encodedItemsMatchExampleFilesAndAreDecodedUnchanged() {
+    void encodingMatchesGoldenFiles() {
         assertThat(encoded(UNDER_WAY)).isEqualTo(StoredItemExample.read("sweep-cursor.txt"));
         assertThat(encoded(DONE)).isEqualTo(StoredItemExample.read("sweep-cursor-done.txt"));
         assertThat(OrphanSweepCursor.decode(
@@ -26,7 +26,7 @@ final class OrphanSweepCursorTest {
     }
 
     @Test
-    void unfinishedSweepContinuesWithRemainingObjectPrefixes() {
+    void cursorAdvancesToTheNextRangeOfKeyPrefixes() {
         OrphanSweepCursor next = UNDER_WAY.afterGroup();
 
         assertThat(next).isEqualTo(new OrphanSweepCursor(UNDER_WAY.begunAt(), 128, 256, "", false));
@@ -44,7 +44,7 @@ final class OrphanSweepCursorTest {
     }
 
     @Test
-    void sweepProgressInNewerFormatOrWithInvalidPrefixesIsRejected() {
+    void decodeRejectsNewerFormatOrInvalidPrefixRange() {
         StoredItemExample golden = StoredItemExample.read("sweep-cursor.txt");
 
         assertThatThrownBy(

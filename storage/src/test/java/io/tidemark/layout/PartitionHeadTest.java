@@ -36,14 +36,14 @@ final class PartitionHeadTest {
     private static final StoredItemExample GOLDEN = StoredItemExample.read("head.txt");
 
     @Test
-    void encodedItemEqualsExampleFileAndIsDecodedUnchanged() {
+    void encodingMatchesGoldenFile() {
         assertThat(new StoredItemExample(PartitionHead.key(PARTITION), HEAD.encode()))
                 .isEqualTo(GOLDEN);
         assertThat(PartitionHead.decode(GOLDEN.key(), GOLDEN.item())).isEqualTo(HEAD);
     }
 
     @Test
-    void headOfNewPartitionEqualsExampleFileAndIsDecodedUnchanged() {
+    void emptyHeadMatchesItsGoldenFile() {
         StoredItemExample golden = StoredItemExample.read("head-new.txt");
         PartitionHead empty = PartitionHead.empty(1_700_000_000_123L);
 
@@ -96,7 +96,7 @@ final class PartitionHeadTest {
     }
 
     @Test
-    void storedItemFromABuildBeforeTheFirstReleaseIsRejected() {
+    void headInPreReleaseFormatIsRejected() {
         assertThatThrownBy(() -> PartitionHead.decode(GOLDEN.key(), GOLDEN.with("v", ItemValue.of(1))))
                 .isInstanceOf(UnreadableItemException.class)
                 .hasMessageContaining("before the first release")

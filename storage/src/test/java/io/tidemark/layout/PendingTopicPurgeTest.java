@@ -29,21 +29,21 @@ final class PendingTopicPurgeTest {
     private static final PendingTopicPurge PURGED = DELETING.purgedAt(Instant.ofEpochMilli(1_700_000_003_789L));
 
     @Test
-    void encodedItemsMatchExampleFiles() {
+    void encodedItemsMatchGoldenFiles() {
         assertThat(encoded(PURGED)).isEqualTo(StoredItemExample.read("purge-purged.txt"));
         assertThat(encoded(CREATING)).isEqualTo(StoredItemExample.read("purge-creating.txt"));
         assertThat(encoded(DELETING)).isEqualTo(StoredItemExample.read("purge-deleting.txt"));
     }
 
     @Test
-    void itemsInExampleFilesAreDecoded() {
+    void itemsInGoldenFilesAreDecoded() {
         assertThat(decoded(StoredItemExample.read("purge-purged.txt"))).isEqualTo(PURGED);
         assertThat(decoded(StoredItemExample.read("purge-creating.txt"))).isEqualTo(CREATING);
         assertThat(decoded(StoredItemExample.read("purge-deleting.txt"))).isEqualTo(DELETING);
     }
 
     @Test
-    void oneQueryCoversAllTopicsThatAwaitCleanup() {
+    void rangeQueryCoversAllPendingPurges() {
         ItemRangeQuery range = PendingTopicPurge.range(5);
 
         assertThat(PendingTopicPurge.key(CREATING.topic()).partitionKey()).isEqualTo(range.partition());

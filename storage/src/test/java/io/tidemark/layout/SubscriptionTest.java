@@ -46,7 +46,7 @@ final class SubscriptionTest {
             815);
 
     @Test
-    void subscriptionEqualsExampleFileAndIsDecodedUnchanged() {
+    void subscriptionEncodingMatchesGoldenFile() {
         StoredItemExample golden = StoredItemExample.read("subscription.txt");
 
         assertThat(new StoredItemExample(SUBSCRIPTION.key(), SUBSCRIPTION.encode()))
@@ -55,7 +55,7 @@ final class SubscriptionTest {
     }
 
     @Test
-    void cursorEqualsExampleFileAndIsDecodedUnchanged() {
+    void cursorEncodingMatchesGoldenFile() {
         StoredItemExample golden = StoredItemExample.read("subscription-cursor.txt");
 
         assertThat(new StoredItemExample(SubscriptionCursor.key(PARTITION), CURSOR.encode()))
@@ -65,7 +65,7 @@ final class SubscriptionTest {
     }
 
     @Test
-    void newCursorEqualsExampleFileAndIsDecodedUnchanged() {
+    void initialCursorEncodingMatchesGoldenFile() {
         StoredItemExample golden = StoredItemExample.read("subscription-cursor-new.txt");
         SubscriptionCursor first = SubscriptionCursor.first(SUBSCRIPTION, 7);
 
@@ -75,7 +75,7 @@ final class SubscriptionTest {
     }
 
     @Test
-    void deliveryReminderEqualsExampleFileAndIsRoundedUpToAFullMinute() {
+    void deliveryReminderEncodingMatchesGoldenFile() {
         StoredItemExample golden = StoredItemExample.read("delivery-reminder.txt");
         DeliveryReminder reminder = DeliveryReminder.notBefore(Instant.ofEpochMilli(1_699_999_980_001L), PARTITION);
 
@@ -114,7 +114,7 @@ final class SubscriptionTest {
     }
 
     @Test
-    void partitionIdIsParsedFromHeadKeyButNotFromSubscriptionKeys() {
+    void onlyHeadKeysAreParsedAsPartitionIds() {
         assertThat(PartitionHead.partitionOf(PartitionHead.key(PARTITION.partition())))
                 .contains(PARTITION.partition());
         assertThat(PartitionHead.partitionOf(SubscriptionCursor.key(PARTITION))).isEmpty();

@@ -18,7 +18,7 @@ final class TimeIndexEntryTest {
     private static final StoredItemExample GOLDEN = StoredItemExample.read("index-entry.txt");
 
     @Test
-    void encodedItemEqualsExampleFileAndIsDecodedUnchanged() {
+    void encodingMatchesGoldenFile() {
         assertThat(new StoredItemExample(TimeIndexEntry.key(PARTITION, 3, ENTRY.timestampMs()), ENTRY.encode()))
                 .isEqualTo(GOLDEN);
         assertThat(TimeIndexEntry.decode(GOLDEN.key(), GOLDEN.item())).isEqualTo(ENTRY);
@@ -84,7 +84,7 @@ final class TimeIndexEntryTest {
     }
 
     @Test
-    void storedItemThatIsDamagedOrInNewerFormatIsRejected() {
+    void decodingRejectsDamagedItemsAndNewerFormats() {
         assertThatThrownBy(() -> TimeIndexEntry.decode(GOLDEN.key(), GOLDEN.with("v", ItemValue.of(3))))
                 .isInstanceOf(UnreadableItemException.class)
                 .hasMessageContaining("layout version 3");

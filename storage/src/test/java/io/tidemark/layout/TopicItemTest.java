@@ -35,13 +35,13 @@ final class TopicItemTest {
             7);
 
     @Test
-    void encodedItemsMatchExampleFiles() {
+    void encodedItemsMatchGoldenFiles() {
         assertThat(encoded(NEW)).isEqualTo(StoredItemExample.read("topic-new.txt"));
         assertThat(encoded(DELETING)).isEqualTo(StoredItemExample.read("topic-deleting.txt"));
     }
 
     @Test
-    void itemsInExampleFilesAreDecoded() {
+    void itemsInGoldenFilesAreDecoded() {
         assertThat(decoded(StoredItemExample.read("topic-new.txt"))).isEqualTo(NEW);
         assertThat(decoded(StoredItemExample.read("topic-deleting.txt"))).isEqualTo(DELETING);
     }

@@ -57,7 +57,7 @@ final class TransactionItemTest {
 
     @ParameterizedTest
     @MethodSource("files")
-    void itemInEachStateMatchesItsExampleFileAndIsDecodedUnchanged(String file) {
+    void eachTransactionStateMatchesItsGoldenFile(String file) {
         TransactionItem item = Optional.ofNullable(items().get(file)).orElseThrow();
         StoredItemExample golden = StoredItemExample.read(file);
 
@@ -67,7 +67,7 @@ final class TransactionItemTest {
     }
 
     @Test
-    void listingQueriesCoverEachTransactionalIdExactlyOnce() {
+    void eachTransactionalIdFallsInExactlyOneQueryRange() {
         for (String id : Set.of("!", "orders", "\u0001", "\uD83D\uDE00", "~~")) {
             ItemKey key = TransactionItem.key(new TransactionalId(id));
             assertThat(TransactionItem.ranges(5))

@@ -96,7 +96,7 @@ final class FetchPrefetcherTest {
     }
 
     @Test
-    void fullPrefetchCacheSkipsPrefetchesUntilAnAnswerIsFetchedOrExpires() {
+    void prefetchIsSkippedWhileTheCacheIsFull() {
         int limit = FetchPrefetcher.MAX_ANSWERS;
         append(PARTITION, limit + 3);
         for (int offset = 0; offset <= limit; offset++) {

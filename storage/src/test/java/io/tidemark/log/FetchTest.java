@@ -93,14 +93,14 @@ final class FetchTest {
         }
         int twoPages = 32 * fetched(0, 1).sizeBytes();
 
-        // The larger fetch reads 6 more pages: 2 that it expects to need for its size limit, and 4 as a reserve.
+        // The larger fetch reads 2 more pages to fill its size limit, plus 4 pages of read-ahead.
         assertThat(itemReads(1, twoPages).returned() - itemReads(1, 1).returned())
                 .isEqualTo(2 + 4);
         assertThat(fetched(15, Integer.MIN_VALUE).batches()).hasSize(1);
     }
 
     @Test
-    void fetchOfSmallPagesAfterLargePageNeedsThreeQueries() {
+    void fetchNeedsFewQueriesWhenPageSizesVary() {
         append(10_000);
         for (int i = 0; i < 600; i++) {
             append(1);
@@ -263,10 +263,9 @@ final class FetchTest {
     }
 
     /**
-     * Returns an environment in which pauses take no real time. The list {@code pauses} receives the length of each
-     * pause. During one pause, a new batch is appended.
+     * Returns an environment that records each sleep in {@code pauses} instead of sleeping.
      *
-     * @param appendDuringPause number of the pause during which the batch is appended; 1 for the first pause
+     * @param appendDuringPause which sleep appends a new batch, counting from 1
      */
     private RuntimeEnvironment environment(List<Duration> pauses, int appendDuringPause) {
         return new RuntimeEnvironment(

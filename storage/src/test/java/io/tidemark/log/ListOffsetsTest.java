@@ -72,8 +72,8 @@ final class ListOffsetsTest {
     }
 
     /**
-     * For each block of a segment, only the largest timestamp is stored. This test deletes the record that has this
-     * timestamp. The lookup must then read the records of the block to find the largest remaining timestamp.
+     * A segment block stores its maximum timestamp (900). After that record is deleted, the lookup must scan the block
+     * to find the new maximum (500).
      */
     @Test
     void lookupFindsLargestRemainingTimestampIfLargestOneIsDeleted() {
@@ -150,7 +150,7 @@ final class ListOffsetsTest {
     }
 
     @Test
-    void lookupOfTimestampBelowMinusSixIsRejected() {
+    void lookupOfUnknownNegativeTimestampIsRejected() {
         for (long timestamp : List.of(-7L, -1_000L, (long) Integer.MIN_VALUE - 1, Long.MIN_VALUE)) {
             assertRefused(list(process, 0, timestamp), KafkaError.UNSUPPORTED_VERSION);
         }
@@ -187,10 +187,7 @@ final class ListOffsetsTest {
         assertThat(answers.get(1)).isEqualTo(offset(1));
     }
 
-    /**
-     * One request can look up offsets in thousands of partitions. The process could run out of memory if it read all of
-     * them at the same time. So it reads at most 32 at the same time.
-     */
+    /** Without this limit, a request for thousands of partitions could run out of memory. */
     @Test
     void listOffsetsReadsAtMost32PartitionsInParallel() {
         TopicName many = new TopicName("many");

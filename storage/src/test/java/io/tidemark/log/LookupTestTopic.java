@@ -74,7 +74,7 @@ final class LookupTestTopic {
         return given(answers.get(0)).baseOffset();
     }
 
-    /** Appends 32 records with timestamp 0, so that all earlier batches move from the tail into pages. */
+    /** Appends enough filler records (timestamp 0) to push all earlier batches from the tail into pages. */
     void sealAll() {
         for (int i = 0; i < 32; i++) {
             append(0);

@@ -59,7 +59,7 @@ final class MultiPartitionFetchTest {
     }
 
     @Test
-    void fetchReturnsOffsetsOfPartitionsWhoseBatchesDoNotFit() {
+    void fetchReturnsWatermarksEvenIfNoBatchFits() {
         FetchResult last = process.fetch(requests(PLENTY), 1).get(PARTITIONS - 1);
 
         assertThat(last).isEqualTo(new FetchedBatches(6, 6, 0, 0, List.of(), List.of()));

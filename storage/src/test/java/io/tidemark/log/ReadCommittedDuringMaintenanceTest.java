@@ -60,8 +60,8 @@ final class ReadCommittedDuringMaintenanceTest {
     }
 
     /**
-     * Stops maintenance in the middle of a deletion, at each possible store call. A consumer must never see an aborted
-     * record. This works because maintenance deletes the records first, and the list of aborted transactions last.
+     * Crashes maintenance at each store call of a deletion. Maintenance must delete the records before the
+     * aborted-transaction items. Otherwise, a consumer would see aborted records.
      */
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "TAIL")
@@ -98,7 +98,7 @@ final class ReadCommittedDuringMaintenanceTest {
      * partition head stale. Run A must keep the aborted-transaction item of the record that is still in the log.
      */
     @Test
-    void abortedRecordStaysHiddenIfPagesAreMergedWhileOldDataIsDeleted() {
+    void abortedRecordStaysHiddenIfMergeRacesWithDeletion() {
         FaultInjector counted = new FaultInjector();
         remove(createLogWithSegmentAndPage(), counted);
         assertThat(counted.calls()).hasSizeGreaterThan(5);
@@ -114,8 +114,8 @@ final class ReadCommittedDuringMaintenanceTest {
     }
 
     /**
-     * Creates a partition with a segment and a page. The records of the segment are below the log start, but still
-     * stored. The page contains an aborted record at offset 2.
+     * Creates a partition with offsets 0 and 1 in a segment, and an aborted record at offset 2 in a page. The log start
+     * offset is 2, but the segment is not deleted yet.
      */
     private static TopicEnvironment createLogWithSegmentAndPage() {
         TopicEnvironment env = TopicEnvironment.inMemory(1);

@@ -48,7 +48,7 @@ final class ReadCommittedFetchTest {
     }
 
     @Test
-    void lastStableOffsetAfterAbortIsStartOfNextOpenTransactionOfSameProducer() {
+    void lastStableOffsetAdvancesToNextTransactionAfterAbort() {
         value(process.write(0, ONE, 0)); // offset 0
         process.abort(0, ONE); // offset 1
         value(process.write(0, transaction(1, 1), 0)); // offset 2

@@ -38,8 +38,8 @@ class TimestampLookupTest {
     private final LookupTestTopic log = new LookupTestTopic();
 
     /**
-     * Appends five batches of ten records each, and moves them to {@code location} (tail, page or segment). The
-     * timestamps are 1000 to 1009, 1005 to 1014, 900 to 909, 1020 down to 1011, and ten times 1015.
+     * Appends five batches of ten records, and moves them to {@code location}. Timestamps per batch: 1000..1009,
+     * 1005..1014, 900..909, 1020..1011 (descending), all 1015.
      */
     private void appendFiveBatches(TailPageOrSegment location) {
         log.append(times(1000, 1));
@@ -214,7 +214,7 @@ class TimestampLookupTest {
 
     @ParameterizedTest
     @EnumSource(names = {"TAIL", "PAGE"})
-    void tooLargeMaximumTimestampInBatchHeaderDoesNotHideLaterBatches(TailPageOrSegment location) {
+    void lookupIsCorrectIfBatchHeaderOverstatesMaxTimestamp(TailPageOrSegment location) {
         log.append(0, withMaximum(batch(CompressionCodec.UNCOMPRESSED, 100, 200), 999));
         log.append(300);
         moveTo(location);
@@ -225,7 +225,7 @@ class TimestampLookupTest {
 
     @ParameterizedTest
     @EnumSource(names = {"TAIL", "PAGE"})
-    void tooSmallMaximumTimestampInBatchHeaderDoesNotHideRecords(TailPageOrSegment location) {
+    void lookupIsCorrectIfBatchHeaderUnderstatesMaxTimestamp(TailPageOrSegment location) {
         log.append(0, withMaximum(batch(CompressionCodec.GZIP, 500, 600), 1));
         moveTo(location);
         assertThat(log.at(550)).contains(new OffsetAndTimestamp(1, 600));
@@ -233,7 +233,7 @@ class TimestampLookupTest {
     }
 
     @Test
-    void lookupOfLargestTimestampFindsFirstRecordIfNoneHasATimestamp() {
+    void maxTimestampLookupReturnsFirstRecordIfTimestampsAreMissing() {
         log.append(-1, -1);
         log.append(-1);
         assertThat(log.at(0)).isEmpty();

@@ -42,7 +42,7 @@ final class AppendsDuringMaintenanceTest {
     private long appended;
 
     @Test
-    void appendsSucceedDuringMaintenanceAndEveryRunMergesPages() {
+    void appendsAndMaintenanceDoNotBlockEachOther() {
         int[] merged = new int[PARTITIONS];
         int[] retired = new int[PARTITIONS];
         Map<MaintenanceStepName, Integer> skipped = new EnumMap<>(MaintenanceStepName.class);
@@ -102,9 +102,8 @@ final class AppendsDuringMaintenanceTest {
     }
 
     /**
-     * Appends to every partition during a maintenance run: before each call to the item store, and before every 16th
-     * call to the object store. An append before every call to the object store would create more objects than a sweep
-     * can delete, because the sweep needs one call for each small object.
+     * Appends to every partition before each item store call, and before every 16th object store call. More frequent
+     * appends would create objects faster than the orphan sweep deletes them.
      */
     private final class WritingGate implements StoreInterceptor {
         private static final int CALLS_AN_APPEND = 16;

@@ -208,10 +208,7 @@ final class CompactLogStepTest {
         assertThat(compacted.existingOffsets()).hasSize(20).doesNotContain(0L);
     }
 
-    /**
-     * Compaction keeps the keys of the new segments in a map of limited size. If the map is too small for all keys,
-     * compaction needs several runs. In the end, only one record of each key may remain.
-     */
+    /** If the key-to-offset map is too small for all keys, the log must be compacted several times. */
     @ParameterizedTest
     @ValueSource(ints = {48, 100, 1_000, 10_000})
     void compactionKeepsOneRecordPerKeyEvenWithLittleMemory(int mapSizeBytes) {
@@ -284,9 +281,7 @@ final class CompactLogStepTest {
         compacted.assertSound("retention");
     }
 
-    /**
-     * Runs compactions that keep their keys in a map of this size. With a small map, a log needs several compactions.
-     */
+    /** Runs compaction with a key-to-offset map of {@code mapSizeBytes}. */
     private record CompactWithMap(CompactedTopicEnvironment compacted, int mapSizeBytes) {
         MaintenanceStepResult again() {
             CompactLogStep step = new CompactLogStep(

@@ -265,8 +265,8 @@ final class CompactedTopicEnvironment extends SweepEnvironment {
     }
 
     /**
-     * Checks that no outdated value looks like the current one. This would happen if compaction removed the newest
-     * record or tombstone of a key, but not all older ones.
+     * Checks that each key that still has a committed record also has its newest one. Otherwise consumers would take an
+     * old value for the current one.
      */
     private void assertNoOldRecords(List<StoredRecord> existing, String where) {
         Set<Optional<Bytes>> keys = existing.stream()
@@ -281,7 +281,6 @@ final class CompactedTopicEnvironment extends SweepEnvironment {
                         .toList());
     }
 
-    /** Checks the stored data in two ways: with an audit and with {@link #assertExact}. */
     void assertSound(String where) {
         assertAudited(where);
         assertExact(where);

@@ -23,7 +23,7 @@ final class CompactionCostTest {
             1, "min.cleanable.dirty.ratio", "0", "segment.bytes", Integer.toString(1 << 20));
 
     @Test
-    void compactionReadsOldSegmentsOnceAndNewSegmentsTwice() {
+    void compactionReadsCleanSegmentsOnceAndDirtySegmentsTwice() {
         for (int segment = 0; segment < SEGMENTS; segment++) {
             fill(segment * BATCHES, BATCHES);
         }
@@ -43,8 +43,7 @@ final class CompactionCostTest {
         assertThat(after.get(0).object()).isNotEqualTo(before.get(0).object());
         assertThat(after.subList(1, before.size())).isEqualTo(before.subList(1, before.size()));
         long sizeBytes = before.stream().mapToLong(LogSegment::sizeBytes).sum() + dirty.sizeBytes();
-        // Each segment is read once. The segment that was not compacted yet is read twice, because compaction first
-        // collects its keys.
+        // The dirty segment is read twice: once to collect its keys, and once to compact it.
         assertThat(cost.objectReads().bytes()).isEqualTo(sizeBytes + dirty.sizeBytes());
         assertThat(cost.objectReads().gets()).isLessThanOrEqualTo(2L * after.size() + 2);
         assertThat(cost.objectWrites().bytes()).isEqualTo(after.get(0).sizeBytes());

@@ -82,7 +82,7 @@ final class CompactionCrashTest {
     @SuppressWarnings("EnumOrdinal") // the ordinal only decides which calls are tested
     void compactionLosesNoRecordsWhileAnotherProcessChangesTheLog(ConcurrentChange other) {
         int calls = countCallsOfRun();
-        // to save time, the other process acts only before every second store call of the run
+        // to save time, test only every second store call
         for (int at = 1 + other.ordinal() % 2; at <= calls; at += 2) {
             String where = other + " before call " + at + " of " + calls;
             CompactedTopicEnvironment compacted = filled(at);
@@ -119,7 +119,7 @@ final class CompactionCrashTest {
      * lookup must be correct for the log before or after these changes.
      */
     @Test
-    void timestampLookupMatchesTheLogBeforeOrAfterConcurrentMaintenance() {
+    void timestampLookupStaysCorrectDuringMaintenance() {
         for (long asked : new long[] {-3, 0, 40, T, 900, 1_050}) {
             for (int at = 1; at <= 12; at++) {
                 CompactedTopicEnvironment compacted = filled(at);

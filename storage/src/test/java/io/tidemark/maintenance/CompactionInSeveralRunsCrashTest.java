@@ -17,19 +17,16 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Tests a compaction that is too long for one maintenance run. While a second run continues the compaction, the second
- * run crashes or another process changes the log. No record may be lost, and later runs must complete the compaction.
+ * Tests crashes and concurrent changes during a compaction that takes several maintenance runs. No record may be lost,
+ * and the compaction must eventually complete.
  */
 final class CompactionInSeveralRunsCrashTest {
-    /** Time limit of a maintenance run, as a number of store calls. It is too short to compact the whole test log. */
-    private static final int SOME = 19;
+    /** A time limit, measured in store calls, that is too short to compact the whole test log. */
+    private static final int SHORT_LIMIT = 19;
 
-    /**
-     * How the tested maintenance run ends: it reaches its time limit and stores its progress, or it completes the
-     * compaction.
-     */
+    /** Whether the maintenance run under test has enough time to complete the compaction. */
     enum Run {
-        STOPS_EARLY(SOME),
+        STOPS_EARLY(SHORT_LIMIT),
         COMPLETES(LimitedCompactionRunner.ENDLESS);
 
         private final int calls;
@@ -39,13 +36,10 @@ final class CompactionInSeveralRunsCrashTest {
         }
     }
 
-    /**
-     * Concurrent compaction of the same partition by another process. It has a short time limit or a small key map, or
-     * it appends more records first.
-     */
+    /** The ways in which a second process compacts the same partition concurrently. */
     @SuppressWarnings("ImmutableEnumChecker") // the lambdas have no state
     enum OtherCompaction {
-        WITH_LITTLE_TIME(compacted -> new LimitedCompactionRunner(compacted).run(SOME)),
+        WITH_LITTLE_TIME(compacted -> new LimitedCompactionRunner(compacted).run(SHORT_LIMIT)),
         WITH_SMALL_MAP(compacted -> new LimitedCompactionRunner(compacted, 100).run(LimitedCompactionRunner.ENDLESS)),
         WITH_SMALL_MAP_AND_LITTLE_TIME(compacted -> new LimitedCompactionRunner(compacted, 100).run(1)),
         WITH_MORE_NEW_RECORDS(compacted -> {
@@ -53,7 +47,7 @@ final class CompactionInSeveralRunsCrashTest {
                 compacted.append("k" + i % 8 + "@" + i);
             }
             compacted.run(EnumSet.of(MaintenanceStepName.SEAL, MaintenanceStepName.MERGE));
-            new LimitedCompactionRunner(compacted).run(SOME);
+            new LimitedCompactionRunner(compacted).run(SHORT_LIMIT);
         });
 
         private final Consumer<CompactedTopicEnvironment> action;
@@ -123,7 +117,7 @@ final class CompactionInSeveralRunsCrashTest {
         compacted.passes(CompactedTopicEnvironment.DAY.plusHours(1));
         for (int run = 0; run < 2; run++) {
             compacted.run(EnumSet.of(MaintenanceStepName.SEAL, MaintenanceStepName.MERGE));
-            new LimitedCompactionRunner(compacted).runUntilIdle(SOME);
+            new LimitedCompactionRunner(compacted).runUntilIdle(SHORT_LIMIT);
             compacted.passes(CompactedTopicEnvironment.DAY.plusHours(1));
         }
         CompactionOfTransactionsTest.check(compacted, where + ", in the end");
@@ -150,13 +144,10 @@ final class CompactionInSeveralRunsCrashTest {
         return watched.count();
     }
 
-    /**
-     * Creates a log of four compacted and two new segments, and starts to compact it. This run reaches its time limit
-     * before the compaction is complete.
-     */
+    /** Creates a log of four compacted and two uncompacted segments, and leaves its next compaction unfinished. */
     private static CompactedTopicEnvironment startCompaction(long seed) {
         CompactedTopicEnvironment compacted = RandomCompactedLog.filled(seed, 4, 2);
-        assertThat(new LimitedCompactionRunner(compacted).run(SOME))
+        assertThat(new LimitedCompactionRunner(compacted).run(SHORT_LIMIT))
                 .isInstanceOf(MaintenanceStepResult.Unfinished.class);
         return compacted;
     }

@@ -23,10 +23,7 @@ final class CompactionInSeveralRunsTest {
     private static final ProducerEpoch FIRST = new ProducerEpoch(7, (short) 0);
     private static final int SMALL = 100;
 
-    /**
-     * Compacts two equal logs: the first in one maintenance run, the second in several. In the end, both logs must be
-     * equal. The time limit of each short run is a number of store calls.
-     */
+    /** Each of the many runs has time for {@code calls} store calls. */
     @ParameterizedTest
     @CsvSource({"1, 18", "2, 18", "3, 20", "4, 25", "5, 30", "6, 40", "7, 60"})
     void compactionInManyRunsHasSameResultAsInOneRun(long seed, int calls) {
@@ -100,10 +97,7 @@ final class CompactionInSeveralRunsTest {
         assertThat(limited.run(1)).isInstanceOf(MaintenanceStepResult.Idle.class);
     }
 
-    /**
-     * Each store call takes ten seconds, so a maintenance run can make only 48 calls. This is not enough for the whole
-     * compaction, so later runs must complete it.
-     */
+    /** Each store call takes ten seconds, so one maintenance run cannot finish the compaction. */
     @Test
     void severalScheduledRunsCompleteOneLongCompaction() {
         CompactedTopicEnvironment compacted = RandomCompactedLog.filled(19, 14, 2);
@@ -239,10 +233,6 @@ final class CompactionInSeveralRunsTest {
         compacted.assertSound("merged meanwhile");
     }
 
-    /**
-     * In the middle of a compaction, the topic's cleanup policy changes to {@code delete}, and later back to
-     * {@code compact}. Then the compaction must continue without losing records.
-     */
     @Test
     void cleanupPolicyChangeBetweenCompactionRunsLosesNoRecords() {
         CompactedTopicEnvironment compacted = RandomCompactedLog.filled(25, 4, 2);
@@ -264,7 +254,7 @@ final class CompactionInSeveralRunsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {-1, 0, 1, 30, 1_000})
-    void deleteRecordsBetweenCompactionRunsLosesNoOtherRecords(int behindTheCursor) {
+    void deletingRecordsBetweenCompactionRunsLosesNoOtherRecords(int behindTheCursor) {
         CompactedTopicEnvironment compacted = RandomCompactedLog.filled(26, 4, 3);
         LimitedCompactionRunner limited = new LimitedCompactionRunner(compacted);
         assertThat(limited.run(22)).isInstanceOf(MaintenanceStepResult.Unfinished.class);

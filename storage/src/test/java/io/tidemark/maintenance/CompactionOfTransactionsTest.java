@@ -82,7 +82,7 @@ final class CompactionOfTransactionsTest {
     }
 
     @Test
-    void transactionMarkerIsRemovedAfterItsRecordsAndDeleteRetentionTime() {
+    void markerWithoutRecordsIsRemovedAfterDeleteRetention() {
         CompactedTopicEnvironment compacted = env(4);
         compacted.append("k=a@100");
         compacted.appendIn(FIRST, "k=undone@101");
@@ -116,7 +116,7 @@ final class CompactionOfTransactionsTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-    void committedRecordsAreReadAfterRandomTransactionsAndCompactions(long seed) {
+    void compactionKeepsNewestCommittedRecordsInRandomWorkload(long seed) {
         Random random = new Random(seed);
         CompactedTopicEnvironment compacted = env(seed);
         short[] epochs = new short[4];

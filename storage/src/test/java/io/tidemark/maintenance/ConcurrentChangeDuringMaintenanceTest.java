@@ -11,8 +11,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Tests that a maintenance run keeps the changes that another process makes to a partition. Each test is repeated with
- * the change before each store call. Later runs must complete any step that was skipped.
+ * Tests that maintenance preserves concurrent changes to a partition, and later completes any work that it had to skip.
+ * The changes are injected between the store calls of maintenance.
  */
 final class ConcurrentChangeDuringMaintenanceTest {
     /** What another process does to the partition while the maintenance run is active. */
@@ -44,7 +44,7 @@ final class ConcurrentChangeDuringMaintenanceTest {
 
     @ParameterizedTest
     @EnumSource(ConcurrentChange.class)
-    void maintenanceKeepsConcurrentChangesAndRunsSkippedStepsLater(ConcurrentChange change) {
+    void maintenancePreservesConcurrentChanges(ConcurrentChange change) {
         int calls = MaintenanceCrashTest.countCallsOfRun();
         for (int at = 1; at <= calls; at += SeededTestRunner.CALL_STEP) {
             String where = change + " before call " + at + " of " + calls;
@@ -63,15 +63,12 @@ final class ConcurrentChangeDuringMaintenanceTest {
         }
     }
 
-    /**
-     * During concurrent appends, all maintenance steps must succeed, except the seal step. Maintenance may skip that
-     * step, because an append can seal the tail first.
-     */
+    /** Maintenance may skip sealing (moving the tail into a page), because an append may have done it first. */
     @ParameterizedTest
     @EnumSource(
             value = ConcurrentChange.class,
             names = {"APPEND", "APPEND_AN_OLDER_TIME"})
-    void appendsDuringMaintenanceConflictOnlyWithSealingTheTail(ConcurrentChange change) {
+    void onlySealingMayBeSkippedDuringConcurrentAppends(ConcurrentChange change) {
         PendingMaintenanceEnvironment maintained = new PendingMaintenanceEnvironment(5);
         FaultInjector watched = new FaultInjector();
         watched.beforeEach((call, number) -> {

@@ -64,7 +64,7 @@ final class DeadlineEnforcingItemStoreTest {
     }
 
     @Test
-    void storeAcceptsReadsAfterDeadline() {
+    void readingIsStillAllowedAfterTheDeadline() {
         ItemStore late = at(LAST.plusMillis(1));
         ItemKey head = PartitionHead.key(log.env.partition);
 

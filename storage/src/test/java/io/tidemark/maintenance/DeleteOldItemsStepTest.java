@@ -29,8 +29,7 @@ final class DeleteOldItemsStepTest {
 
         StoreUsage cost = log.costOf(new DeleteOldItemsStep(log.items()));
 
-        // The step may read the segments that it deletes, and their time index entries. It may also read a few items to
-        // find the first segment to keep.
+        // The number of reads depends on the number of deleted segments, not on the size of the log.
         assertThat(cost.itemReads().returned()).isLessThanOrEqualTo(3L * removed + 4);
         assertThat(cost.itemWrites().deletes()).isEqualTo(2L * removed + 1);
         assertThat(offsets(log)).isEqualTo(LogWithStoreCallCounter.begins(removed + 1, PARTS));
@@ -84,7 +83,7 @@ final class DeleteOldItemsStepTest {
      * when it next deletes data.
      */
     @Test
-    void timeIndexEntryWrittenAfterItsPageWasDeletedIsRemovedByNextCleanup() {
+    void nextCleanupRemovesLateIndexEntryOfDeletedPage() {
         LogWithStoreCallCounter log = new LogWithStoreCallCounter(0, 5);
         log.set(LogStartUpdateBuilder.move(log.head(), LogWithStoreCallCounter.begin(5)));
         log.env.run(new DeleteOldItemsStep(log.items()), log.head());

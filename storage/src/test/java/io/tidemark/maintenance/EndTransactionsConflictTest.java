@@ -112,10 +112,6 @@ final class EndTransactionsConflictTest {
         }
     }
 
-    /**
-     * A store call for one transaction fails, and all retries of that call fail too. Maintenance must report the error,
-     * and abort the other transactions.
-     */
     @Test
     void storeFailureForOneTransactionIsReportedAndOthersAreAborted() {
         List<StoreCall> calls = countCallsOfRun();
@@ -210,10 +206,7 @@ final class EndTransactionsConflictTest {
         return env.maintain(faults, MaintenanceRequest.due(Duration.ofMinutes(10)));
     }
 
-    /**
-     * Returns all items of the transaction that another process ends: the coordinator's item, and all items of the
-     * partition with its record.
-     */
+    /** Returns the stored state of {@link #CONTESTED_ID}: its transaction item, and all items of its partition. */
     private List<ItemQueryResult.Entry> transactionItems() {
         List<ItemQueryResult.Entry> transactionItems = new ArrayList<>(env.itemsOf(topic.partition(CONTESTED)));
         ItemKey key = TransactionItem.key(CONTESTED_ID);
@@ -257,10 +250,7 @@ final class EndTransactionsConflictTest {
                 .toList();
     }
 
-    /**
-     * Checks that later maintenance runs do not change the ended transaction. These runs read the transaction again,
-     * because its entry in the maintenance queue still exists.
-     */
+    /** Runs maintenance three more times. After each run, checks that the transaction has ended with this state. */
     private void assertNextRunsChangeNothing(String state, String where) {
         for (Duration time : List.of(Duration.ZERO, Duration.ofMinutes(1), Duration.ofMinutes(20))) {
             env.passes(time);

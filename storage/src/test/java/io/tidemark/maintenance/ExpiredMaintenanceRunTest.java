@@ -19,8 +19,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Tests that a maintenance run writes to no partition after a pause that exceeds its time limit. The test is repeated
- * with the pause at different points where the run reads the clock.
+ * Tests that maintenance writes to no partition after its process was frozen past the time limit. The test repeats with
+ * the freeze at different points.
  */
 final class ExpiredMaintenanceRunTest {
     private static final Duration TOO_LONG = Maintenance.MAX_RUN_TIME.plusMillis(1);
@@ -29,7 +29,7 @@ final class ExpiredMaintenanceRunTest {
 
     @ParameterizedTest
     @EnumSource(MaintenanceStepConflict.class)
-    void maintenanceWritesNothingAfterItsTimeLimitAndLaterRunsCompleteTheWork(MaintenanceStepConflict conflict) {
+    void maintenanceDefersPartitionWritesAfterItsTimeLimit(MaintenanceStepConflict conflict) {
         Paused whole = new Paused(conflict, Integer.MAX_VALUE);
         assertThat(whole.run().done()).containsEntry(conflict.step, ConcurrentChangeEnvironment.PARTITIONS);
         // all partitions have the same work, so it is enough to test pauses while the run handles the first partition
@@ -52,8 +52,8 @@ final class ExpiredMaintenanceRunTest {
     }
 
     /**
-     * Clock and store interceptor for one maintenance run. Simulates a long pause at clock read number {@code pauseAt},
-     * and records all later writes to partitions. Not thread-safe.
+     * Clock that simulates a frozen process: it jumps past the time limit at its {@code pauseAt}-th read. Also records
+     * all later writes to partitions. Not thread-safe.
      */
     private static final class Paused extends Clock implements StoreInterceptor {
         private final MaintenanceStepConflict conflict;

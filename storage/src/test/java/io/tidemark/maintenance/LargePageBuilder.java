@@ -18,8 +18,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Creates large pages of equal size, so that a merge test can limit the pages per segment with {@code segment.bytes}.
- * Two pages together exceed 1 MiB, the minimum of that config.
+ * Creates equally large pages for merge tests. Two pages exceed the smallest allowed {@code segment.bytes} (1 MiB), so
+ * that config can control how many pages go into a segment.
  */
 final class LargePageBuilder {
     private static final int PAGE = 16;

@@ -33,10 +33,10 @@ record LimitedCompactionRunner(CompactedTopicEnvironment compacted, int mapSizeB
     }
 
     /**
-     * Runs the compaction step until it ends or reaches its time limit.
+     * Compacts until the compaction ends or reaches its time limit.
      *
      * @param calls the time limit, as a number of store calls
-     * @param before runs before each store call, and gets the number of this call
+     * @param before hook that runs before each store call, with the call's index
      */
     MaintenanceStepResult run(FaultInjector watched, int calls, IntConsumer before) {
         watched.beforeEach((call, number) -> {
@@ -53,10 +53,7 @@ record LimitedCompactionRunner(CompactedTopicEnvironment compacted, int mapSizeB
                 compacted.now().plus(CALL.multipliedBy(calls))));
     }
 
-    /**
-     * Repeats the compaction step until it is idle, and returns the number of repetitions that did work. Fails if one
-     * of these repetitions makes no progress.
-     */
+    /** Runs compaction until no work is left, and returns how many runs were needed. Each run must make progress. */
     int runUntilIdle(int calls) {
         for (int runs = 0; ; runs++) {
             Progress before = progress();
@@ -91,10 +88,7 @@ record LimitedCompactionRunner(CompactedTopicEnvironment compacted, int mapSizeB
         return compacted.items().get(key).map(item -> CompactionCursor.decode(key, item));
     }
 
-    /**
-     * Describes each stored batch with a text, so that tests can compare two logs. The text does not contain the delete
-     * horizon (when tombstones are removed), because this time differs between the logs.
-     */
+    /** Returns the stored batches as strings, to compare two logs. Omits the delete horizon, which differs by log. */
     List<String> batches() {
         List<String> batches = new ArrayList<>();
         for (long next = compacted.offsets().low(); next < compacted.offsets().high(); ) {

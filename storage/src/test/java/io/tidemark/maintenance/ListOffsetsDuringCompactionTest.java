@@ -55,7 +55,7 @@ final class ListOffsetsDuringCompactionTest {
      * the matching record. The lookup must return the removed record or a later match.
      */
     @Test
-    void lookupFindsRecordIfTransactionEndsAndCompactionRemovesTheMatch() {
+    void timestampLookupFindsARecordDespiteConcurrentCommitAndCompaction() {
         for (long asked : new long[] {450, -3}) {
             for (int at = 1; at <= 8; at++) {
                 CompactedTopicEnvironment compacted =
@@ -80,7 +80,7 @@ final class ListOffsetsDuringCompactionTest {
     }
 
     @Test
-    void readCommittedLookupReturnsNoTimestampOfRecordInOpenTransaction() {
+    void readCommittedLookupHidesTimestampsOfUncommittedRecords() {
         CompactedTopicEnvironment compacted = new CompactedTopicEnvironment(5, "min.cleanable.dirty.ratio", "0");
         compacted.append("k=a@100");
         compacted.appendIn(FIRST, "k=undone@102");
@@ -95,7 +95,7 @@ final class ListOffsetsDuringCompactionTest {
     }
 
     @Test
-    void lookupOfEarliestOffsetReturnsTimestampOnlyAfterCommit() {
+    void earliestOffsetHasNoTimestampUntilItsTransactionCommits() {
         CompactedTopicEnvironment compacted = new CompactedTopicEnvironment(6);
         compacted.appendIn(FIRST, "k=undecided@102");
 

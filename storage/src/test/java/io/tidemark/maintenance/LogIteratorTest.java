@@ -92,10 +92,7 @@ final class LogIteratorTest {
         assertThat(env.head().offsets().low()).isZero();
     }
 
-    /**
-     * Most callers need only the first segment or page. So the iterator must read one item for it, and no other items
-     * in advance.
-     */
+    /** The iterator must not prefetch here, because most callers need only the first element. */
     @Test
     void firstSegmentOrPageIsFoundWithOneRead() {
         LogWithStoreCallCounter log = new LogWithStoreCallCounter(150, 150);
@@ -112,7 +109,7 @@ final class LogIteratorTest {
     }
 
     @Test
-    void iteratingFromAnOffsetReadsEachRemainingSegmentAndPageOnce() {
+    void iteratorReadsEachRemainingSegmentAndPageOnce() {
         LogWithStoreCallCounter log = new LogWithStoreCallCounter(150, 150);
         for (int part : List.of(0, 1, 99, 149, 150, 151, 298, 299)) {
             for (long from :

@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.stream.LongStream;
 
 /**
- * A partition for tests of lookups during maintenance. Maintenance has much work here, so it moves and deletes data
- * while a test reads it. A deleted record has the largest timestamp, so the time index must be rebuilt.
+ * Test partition with a backlog of maintenance work, so that data moves or disappears during lookups. The backlog
+ * includes a rebuild of the time index, because the record with the largest timestamp is deleted.
  */
 final class LogWithPendingMaintenance {
     static final int RECORDS_A_BATCH = 3;
@@ -56,8 +56,8 @@ final class LogWithPendingMaintenance {
     }
 
     /**
-     * Appends {@code count} batches that are {@code daysAgo} days old. Their timestamps rise and fall, and one record
-     * in the first segment has the largest timestamp of the log.
+     * Appends {@code count} batches with unordered timestamps from {@code daysAgo} days ago. Exception: one record in
+     * batch {@code LATEST_AT} gets the largest timestamp of the log.
      */
     private void append(int count, int daysAgo) {
         long fromMs = SweepEnvironment.START.minus(Duration.ofDays(daysAgo)).toEpochMilli();

@@ -18,8 +18,8 @@ import java.util.Random;
 import java.util.stream.LongStream;
 
 /**
- * A log for tests that count store calls. It can be very long, because it has no objects: it has only the items of
- * segments, followed by page items. Each segment or page is called a part, and contains one batch.
+ * A log for tests that count store calls. It stores only metadata items and no objects, so it can be very long. A
+ * "part" is a segment or a page, and contains one batch.
  */
 final class LogWithStoreCallCounter {
     static final int OFFSETS_PER_PART = 10;
@@ -138,7 +138,7 @@ final class LogWithStoreCallCounter {
                 .toList();
     }
 
-    /** Returns the first offsets of the segments or pages with the numbers {@code from} to {@code before - 1}. */
+    /** Returns the base offset of each segment or page, from index {@code from} to {@code before} (exclusive). */
     static List<Long> begins(int from, int before) {
         return LongStream.range(from, before)
                 .mapToObj(part -> begin((int) part))

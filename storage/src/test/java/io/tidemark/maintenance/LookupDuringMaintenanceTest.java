@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class LookupDuringMaintenanceTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void testLogTriggersTheExpectedMaintenanceSteps(boolean expires) {
+    void fixtureTriggersTheExpectedMaintenanceSteps(boolean expires) {
         LogWithPendingMaintenance log = new LogWithPendingMaintenance(expires);
 
         MaintenanceReport report = log.run(new FaultInjector());
@@ -67,13 +67,10 @@ final class LookupDuringMaintenanceTest {
         LookupOrFetch.all(log).forEach(request -> reader.send(request, new FaultInjector(), "after the run"));
     }
 
-    /**
-     * A lookup must be correct if one write of maintenance happens just before one of the lookup's store calls. The
-     * test tries every combination of write and store call.
-     */
+    /** Tries every interleaving: each maintenance write is placed before each store call of the lookup. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void lookupIsCorrectIfMaintenanceWritesOnceDuringTheLookup(boolean expires) {
+    void lookupIsCorrectIfInterleavedWithAnyMaintenanceWrite(boolean expires) {
         for (LookupOrFetch request : LookupOrFetch.all(new LogWithPendingMaintenance(expires))) {
             int[] calls = {1};
             for (int at = 0; at < calls[0]; at++) {
@@ -84,7 +81,7 @@ final class LookupDuringMaintenanceTest {
                     @Override
                     public <T> T intercept(StoreCall call, Supplier<T> action) {
                         if (!call.isWrite()) {
-                            // maintenance only reads here, so a lookup at this moment would test nothing new
+                            // skip reads, because they cannot affect a lookup
                             return action.get();
                         }
                         OneTimeAction<T> write = new OneTimeAction<>(action);

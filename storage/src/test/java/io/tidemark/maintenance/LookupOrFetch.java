@@ -53,8 +53,8 @@ sealed interface LookupOrFetch {
     }
 
     /**
-     * Sends this request, and checks the answer. The log may change meanwhile, so the answer must be correct for the
-     * log before or after the request.
+     * Sends this request and checks the response. If the log changes meanwhile, the response may match either the old
+     * or the new state.
      */
     void check(LogWithPendingMaintenance log, Tidemark tidemark, String where);
 

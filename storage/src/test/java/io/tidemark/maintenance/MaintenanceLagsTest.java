@@ -14,10 +14,7 @@ import java.util.Set;
 import java.util.logging.Level;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests two delays that a maintenance run reports: how long ago the previous run was, and how old the oldest batch is
- * that is not merged yet.
- */
+/** Tests two metrics of maintenance: the time since its previous run, and the age of the oldest unmerged batch. */
 final class MaintenanceLagsTest {
     private static final Duration MINUTE = Duration.ofMinutes(1);
     private static final Duration HOUR = Duration.ofHours(1);
@@ -36,7 +33,7 @@ final class MaintenanceLagsTest {
     }
 
     @Test
-    void timeSinceLastMaintenanceIsExactWithoutRestart() {
+    void timeSinceLastMaintenanceIsExactWithinOneProcess() {
         assertThat(tick(maintenance).sinceLastRun()).isEmpty();
         env.passes(MINUTE);
         assertThat(tick(maintenance).sinceLastRun()).contains(MINUTE);
@@ -45,7 +42,7 @@ final class MaintenanceLagsTest {
     }
 
     @Test
-    void maintenanceLagAfterRestartIsAtMostTenMinutesTooHigh() {
+    void timeSinceLastMaintenanceIsApproximateAfterRestart() {
         tick(maintenance);
         for (int i = 0; i < 9; i++) {
             env.passes(MINUTE);

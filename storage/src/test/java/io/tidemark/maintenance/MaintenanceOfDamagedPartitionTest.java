@@ -59,7 +59,7 @@ final class MaintenanceOfDamagedPartitionTest {
 
     @ParameterizedTest
     @EnumSource(Damage.class)
-    void maintenanceReportsDamagedPartitionAndHandlesTheOthers(Damage damage) {
+    void damagedPartitionDoesNotStopMaintenanceOfOtherPartitions(Damage damage) {
         ConcurrentChangeEnvironment env = new ConcurrentChangeEnvironment();
         for (int partition = 0; partition < ConcurrentChangeEnvironment.PARTITIONS; partition++) {
             env.append(partition, ConcurrentChangeEnvironment.PAGE, 1);

@@ -41,7 +41,7 @@ final class MaintenanceQueueHandlingTest {
     private final SweepEnvironment env = new SweepEnvironment(37);
     private final Topic topic = env.create("orders", PARTITIONS);
 
-    /** Appends a batch to each partition, and moves the clock forward until all tails are due for sealing. */
+    /** Appends a batch to each partition, and advances the clock until all partitions need maintenance. */
     private void appendEverywhere() {
         env.swept();
         IntStream.range(0, PARTITIONS).forEach(i -> env.append(topic, i, 5));
@@ -56,7 +56,7 @@ final class MaintenanceQueueHandlingTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 100, 101, 250})
-    void unreadableMaintenanceQueueEntryIsReportedAndOthersAreHandled(int count) {
+    void unreadableQueueEntryDoesNotBlockOtherEntries(int count) {
         appendEverywhere();
         String shard = DuePartitionEntry.notBefore(topic.name(), topic.partition(0), env.now())
                 .key()
@@ -118,7 +118,7 @@ final class MaintenanceQueueHandlingTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 16})
-    void maintenanceHandlesPartitionsInParallelAndReportsThemTogether(int parallel) {
+    void parallelMaintenanceCountsAllPartitionsInOneReport(int parallel) {
         appendEverywhere();
         ExecutorService threads = Executors.newFixedThreadPool(4);
         try {
@@ -168,8 +168,8 @@ final class MaintenanceQueueHandlingTest {
     }
 
     /**
-     * One partition needs nearly the whole time of a maintenance run. This run must still do the daily sweep, and the
-     * next run must handle the other partitions.
+     * One partition takes 90% of the time budget. The orphan sweep must still run. The remaining partitions wait for
+     * the next maintenance run.
      */
     @Test
     void slowPartitionDoesNotPreventOrphanSweep() {

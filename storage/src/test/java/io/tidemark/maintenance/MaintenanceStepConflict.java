@@ -21,8 +21,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Conflicts between a maintenance step and another process. Each constant creates work for one step, and contains an
- * operation of the other process that changes the same data.
+ * Races between a maintenance step and another process. Each constant defines the test data for the step, and the
+ * conflicting operation.
  */
 @SuppressWarnings("ImmutableEnumChecker") // the lambdas have no state
 enum MaintenanceStepConflict {
@@ -33,7 +33,7 @@ enum MaintenanceStepConflict {
             Duration.ofMinutes(21),
             env -> env.append(ConcurrentChangeEnvironment.CONTESTED, 11, 0),
             head -> head.tail().isEmpty()),
-    /** A client deletes some of the expired records before retention does. */
+    /** A client calls DeleteRecords on records that retention is about to delete. */
     RETENTION(
             MaintenanceStepName.RETENTION,
             (env, partition) -> {
@@ -72,10 +72,7 @@ enum MaintenanceStepConflict {
             Duration.ofMinutes(21),
             MaintenanceStepConflict::rewriteSegment,
             head -> true),
-    /**
-     * Another maintenance run merges the page before the tested run does. Then a producer appends enough batches to
-     * fill a new page.
-     */
+    /** A second maintenance process merges the same page first. Then a producer fills a new page. */
     MERGE(
             MaintenanceStepName.MERGE,
             (env, partition) -> env.append(partition, ConcurrentChangeEnvironment.PAGE, 1),
@@ -85,10 +82,7 @@ enum MaintenanceStepConflict {
                 env.append(ConcurrentChangeEnvironment.CONTESTED, ConcurrentChangeEnvironment.PAGE, 1);
             },
             head -> head.offsets().merged() == head.offsets().high()),
-    /**
-     * Another maintenance run compacts the segment before the tested run does. Then a producer appends enough batches
-     * to fill a new page.
-     */
+    /** A second maintenance process compacts the same segment first. Then a producer fills a new page. */
     COMPACT(
             MaintenanceStepName.COMPACT,
             MaintenanceStepConflict::mergePage,
@@ -98,10 +92,7 @@ enum MaintenanceStepConflict {
                 env.append(ConcurrentChangeEnvironment.CONTESTED, ConcurrentChangeEnvironment.PAGE, 1);
             },
             MaintenanceStepConflict::isCompacted),
-    /**
-     * While maintenance compacts a segment, a client deletes all records, and another run deletes this segment. Then a
-     * producer appends enough batches to fill a page.
-     */
+    /** All records are deleted, including the segment that is being compacted. Then a producer fills a new page. */
     COMPACT_REMOVED_DATA(
             MaintenanceStepName.COMPACT,
             MaintenanceStepConflict::mergePage,
@@ -150,9 +141,7 @@ enum MaintenanceStepConflict {
         this.done = done;
     }
 
-    /**
-     * Creates three partitions that have work for this step, and no work for the earlier steps of a maintenance run.
-     */
+    /** Creates three partitions in which this maintenance step is the first one that has work to do. */
     ConcurrentChangeEnvironment prepared() {
         ConcurrentChangeEnvironment env =
                 new ConcurrentChangeEnvironment(step == MaintenanceStepName.COMPACT ? "compact,delete" : "delete");
@@ -179,8 +168,8 @@ enum MaintenanceStepConflict {
     }
 
     /**
-     * Returns whether the store call is the write that commits the maintenance step. For {@link #COMPACT_REMOVED_DATA},
-     * the write of the segment item counts as the commit, because a later deletion causes no conflict.
+     * Returns whether {@code call} is the write that commits the maintenance step. For {@link #COMPACT_REMOVED_DATA},
+     * that is the put of the segment item, the last moment at which a deletion can conflict.
      */
     boolean isCommit(StoreCall call, ConcurrentChangeEnvironment env) {
         String key = PartitionHead.key(env.contested).partitionKey();
@@ -193,8 +182,8 @@ enum MaintenanceStepConflict {
     }
 
     /**
-     * Returns whether this store call reads the data on which the maintenance step depends. The step gets a conflict if
-     * another process changes that data afterwards.
+     * Returns whether {@code call} reads the input of the maintenance step. A change after this read causes the
+     * conflict.
      */
     boolean isRead(StoreCall call, ConcurrentChangeEnvironment env) {
         String key = PartitionHead.key(env.contested).partitionKey();

@@ -53,7 +53,7 @@ final class MaintenanceStepConflictTest {
                 assertThat(skipped.topic()).isEqualTo("orders");
                 assertThat(skipped.partition()).isEqualTo(ConcurrentChangeEnvironment.CONTESTED);
             });
-            // The conflict can also make maintenance skip earlier steps, so only the last skipped step is checked.
+            // Check only the last skipped step: the conflict may affect earlier steps too.
             assertThat(report.skipped())
                     .as(where)
                     .last()
@@ -102,8 +102,8 @@ final class MaintenanceStepConflictTest {
     }
 
     /**
-     * Runs {@code test} once for each store call after the maintenance step has read its data, up to and including the
-     * step's commit.
+     * Calls {@code test} with the number of each store call between the step's read (exclusive) and its commit
+     * (inclusive).
      */
     private static void eachCallBeforeTheCommit(MaintenanceStepConflict conflict, IntConsumer test) {
         ConcurrentChangeEnvironment dry = conflict.prepared();
@@ -156,8 +156,8 @@ final class MaintenanceStepConflictTest {
     }
 
     /**
-     * Returns the pages, segments and index entries of the partition that the other process changes. Leaves out items
-     * below the log start, because maintenance may delete them.
+     * Returns the pages, segments and index entries of the contested partition. Omits items below the log start, which
+     * maintenance may delete.
      */
     private static List<ItemQueryResult.Entry> readItems(ConcurrentChangeEnvironment env) {
         PartitionHead head = env.head();

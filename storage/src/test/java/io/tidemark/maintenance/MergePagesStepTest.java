@@ -123,8 +123,8 @@ final class MergePagesStepTest {
     }
 
     /**
-     * 1. Another maintenance run merges the first page into a segment, but crashes before it updates the head. 2. The
-     * tested run wants to merge two pages. It must use the existing segment instead of its own.
+     * A competing merge writes a one-page segment and crashes before it updates the head. The merge under test must
+     * commit that segment instead of its own two-page segment.
      */
     @Test
     void mergeCommitsSegmentThatAnotherRunHasWrittenFirst() {
@@ -137,7 +137,7 @@ final class MergePagesStepTest {
                         call -> call.kind() == StoreCall.Kind.PUT && call.key().contains(" S#"), () -> {
                             merge(env.items()).run(seenByTheOther);
                             otherSegment.add(segment(0));
-                            // undoes the head update of the other run, as if that run had crashed before this update
+                            // undo the competing merge's head update, to simulate a crash just before it
                             env.update(
                                     ConcurrentChangeEnvironment.CONTESTED,
                                     ItemUpdate.builder().set(PartitionHead.MERGED, ItemValue.of(0)));
@@ -154,7 +154,7 @@ final class MergePagesStepTest {
     }
 
     @Test
-    void mergeIntoSegmentStopsBeforeMissingPage() {
+    void mergingStopsAtAMissingPage() {
         oldPages(3);
         env.items().delete(BatchReferencePage.key(env.contested, PAGE), List.of());
 
@@ -183,8 +183,8 @@ final class MergePagesStepTest {
     }
 
     /**
-     * Merges a log with two new pages. Columns: {@code segment.bytes} minus the total size of both pages; expected end
-     * offset of the merged data (0: nothing is merged).
+     * Sets {@code segment.bytes} to the size of two pages plus {@code more} bytes. Expects the log to be merged up to
+     * the offset {@code merged}.
      */
     @ParameterizedTest
     @CsvSource({"-1, 16", "0, 32", "1, 0"})

@@ -52,9 +52,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Tests the maintenance step that parks idle producers: it moves them from the partition head into items of their own.
- */
+/** Tests how maintenance evicts ("parks") idle producers from the partition head to separate items. */
 final class ParkIdleProducersStepTest {
     private final OnePartitionEnvironment heads = new OnePartitionEnvironment(61);
     private final ParkIdleProducersStep step = step(heads.items());
@@ -80,7 +78,7 @@ final class ParkIdleProducersStepTest {
 
     @ParameterizedTest
     @ValueSource(ints = {63, 64, 65, 66, 200})
-    void producersAboveLimitOf64AreMovedOutOfHeadEvenIfActive(int count) {
+    void activeProducersAreEvictedIfTheHeadHasTooMany(int count) {
         for (int id = 0; id < count; id++) {
             setProducer(id, heads.now());
         }
@@ -97,7 +95,7 @@ final class ParkIdleProducersStepTest {
     }
 
     @Test
-    void stateOfIdempotencyKeyIsMovedOutOfTheHeadEvenIfJustUsed() {
+    void idempotencyKeyIsEvictedFromHeadEvenIfJustUsed() {
         long producerId =
                 IdempotencyKey.stamp(heads.partition.topic(), "payment 9").producerId();
         setProducer(producerId, heads.now());
@@ -138,7 +136,7 @@ final class ParkIdleProducersStepTest {
     }
 
     @Test
-    void producerStateIsDeletedOneDayAfterLeavingTheHead() {
+    void evictedProducerStateIsDeletedAfterOneDay() {
         parkAll(idempotent(stamp(5, 0, 0), "a", 1));
         Instant parkedAt = heads.now();
         heads.passes(ParkIdleProducersStep.EXPIRATION.minusHours(2));
@@ -153,7 +151,7 @@ final class ParkIdleProducersStepTest {
     }
 
     @Test
-    void expiredProducerStateIsKeptIfUpdatedJustBeforeDeletion() {
+    void expiredProducerIsKeptIfUpdatedConcurrently() {
         parkAll(idempotent(stamp(5, 0, 0), "a", 1));
         heads.passes(ParkIdleProducersStep.EXPIRATION);
         FaultInjector deletion = new FaultInjector()
@@ -166,7 +164,7 @@ final class ParkIdleProducersStepTest {
     }
 
     @Test
-    void producerContinuesItsSequenceAfterItsStateLeftTheHead() {
+    void producerContinuesItsSequenceAfterEvictionFromTheHead() {
         Bytes first = idempotent(stamp(5, 0, 0), "a", 1, 2);
         parkAll(first);
 
@@ -193,9 +191,9 @@ final class ParkIdleProducersStepTest {
                 .isEqualTo(2);
     }
 
-    /** The delayed first attempt of a retried append reaches the store after maintenance has parked the producer. */
+    /** An append is delayed, and its retry succeeds. The original arrives after the producer was evicted. */
     @Test
-    void delayedDuplicateAppendIsRejectedAfterProducerStateLeftTheHead() {
+    void delayedDuplicateIsRejectedAfterItsProducerWasEvicted() {
         AppendLosingItemStore losing = new AppendLosingItemStore(heads.items());
         assertThat(append(losing, idempotent(stamp(5, 3, 0), "a", 7))).isInstanceOf(ResultOrError.Success.class);
         parkAll();
@@ -203,10 +201,7 @@ final class ParkIdleProducersStepTest {
         assertLateUpdatesAreRejected(losing, 1);
     }
 
-    /**
-     * The first append of a transaction reaches the store late. By then, the transaction has ended, and maintenance has
-     * parked the producer.
-     */
+    /** A transaction's first append arrives after the transaction has ended and its producer was evicted. */
     @Test
     void delayedAppendIsRejectedAfterItsTransactionHasEnded() {
         AppendLosingItemStore losing = new AppendLosingItemStore(heads.items());

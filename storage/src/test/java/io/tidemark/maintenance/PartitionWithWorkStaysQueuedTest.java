@@ -24,8 +24,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that a partition has an entry in the maintenance queue as long as it has work, now or later. Without this
- * entry, no scheduled run would handle the partition.
+ * Checks that a partition stays in the maintenance queue while it needs maintenance, now or later. Scheduled
+ * maintenance handles only queued partitions.
  */
 final class PartitionWithWorkStaysQueuedTest {
     private static final Duration BUDGET = Duration.ofMinutes(5);

@@ -42,7 +42,7 @@ final class RandomCompactionTest {
     static final SilencedLogger LOG = SilencedLogger.of("io.tidemark");
 
     @Test
-    void randomOperationsLoseNoRecordsAndAllWorkIsCompleted() throws InterruptedException {
+    void compactionLosesNoRecordsUnderRandomOperations() throws InterruptedException {
         SeededTestRunner.forEach(4, 8, seed -> new Run(seed).run());
     }
 
@@ -149,8 +149,10 @@ final class RandomCompactionTest {
         }
 
         /**
-         * Runs scheduled maintenance for several days, and checks that no work is left. Deletes the maintenance queue
-         * entries that the daily sweep adds, because they would hide a bug that loses queue entries.
+         * Runs scheduled maintenance for several days, and checks that no work is left.
+         *
+         * <p>The daily sweep puts partitions back into the maintenance queue. This method undoes that. Otherwise a bug
+         * that drops partitions from the queue would go unnoticed.
          */
         private void completeWithScheduledRuns() {
             for (int day = 0; day < 6; day++) {

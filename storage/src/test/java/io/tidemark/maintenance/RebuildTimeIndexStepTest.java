@@ -60,8 +60,7 @@ final class RebuildTimeIndexStepTest {
     private static MaintenanceStepResult runWithTimeFor(LogWithStoreCallCounter log, int parts) {
         Instant end = log.env.now().plusSeconds(1);
         int[] readings = {0};
-        // this clock reaches the time limit after the given number of pages: the step reads the clock at its start, and
-        // then once for each page
+        // the step reads the clock once at its start and once per page, so counting clock reads counts pages
         Clock clock = clock(() -> readings[0]++ > parts ? end : log.env.now());
         MaintenanceStepInput job =
                 new MaintenanceStepInput(log.env.topic, log.env.partition, log.head(), log.env.now(), end);
@@ -119,9 +118,8 @@ final class RebuildTimeIndexStepTest {
     }
 
     /**
-     * During a rebuild of the time index, the log start moves past the page with the largest remaining timestamp. The
-     * same maintenance run must rebuild the index again. A later run could not detect the problem, because the page is
-     * deleted by then.
+     * The records with the largest timestamp are deleted during a rebuild. The index must be rebuilt again at once.
+     * Later, their page is gone, and maintenance could not tell that the index is stale.
      */
     @Test
     void timeIndexIsRebuiltAgainIfRecordsAreDeletedDuringRebuild() {
@@ -175,7 +173,7 @@ final class RebuildTimeIndexStepTest {
     }
 
     @Test
-    void decidingWhetherToRebuildTimeIndexReadsOnlyItemsBelowLogStart() {
+    void checkingForStaleIndexReadsOnlyItemsBelowLogStart() {
         LogWithStoreCallCounter log = new LogWithStoreCallCounter(150, 150);
         log.moveLow(4);
 
@@ -223,7 +221,7 @@ final class RebuildTimeIndexStepTest {
     }
 
     @Test
-    void severalShortRunsCompleteOneTimeIndexRebuild() {
+    void timeIndexRebuildCompletesDespiteRepeatedTimeouts() {
         LogWithStoreCallCounter log = logWithLargestTimestampFirst();
         log.moveLow(1);
         int runs = 0;
@@ -237,10 +235,7 @@ final class RebuildTimeIndexStepTest {
         assertThat(log.entries(2)).isEqualTo(expected(1, PARTS + 1, LogWithStoreCallCounter.begin(1)));
     }
 
-    /**
-     * An interrupted rebuild of the time index has written some entries. Then the log start moves past the pages of
-     * these entries. The next run must start the rebuild again.
-     */
+    /** A rebuild is interrupted. Then all records that it has indexed so far are deleted. */
     @Test
     void interruptedTimeIndexRebuildRestartsIfItsEntriesAreOutdated() {
         LogWithStoreCallCounter log = logWithLargestTimestampFirst();
@@ -265,8 +260,7 @@ final class RebuildTimeIndexStepTest {
     }
 
     /**
-     * 1. A rebuild of the time index is interrupted. 2. All records are deleted, and new pages with lower timestamps
-     * are appended. 3. The rebuild must forget the old largest timestamp. Otherwise the new pages get no index entries.
+     * The rebuild must forget the deleted maximum timestamp. Otherwise new pages with lower timestamps are not indexed.
      */
     @Test
     void interruptedTimeIndexRebuildRestartsIfAllRecordsWereDeleted() {
@@ -312,7 +306,6 @@ final class RebuildTimeIndexStepTest {
         assertThat(log.entries(11)).isEqualTo(expected(1, PARTS + 1, LogWithStoreCallCounter.begin(1)));
     }
 
-    /** The index builder has already read the whole log. After two pages are appended, it must read only these two. */
     @Test
     void timeIndexRebuildReadsOnlyNewPagesWhenItContinues() {
         LogWithStoreCallCounter log = new LogWithStoreCallCounter(150, 150);

@@ -81,7 +81,7 @@ final class TimeIndexMergeTest {
     }
 
     @Test
-    void mergedIndexEntryPointsToSecondPageIfFirstPageWasNotIndexed() {
+    void mergedEntryPointsToTheFirstIndexedPage() {
         lose(FIRST);
 
         merge(log.plain());
@@ -90,7 +90,7 @@ final class TimeIndexMergeTest {
     }
 
     @Test
-    void mergedIndexEntryIgnoresTimestampOfPageThatWasNotIndexed() {
+    void mergeIgnoresTheTimestampOfAnUnindexedPage() {
         lose(LAST);
 
         merge(log.plain());

@@ -35,7 +35,7 @@ final class TopicAndObjectCleanupTest {
     private final Maintenance maintenance = new Maintenance(env.objects(), env.items(), env.environment());
 
     @Test
-    void scheduledRunPurgesDeletedTopicsAndSweepsOnceADay() {
+    void scheduledMaintenanceRemovesDeletedTopicsAndOrphanObjects() {
         Topic topic = env.create("orders", 1);
         env.append(topic, 0, 5);
         env.process().topics().delete(topic.name());
@@ -80,7 +80,7 @@ final class TopicAndObjectCleanupTest {
     }
 
     @Test
-    void maintenanceReportsFailedSweepAndRunsTheOtherSteps() {
+    void failedOrphanSweepDoesNotPreventTopicPurge() {
         Topic topic = env.create("orders", 1);
         Topic deleted = env.create("others", 1);
         env.process().topics().delete(deleted.name());
@@ -115,7 +115,7 @@ final class TopicAndObjectCleanupTest {
     /** The topic is created after the sweep has read all partitions, and before the sweep deletes objects. */
     @ParameterizedTest
     @CsvSource({"24, 0", "-24, 0", "0, 24", "0, -24", "24, -24"})
-    void sweepKeepsRecordsOfANewTopicIfClocksAreWrong(int sweepHours, int writerHours) {
+    void orphanSweepKeepsRecordsOfNewTopicDespiteClockSkew(int sweepHours, int writerHours) {
         Tidemark writer = env.process(StoreInterceptor.NONE, withClockAhead(writerHours));
         FaultInjector sweep = new FaultInjector().beforeFirst(call -> call.kind() == Kind.LIST_OBJECTS, () -> {
             Topic topic = SweepEnvironment.value(writer.topics().create(new NewTopic("new", Optional.of(1), Map.of())));
@@ -155,7 +155,7 @@ final class TopicAndObjectCleanupTest {
     }
 
     @Test
-    void topicBeingCreatedSurvivesCleanupByProcessWithWrongClock() {
+    void purgeWithSkewedClockKeepsTopicThatIsBeingCreated() {
         TopicName name = new TopicName("new");
         Maintenance ahead = new Maintenance(env.objects(), env.items(), withClockAhead(24));
         FaultInjector creation = new FaultInjector()

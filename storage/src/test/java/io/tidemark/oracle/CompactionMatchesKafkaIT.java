@@ -54,7 +54,7 @@ class CompactionMatchesKafkaIT {
 
     @Tag("D83")
     @Test
-    void compactionKeepsOnlyTheLastRecordOfAKeyAndDoesNotMoveTheLogStart() {
+    void compactionRemovesOverwrittenRecordsWithoutMovingTheLogStart() {
         ComparedCompactedTopic pair = pair(
                 Map.of(),
                 batch(CompressionCodec.UNCOMPRESSED, "k=a@100"),
@@ -143,8 +143,8 @@ class CompactionMatchesKafkaIT {
         pair.compactNothing();
         assertThat(pair.left()).hasSize(5);
 
-        // In the broker, this marker starts a new segment. So the broker may compact the earlier batches once more than
-        // Tidemark does. The last check of this test allows that.
+        // The commit marker makes the broker roll a segment, which can trigger an extra compaction. The assertion below
+        // holds in either case.
         open.end(pair.topic(), true);
         pair.compactBefore(filler);
 
@@ -156,10 +156,6 @@ class CompactionMatchesKafkaIT {
         return batch(CompressionCodec.UNCOMPRESSED, "filler=" + "f".repeat(900) + "@5");
     }
 
-    /**
-     * Compacts random batches several times. After each compaction, Tidemark and the broker must have kept the same
-     * records. The batches have random keys, tombstones, timestamps and codecs.
-     */
     @Test
     void compactionOfRandomBatchesKeepsTheSameRecordsAsTheBroker() {
         for (int seed = 1; seed <= 5; seed++) {

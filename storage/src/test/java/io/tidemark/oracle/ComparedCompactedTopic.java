@@ -100,8 +100,8 @@ final class ComparedCompactedTopic {
     }
 
     /**
-     * Returns the batches that are left after compaction, as text. Checks that they are the same in both logs. Ignores
-     * batches without records, because only a broker keeps some of them.
+     * Asserts that both logs contain the same batches, and returns the batches as text. Ignores empty batches, which
+     * only the broker keeps.
      */
     List<String> left() {
         List<String> brokers = shapes(both.broker());
@@ -112,8 +112,8 @@ final class ComparedCompactedTopic {
     }
 
     /**
-     * Returns the offset range of each batch that is left after compaction, such as {@code 4..5}. Checks that both logs
-     * have the same ranges. Compares nothing else, because the broker may have compacted once more than Tidemark.
+     * Asserts that the batches in both logs have the same offset ranges, and returns the ranges, such as {@code 4..5}.
+     * Ignores the content, because the broker may have compacted once more than Tidemark.
      */
     List<String> placesLeft() {
         List<String> brokers = places(both.broker());
@@ -128,8 +128,8 @@ final class ComparedCompactedTopic {
     }
 
     /**
-     * Looks up each timestamp in both logs. Tidemark must find the same record as a scan of the whole log. The broker
-     * may also find nothing, because it searches only one segment, and compaction may have removed the match there.
+     * Asserts that a lookup of each timestamp finds the same record as a full scan. The broker is allowed to find
+     * nothing, because it searches only one segment.
      */
     void assertFound(long... timestamps) {
         List<StoredRecord> left = batches(both.compared()).stream()

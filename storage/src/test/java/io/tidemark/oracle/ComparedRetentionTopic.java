@@ -23,10 +23,10 @@ import java.util.Set;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Topic that exists in a broker and in Tidemark. Checks that retention deletes the same batches in both logs.
+ * Topic that exists in a broker and in Tidemark. Checks that retention deletes the same batches in both logs. Used by
+ * one thread.
  *
- * <p>A broker can delete only whole segments. So each batch is in its own segment there. In Tidemark, each batch is in
- * its own segment or in the tail. Used by one thread.
+ * <p>No two batches share a segment, because retention deletes only whole segments.
  */
 final class ComparedRetentionTopic {
     /**
@@ -55,8 +55,7 @@ final class ComparedRetentionTopic {
     /** Returns a batch with one record. The whole batch is exactly {@code sizeBytes} long. */
     static Bytes batch(long timestampMs, int sizeBytes) {
         int about = sizeBytes - (filled(timestampMs, sizeBytes).size() - sizeBytes);
-        // The size calculated above can be wrong by a few bytes, because a longer value also needs longer length
-        // fields. The next line corrects the difference.
+        // Correct the estimate: it can be off by a few bytes, because the length fields are varints.
         Bytes batch = filled(
                 timestampMs, about + sizeBytes - filled(timestampMs, about).size());
         assertThat(batch.size()).isEqualTo(sizeBytes);

@@ -27,7 +27,7 @@ class IdempotenceMatchesKafkaIT {
 
     @Tag("D59")
     @Test
-    void duplicateBatchGetsItsOriginalOffsetButOutOfOrderSequenceIsRejected() {
+    void onlyTheNextSequenceOrAnExactDuplicateIsAccepted() {
         String topic = both.topic();
         accepts(topic, 0, 5, 2, 0);
         accepts(topic, 0, 5, 2, 0);
@@ -67,7 +67,7 @@ class IdempotenceMatchesKafkaIT {
 
     @Tag("D63")
     @Test
-    void sequenceIsRequiredWithProducerIdAndIgnoredWithoutProducerId() {
+    void sequenceIsCheckedOnlyIfTheBatchHasAProducerId() {
         String topic = both.topic();
         Bytes noSequence = RawBatch.of(1).forged(batch -> batch.putLong(RawBatch.PRODUCER_ID, 13));
         assertThat(both.produce(topic, noSequence)).isEqualTo(Appended.refused(Errors.INVALID_RECORD));

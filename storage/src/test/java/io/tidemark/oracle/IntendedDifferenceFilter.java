@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Removes intended differences from a broker's answers, so that tests can compare them with Tidemark's answers. The
+ * Removes intended differences from a broker's responses, so that tests can compare them with Tidemark's responses. The
  * differences are listed in docs/differences-from-kafka.md.
  */
 final class IntendedDifferenceFilter {
@@ -18,11 +18,11 @@ final class IntendedDifferenceFilter {
     private IntendedDifferenceFilter() {}
 
     /**
-     * Returns {@code right} if Tidemark differs from Kafka on purpose for this ListOffsets request. Otherwise returns
-     * the broker's {@code answer}.
+     * Returns the ListOffsets result to expect from Tidemark.
      *
      * @param asked timestamp in the request
-     * @param right the answer that Tidemark must give
+     * @param answer the broker's result, which is returned by default
+     * @param right the result to return where Tidemark differs from Kafka on purpose
      */
     static Listed corrected(long asked, Listed answer, Listed right, long logStartOffset) {
         boolean belowLogStart = asked == MAX_TIMESTAMP && answer.offset() >= 0 && answer.offset() < logStartOffset;
@@ -32,8 +32,8 @@ final class IntendedDifferenceFilter {
     }
 
     /**
-     * Sets the test clock to the broker's append time, so that all compared logs store the same time. Ignores append
-     * times in the past, which a broker returns for duplicate batches.
+     * Advances the test clock to the broker's LogAppendTime, so that Tidemark stores the same timestamp. Never moves
+     * the clock back: for a duplicate batch, the broker returns an old time.
      */
     static void follow(SortedMap<Integer, Appended> answers, ManualClock clock) {
         answers.values().stream()
@@ -44,7 +44,7 @@ final class IntendedDifferenceFilter {
     }
 
     /**
-     * Removes the append time from the answers, so that tests can compare them. For a duplicate batch, a broker and
+     * Removes the append time from the results, so that tests can compare them. For a duplicate batch, a broker and
      * Tidemark return different append times on purpose.
      */
     static SortedMap<Integer, Appended> comparable(SortedMap<Integer, Appended> answers) {

@@ -44,7 +44,7 @@ final class KafkaAndTidemarkLog implements ComparedLog {
         return tidemark;
     }
 
-    /** Returns the log that sends calls only to Tidemark, either directly or over the network. */
+    /** Returns the Tidemark side of the comparison, which is called either in-process or over the network. */
     ComparedLog compared() {
         return compared;
     }

@@ -165,8 +165,8 @@ final class KafkaAndTidemarkProducer {
     }
 
     /**
-     * Returns a copy of a broker's marker with {@code timeMs} as base timestamp, for comparison with Tidemark's marker.
-     * On a LogAppendTime topic, the broker's base timestamp can be earlier than the append time, but Tidemark's cannot.
+     * Returns a copy of Kafka's transaction marker with {@code timeMs} as base timestamp. This hides a known
+     * difference: on a LogAppendTime topic, only Kafka's base timestamp can precede the append time.
      */
     private static Bytes madeAt(Bytes marker, long timeMs) {
         byte[] batch = marker.toByteArray();
@@ -175,8 +175,8 @@ final class KafkaAndTidemarkProducer {
     }
 
     /**
-     * Creates a topic whose records the broker keeps in one segment. With several segments, the broker's lookups can
-     * miss records. By default, the broker would start a new segment at each marker.
+     * Creates a topic with time-based segment rolling turned off. Otherwise Kafka rolls at each transaction marker, and
+     * its timestamp lookups can miss records.
      */
     String topic(String... configs) {
         String[] all = Arrays.copyOf(configs, configs.length + 2);

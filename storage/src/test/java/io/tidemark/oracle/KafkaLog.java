@@ -46,8 +46,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /**
- * Log in a real Kafka broker. Sends each call to the broker as a request, and returns the broker's answer. Used by one
- * thread.
+ * Log in a real Kafka broker. Sends each call to the broker as a request, and returns the broker's response. Used by
+ * one thread.
  */
 final class KafkaLog implements ComparedLog, AutoCloseable {
     /**
@@ -135,7 +135,7 @@ final class KafkaLog implements ComparedLog, AutoCloseable {
         return listOffsets(topic, asked, LIST_OFFSETS_VERSION, new ListOffsetsRequestData().setReplicaId(-1));
     }
 
-    /** Sends a ListOffsets request for one topic, and returns the answers sorted by partition. */
+    /** Sends a ListOffsets request for one topic, and returns the results sorted by partition. */
     List<Listed> listOffsets(
             String topic, List<ListOffsetsPartition> asked, int version, ListOffsetsRequestData request) {
         request.setTopics(List.of(new ListOffsetsTopic().setName(topic).setPartitions(asked)));
@@ -215,9 +215,7 @@ final class KafkaLog implements ComparedLog, AutoCloseable {
     /**
      * Waits until the broker has ended a transaction in partition 0, and returns the marker.
      *
-     * <p>A broker ends a transaction in these steps: 1. It answers EndTxn. 2. It writes the marker. 3. It updates the
-     * high watermark. 4. It updates the last stable offset. It answers DescribeProducers only after step 4. So this
-     * method also sends DescribeProducers, and ignores the answer.
+     * <p>The DescribeProducers request is only a barrier: the broker responds after updating the last stable offset.
      *
      * @param offset offset of the marker: the high watermark before the transaction ended
      */
@@ -244,8 +242,8 @@ final class KafkaLog implements ComparedLog, AutoCloseable {
     }
 
     /**
-     * Splits the records in a fetch answer into batches. A broker may cut off the last batch at the size limit. Such a
-     * batch is left out, as in Kafka's clients.
+     * Splits the records in a fetch response into batches. A broker may cut off the last batch at the size limit. Such
+     * a batch is left out, as in Kafka's clients.
      */
     private static List<Bytes> wholeBatches(ByteBuffer records) {
         List<Bytes> batches = new ArrayList<>();

@@ -57,7 +57,7 @@ class ListOffsetsMatchesKafkaIT {
 
     @Tag("D02")
     @Test
-    void earliestPendingUploadOffsetOfEmptyLogIsTheLogStart_differsFromKafka() {
+    void pendingUploadLookupInEmptyLogReturnsLogStart_differsFromKafka() {
         String topic = both.topic();
         assertThat(both.broker().listOffset(topic, EARLIEST_PENDING_UPLOAD)).isEqualTo(Listed.NO_MATCH);
         assertThat(both.tidemark().listOffset(topic, EARLIEST_PENDING_UPLOAD)).isEqualTo(Listed.of(0, -1));
@@ -164,7 +164,7 @@ class ListOffsetsMatchesKafkaIT {
 
     @Tag("D17")
     @Test
-    void recordWithoutTimestampIsFoundByMaxTimestampButNotByTimeLookup() {
+    void maxTimestampLookupFindsRecordWithoutTimestamp() {
         String topic = both.topicOf(RawBatch.of(-1, -1));
         assertThat(both.listOffset(topic, 0)).isEqualTo(Listed.NO_MATCH);
         assertThat(both.listOffset(topic, MAX_TIMESTAMP)).isEqualTo(Listed.of(0, -1));
@@ -237,8 +237,7 @@ class ListOffsetsMatchesKafkaIT {
     @Tag("D27")
     @Test
     void lookupSucceedsIfTheRecordWithTheLargestTimestampIsDeleted_differsFromKafka() {
-        // In the broker, each of the three batches must be in its own segment. So a segment has at most 1 MiB, and each
-        // batch has about 800 kB.
+        // Batches of 800 kB and segments of 1 MiB make the broker put each batch in its own segment.
         String topic = both.topic("segment.bytes", "1048576");
         String large = "v".repeat(400_000);
         for (long[] times : new long[][] {{100, 500}, {200, 300}, {400, 600}}) {
@@ -253,7 +252,7 @@ class ListOffsetsMatchesKafkaIT {
     }
 
     @Test
-    void readCommittedAndReadUncommittedLookupsReturnTheSameWithoutTransactions() {
+    void isolationLevelDoesNotAffectLookupsWithoutTransactions() {
         String topic = disordered();
         for (long timestamp : new long[] {LATEST, EARLIEST, MAX_TIMESTAMP, 0, 101, 301}) {
             ListOffsetsRequestData readCommitted =

@@ -22,17 +22,13 @@ import java.util.random.RandomGenerator;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Tidemark log that runs random maintenance steps before some of the calls. With it, tests check that maintenance
- * changes no answer.
+ * Log that runs random maintenance between requests, to test that maintenance changes no response.
  *
- * <p>Only lookups of tiered offsets (timestamps -4, -5 and -6) may change, because segments count as tiered storage.
- * This class checks that these offsets are consistent. Then it returns the answer of a log without segments.
+ * <p>The exception is ListOffsets for tiered storage (timestamps -4, -5 and -6), whose results change when segments are
+ * created. This class checks those results for consistency, and then responds as if there were no segments.
  */
 final class LogWithRandomMaintenance implements ComparedLog {
-    /**
-     * Maintenance steps that run with a clock that is two days ahead, so that they also handle new data. The orphan
-     * sweep is not in this list, because it runs with a different clock.
-     */
+    /** Maintenance steps whose clock is two days ahead, so that new data looks old enough to process. */
     private static final List<MaintenanceStepName> STEPS = List.of(
             MaintenanceStepName.SEAL,
             MaintenanceStepName.RETENTION,

@@ -9,7 +9,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Log that sends each call to a random one of several Tidemark instances. The instances share their data, but each has
- * its own caches. So tests also find wrong answers that come from stale caches.
+ * its own caches. So tests also find wrong results that come from stale caches.
  */
 final class MultiInstanceLog implements ComparedLog {
     private final List<? extends ComparedLog> processes;

@@ -59,7 +59,7 @@ class ProduceMatchesKafkaIT {
 
     @Tag("D42")
     @Test
-    void produceOverwritesTheLeaderEpochAndIgnoresAFewBytesAfterTheBatch() {
+    void batchWithWrongLeaderEpochOrShortTrailingGarbageIsAccepted() {
         String topic = both.topic();
         Bytes sent = RawBatch.of(1).damaged(batch -> batch.putInt(RawBatch.LEADER_EPOCH, 77));
         accepts(topic, sent, 0);
@@ -71,7 +71,7 @@ class ProduceMatchesKafkaIT {
     }
 
     @Test
-    void batchFollowedBy80ZeroBytesIsRejectedAsCorrupt() {
+    void batchWithLongZeroPaddingIsRejectedAsCorrupt() {
         Bytes sent = Bytes.concat(List.of(RawBatch.of(2).bytes(), Bytes.wrap(new byte[80])));
         rejects(both.topic(), sent, Errors.CORRUPT_MESSAGE);
     }
@@ -168,7 +168,7 @@ class ProduceMatchesKafkaIT {
 
     @Tag("D50")
     @Test
-    void batchAtSizeLimitIsAcceptedAndLargerBatchIsRejectedBeforeChecksumCheck() {
+    void sizeLimitIsCheckedBeforeChecksum() {
         Bytes batch = RawBatch.of(1).bytes();
         Bytes damaged = RawBatch.of(1).damaged(bytes -> bytes.putInt(RawBatch.CRC, 1));
         String fits = both.topic("max.message.bytes", Integer.toString(batch.size()));
@@ -201,7 +201,7 @@ class ProduceMatchesKafkaIT {
 
     @Tag("D53")
     @Test
-    void byDefaultOldTimestampsAreAcceptedAndTimestampsOverOneHourAheadAreRejected() {
+    void timestampOverOneHourAheadIsRejectedByDefault() {
         String topic = both.topic();
         long now = both.nowMs();
         rejects(topic, RawBatch.of(now + 61 * 60_000L).bytes(), Errors.INVALID_TIMESTAMP, 0);
@@ -260,7 +260,7 @@ class ProduceMatchesKafkaIT {
     }
 
     @Test
-    void recompressedBatchIsTheSameAsInTheBrokerForEveryPairOfCodecs() {
+    void recompressionMatchesKafkaForEveryPairOfCodecs() {
         for (CompressionCodec target : CompressionCodec.values()) {
             String topic = both.topic("compression.type", target.configValue());
             for (CompressionCodec source : CompressionCodec.values()) {

@@ -22,8 +22,7 @@ final class RandomProducer {
     RandomProducer(RandomGenerator random, long producerId) {
         this.random = random;
         this.producerId = producerId;
-        // Some producers start just below the largest sequence number. So tests also cover the step from the largest
-        // number back to 0.
+        // Some producers start near Integer.MAX_VALUE, to test the wraparound of sequence numbers.
         this.nextSequence = random.nextInt(3) == 0 ? Integer.MAX_VALUE - 30 : 0;
     }
 

@@ -55,8 +55,8 @@ final class RandomRequestGenerator {
     }
 
     /**
-     * Returns the configs of the topic. With them, a broker keeps all records in one segment. With several segments,
-     * the broker's lookups could miss records.
+     * Returns topic configs that make Kafka keep all records in one segment. Otherwise Kafka's lookups could miss
+     * records.
      */
     Map<String, String> configs() {
         return Map.of(

@@ -95,9 +95,8 @@ final class RandomRequestsCheck {
     }
 
     /**
-     * Appends the same batches to all logs, and returns their number. On a LogAppendTime topic, sends each batch in its
-     * own request. Otherwise a broker could give the batches different append times, while the test clock would give
-     * them all the same time.
+     * Appends the same batches to all logs, and returns the batch count. With LogAppendTime and a broker, sends one
+     * request per batch, so that the test clock can match each append time of the broker.
      */
     private int produce(SortedMap<Integer, Bytes> request) {
         if (calls.appendTimes() && broker.isPresent()) {

@@ -18,8 +18,8 @@ import java.util.TreeMap;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Sends random calls to Tidemark while some of its store calls fail. Each answer must be right, or be an error that
- * reports the failure. After such an error, a write must be applied completely or not at all. Used by one thread.
+ * Sends random requests to Tidemark while injecting store failures. Each response must be correct or report the
+ * failure. A failed write must be applied completely or not at all. Used by one thread.
  */
 final class RandomRequestsWithFaultsCheck {
     /** Error after which a client cannot know whether its batch was appended. */
@@ -52,7 +52,7 @@ final class RandomRequestsWithFaultsCheck {
         this.faulty = stores.behind(faults).twoTidemarks(clock, seed);
     }
 
-    /** Sends all random calls. Returns how many of them got an error because a store call had failed. */
+    /** Sends the random requests. Returns how many failed because of an injected store failure. */
     int run() {
         assertThat(clean.createTopic(topic, calls.partitions(), calls.configs()))
                 .isEqualTo(Errors.NONE);

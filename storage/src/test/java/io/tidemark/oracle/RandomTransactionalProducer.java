@@ -31,7 +31,7 @@ final class RandomTransactionalProducer {
     private int epoch;
     private int nextSequence;
 
-    /** Whether a transaction is open: whether the broker has accepted a batch in the current epoch. */
+    /** Whether a transaction is open. True once Kafka has accepted a batch in the current epoch. */
     private boolean open;
 
     /**
@@ -66,8 +66,8 @@ final class RandomTransactionalProducer {
     }
 
     /**
-     * Sends InitProducerId to both logs. If no transaction is open, sometimes sends the previous epoch, like a late
-     * retry. In an open transaction, that epoch would cause an abort in the broker, but not in Tidemark.
+     * Sends InitProducerId to Kafka and Tidemark. Between transactions, sometimes sends the previous epoch, like a
+     * delayed retry. Never does so during a transaction, because only Kafka would then abort.
      *
      * @param named whether the request contains a producer id and an epoch
      */
@@ -143,11 +143,11 @@ final class RandomTransactionalProducer {
     }
 
     /**
-     * Sends a batch with a wrong epoch, with a gap in the sequence, or outside the open transaction.
+     * Sends a batch with a wrong epoch, with a sequence gap, or outside the open transaction.
      *
-     * <p>Leaves out two cases in which Tidemark differs from Kafka on purpose. 1. No transaction is open, and the
-     * sequence has a gap: only a broker opens a transaction. 2. A transaction is open, and the epoch is too high: only
-     * a broker changes the state of the partition.
+     * <p>Avoids two cases in which Tidemark differs from Kafka on purpose. After a sequence gap outside a transaction,
+     * only Kafka opens a transaction. After too high an epoch inside a transaction, only Kafka changes the partition's
+     * state.
      */
     RequestWithAnswers writeInvalidBatch(long... timestampsMs) {
         return switch (random.nextInt(3)) {

@@ -14,8 +14,8 @@ import java.util.random.RandomGenerator;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Runs the same random transactions in a broker and in Tidemark, and compares all answers. Also compares what consumers
- * read with each isolation level. Only the producer ids may differ. Used by one thread.
+ * Runs the same random transactions in a Kafka broker and in Tidemark, and compares all responses. Also compares what
+ * consumers read with each isolation level. Only the producer ids may differ. Used by one thread.
  */
 final class RandomTransactionsCheck {
     private static final int STEPS = 60;
@@ -112,8 +112,8 @@ final class RandomTransactionsCheck {
                     shape(both.broker().fetch(topic, 0, offset, sizeBytes), true),
                     shape(both.compared().fetch(topic, 0, offset, sizeBytes), false));
         }
-        // After DeleteRecords, lookups in a broker can miss records. Also, its last stable offset is out of date until
-        // the next append. So a test that deletes records compares only the log start (-2).
+        // If records are deleted, compare only the earliest offset (-2). After DeleteRecords, Kafka's lookups can miss
+        // records, and its last stable offset can be stale.
         for (long target : deletes ? new long[] {-2} : new long[] {-1, -2, -3, 0, time(), time()}) {
             same("offset at " + target, broker.listCommitted(topic, target), tidemark.listCommitted(topic, target));
             Listed unused = both.listOffset(topic, target);
@@ -127,8 +127,7 @@ final class RandomTransactionsCheck {
                 : ByteBuffer.wrap(batches.get(batches.size() - 1).toByteArray());
         long end = last.getLong(RawBatch.BASE_OFFSET) + last.getInt(RawBatch.LAST_OFFSET_DELTA) + 1;
         List<ReadCommittedResult.Aborted> aborted = read.aborted().stream()
-                // Ignores aborted transactions that begin after the fetched batches, because only a broker returns
-                // them.
+                // Unlike Tidemark, Kafka also lists aborted transactions that begin after the fetched batches.
                 .filter(each -> each.firstOffset() < end && !batches.isEmpty())
                 .map(each -> new ReadCommittedResult.Aborted(number(each.producerId(), brokers), each.firstOffset()))
                 .sorted(Comparator.comparing(ReadCommittedResult.Aborted::firstOffset))
@@ -136,10 +135,7 @@ final class RandomTransactionsCheck {
         return List.of(shape(read.read(), brokers), aborted);
     }
 
-    /**
-     * Replaces each producer id in the batches with the number of the producer. Otherwise the batches would differ,
-     * because the two logs assign different ids.
-     */
+    /** Normalizes the producer ids in the batches, because Kafka and Tidemark assign different ids. */
     private Read shape(Read read, boolean brokers) {
         List<Bytes> batches = read.batches().stream()
                 .map(batch -> {

@@ -28,7 +28,7 @@ import java.util.random.RandomGenerator;
 /**
  * Item store and object store for one test. Several Tidemark instances can use them at the same time.
  *
- * @param access returns a log that sends its calls to a Tidemark instance, directly or over the network
+ * @param access connects the test to a Tidemark instance, directly or over the network
  */
 record TestStores(ObjectStore objects, ItemStore items, Function<Tidemark, ComparedLog> access) {
     private static final int MAX_LISTED = 1_000;

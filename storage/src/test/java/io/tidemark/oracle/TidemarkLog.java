@@ -29,10 +29,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.apache.kafka.common.protocol.Errors;
 
-/**
- * Log in Tidemark. Converts Tidemark's answers to Kafka's types, so that tests can compare them with the answers of a
- * broker.
- */
+/** Adapter that converts Tidemark's results to Kafka's types, so that tests can compare them with a broker's. */
 final class TidemarkLog implements ComparedLog {
     private final Tidemark tidemark;
 
@@ -81,10 +78,7 @@ final class TidemarkLog implements ComparedLog {
                 .toList();
     }
 
-    /**
-     * Fetches without waiting for new records. If the fetch fails, all offsets in the answer are -1, as in a broker's
-     * answer.
-     */
+    /** Fetches without waiting for new records. On failure, all returned offsets are -1, as in Kafka. */
     @Override
     public Read fetch(String topic, int partition, long offset, int maxSizeBytes) {
         return read(fetchAnswer(new FetchRequest(

@@ -15,8 +15,8 @@ import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Sends the requests of a transactional producer to Tidemark. Converts the answers to Kafka's types, so that tests can
- * compare them with the answers of a broker.
+ * Sends the requests of a transactional producer to Tidemark. Converts the results to Kafka's types, so that tests can
+ * compare them with the results of a broker.
  */
 final class TidemarkProducerCalls implements ComparedProducer {
     private final Tidemark tidemark;

@@ -108,7 +108,7 @@ class TransactionReadsMatchKafkaIT {
     }
 
     @Test
-    void partlyDeletedBatchOfOpenTransactionMovesLastStableOffsetToLogStart_differsFromKafka() {
+    void deletingPartOfAnUncommittedBatchAdvancesLastStableOffset_differsFromKafka() {
         String topic = both.topic();
         both.begin();
         both.append(topic, RawBatch.of(100));
@@ -142,7 +142,7 @@ class TransactionReadsMatchKafkaIT {
     }
 
     @Test
-    void endTxnFencesTheOldEpochAndTheNextEpochStartsAtSequenceZero() {
+    void endTxnStartsANewProducerEpoch() {
         for (boolean committed : List.of(true, false)) {
             String topic = both.topic();
             both.begin();

@@ -50,7 +50,7 @@ class TransactionalProducerMatchesKafkaIT {
 
     @Tag("D68")
     @Test
-    void initProducerIdReturnsANewIdAndRejectsInvalidRequests() {
+    void initProducerIdReturnsANewIdOnlyForValidRequests() {
         answers("new id, epoch 0", side -> side.describe(init(side, Optional.empty(), 0, NONE, NONE)));
         answers("new id, epoch 0", side -> side.describe(init(side, Optional.empty(), TIMEOUT_MS, NONE, NONE)));
         answers("INVALID_TRANSACTION_TIMEOUT", side -> side.describe(init(side, Optional.of(id), 0, NONE, NONE)));
@@ -111,8 +111,8 @@ class TransactionalProducerMatchesKafkaIT {
         sends(Errors.NONE, 0, 1);
         sends(Errors.NONE, 0, 0);
         ends("same id, epoch 1", 0, true);
-        // The next request waits until the broker has written the commit marker. Only after that does the broker reject
-        // the old epoch 0.
+        // Send with the new epoch 1 first, to wait for the commit marker. The broker rejects epoch 0 only after it has
+        // written the marker.
         sends(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, 1, 2);
         sends(Errors.INVALID_PRODUCER_EPOCH, 0, 2);
         sends(Errors.NONE, 1, 0);
@@ -120,7 +120,7 @@ class TransactionalProducerMatchesKafkaIT {
 
     @Tag("D73")
     @Test
-    void abortWithoutOpenTransactionBumpsTheEpochButCommitFails() {
+    void emptyTransactionCanBeAbortedButNotCommitted() {
         begins("new id, epoch 0");
         ends("same id, epoch 1", 0, false);
         ends("INVALID_TXN_STATE", 1, true);
@@ -132,7 +132,7 @@ class TransactionalProducerMatchesKafkaIT {
     }
 
     @Test
-    void repeatedEndTxnReturnsTheSameAnswerAndCannotTurnCommitIntoAbort() {
+    void repeatedEndTxnCannotChangeTheOutcome() {
         begins("new id, epoch 0");
         sends(Errors.NONE, 0, 0);
         ends("same id, epoch 1", 0, true);
@@ -154,7 +154,7 @@ class TransactionalProducerMatchesKafkaIT {
     }
 
     @Test
-    void firstBatchWithWrongSequenceAndEpochFailsWithOutOfOrderSequence_differsFromKafka() {
+    void sequenceOfFirstBatchIsCheckedBeforeItsEpoch_differsFromKafka() {
         begins("new id, epoch 0");
         differ(
                 "INVALID_PRODUCER_EPOCH",

@@ -1,16 +1,16 @@
 /**
- * Compares Tidemark's answers with those of a real Kafka broker, which runs in the same JVM.
+ * Compares Tidemark's responses with those of a real Kafka broker, which runs in the same JVM.
  *
  * <p>{@link io.tidemark.oracle.KafkaBroker} starts the broker. {@link io.tidemark.oracle.KafkaConnection} sends
- * requests to the broker without Kafka's client library, because the library could change the answers.
+ * requests to the broker without Kafka's client library, because the library could change the responses.
  *
  * <p>The tag of a test, such as {@code D34}, is the number of its case in docs/kafka-cases.md. If a test name ends with
  * {@code _differsFromKafka}, Tidemark differs from Kafka on purpose, and docs/differences-from-kafka.md gives the
  * reason.
  *
- * <p>Two things are not compared. The first is the size limit of a fetch from several partitions, which {@code
- * MultiPartitionFetchTest} tests. The second is a produce request without records: a broker never answers it, and
- * Tidemark's API does not allow it.
+ * <p>Two things are not compared. The first is the size limit of a fetch from several partitions, which
+ * {@code MultiPartitionFetchTest} tests. The second is a produce request without records: a broker never answers it,
+ * and Tidemark's API does not allow it.
  */
 @NullMarked
 package io.tidemark.oracle;

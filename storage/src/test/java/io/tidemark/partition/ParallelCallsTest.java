@@ -47,10 +47,7 @@ final class ParallelCallsTest {
         }
     }
 
-    /**
-     * Makes 7 calls in groups of 3. A full group submits 2 calls to the executor, and runs 1 on the calling thread.
-     * Each call records the number of submitted tasks, which shows whether the next group has started.
-     */
+    /** Each group of 3 submits 2 tasks to the executor. So the first group must see 2 submitted tasks, not 4. */
     @Test
     void nextGroupOfParallelCallsStartsAfterPreviousGroupHasEnded() {
         List<Runnable> submitted = new ArrayList<>();

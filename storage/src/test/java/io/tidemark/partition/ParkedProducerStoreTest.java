@@ -90,7 +90,7 @@ final class ParkedProducerStoreTest {
     }
 
     @Test
-    void parkingAProducerKeepsHigherParkedOffsetSetByAnotherProcess() {
+    void parkingAProducerNeverLowersTheParkedOffsetInTheHead() {
         append(0);
         ItemUpdate raise = ItemUpdate.builder()
                 .set(PartitionHead.PARKED, ItemValue.of(100))

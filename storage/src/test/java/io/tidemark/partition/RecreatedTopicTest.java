@@ -71,7 +71,7 @@ final class RecreatedTopicTest {
     }
 
     @Test
-    void createdTopicReplacesDeletedTopicWithSameNameInTheCache() {
+    void recreatingATopicUpdatesTheTopicCache() {
         value(list(process, 0, LATEST));
         value(env.process().topics().delete(TopicEnvironment.TOPIC));
         value(process.topics().create(new NewTopic(TopicEnvironment.TOPIC.value(), Optional.of(1), Map.of())));

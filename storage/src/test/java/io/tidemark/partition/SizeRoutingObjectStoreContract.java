@@ -108,7 +108,7 @@ abstract class SizeRoutingObjectStoreContract extends ObjectStoreContract {
     }
 
     @Test
-    void listingContainsSmallAndLargeObjectsInOrderUntilTheyAreDeleted() {
+    void listingReturnsSmallAndLargeObjectsInKeyOrder() {
         objects().delete(keys("data/", 1_000));
         List<StoredObject> stored = new ArrayList<>();
         for (int i = 0; i < 60; i++) {

@@ -39,7 +39,7 @@ class SizeRoutingObjectStoreTest extends SizeRoutingObjectStoreContract {
     }
 
     @Test
-    void putWhoseReplyIsLostCreatesTheObject() {
+    void putSucceedsAfterLostResponses() {
         ObjectStore objects = SizeRoutingObjectStore.of(bucket(), new LostReplies(2, Kind.OUTAGE), PARALLEL);
 
         assertThat(objects.putIfAbsent(KEY, CONTENT)).isTrue();
@@ -48,7 +48,7 @@ class SizeRoutingObjectStoreTest extends SizeRoutingObjectStoreContract {
     }
 
     @Test
-    void putWhoseReplyIsLostDoesNotReplaceAnotherObject() {
+    void retriedPutDoesNotOverwriteAnExistingObject() {
         objects().putIfAbsent(KEY, Bytes.utf8("other"));
         ObjectStore objects = SizeRoutingObjectStore.of(bucket(), new LostReplies(1, Kind.OUTAGE), PARALLEL);
 
@@ -58,7 +58,7 @@ class SizeRoutingObjectStoreTest extends SizeRoutingObjectStoreContract {
     }
 
     @Test
-    void putFailsAfterThreeLostRepliesOrOnePermanentError() {
+    void putFailsWhenItCannotBeRetriedAnyMore() {
         LostReplies outage = new LostReplies(3, Kind.OUTAGE);
         LostReplies denied = new LostReplies(1, Kind.DENIED);
         for (ItemStore items : List.of(outage, denied)) {
@@ -76,7 +76,7 @@ class SizeRoutingObjectStoreTest extends SizeRoutingObjectStoreContract {
         assertThat(SizeRoutingObjectStore.of(routing, items(), PARALLEL)).isSameAs(routing);
     }
 
-    /** Item store that applies puts, but loses the first replies. */
+    /** Item store that simulates lost responses: the first few puts are applied, but then throw. */
     private final class LostReplies extends ForwardingItemStore {
         private final Kind kind;
         private int left;

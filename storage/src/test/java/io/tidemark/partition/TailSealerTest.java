@@ -112,7 +112,7 @@ final class TailSealerTest {
     }
 
     @Test
-    void sealingAfterCrashReusesExistingPageAndLeavesNewerBatchesInTail() {
+    void sealingAfterCrashReusesExistingShorterPage() {
         append(300);
         PartitionHead shorter = env.head(0);
         append(100);
@@ -144,7 +144,7 @@ final class TailSealerTest {
     }
 
     @Test
-    void sealingStaleTailReusesPageSealedFromLongerTail() {
+    void sealingWithStaleHeadReusesExistingLongerPage() {
         append(300);
         PartitionHead shorter = env.head(0);
         append(100);
@@ -204,7 +204,7 @@ final class TailSealerTest {
     }
 
     @Test
-    void timeIndexStaysCorrectIfRecordsAreDeletedAfterSealingCrashed() {
+    void deletingRecordsAfterACrashedSealKeepsIndexCorrect() {
         append(900);
         seal.seal(partition, env.head(0));
         append(500);

@@ -29,7 +29,7 @@ final class TopicCacheTest {
     private final TopicCache reader = new TopicCache(items, clock.withZone(ZoneOffset.UTC));
 
     @Test
-    void topicIsFoundIfItWasCreatedAfterALookupFoundNothing() {
+    void absenceOfATopicIsNotCached() {
         assertThat(reader.cachedOrRead(ORDERS)).isEmpty();
 
         Topic topic = put("orders");
@@ -61,7 +61,7 @@ final class TopicCacheTest {
     }
 
     @Test
-    void readingStoredTopicUpdatesTheTopicCache() {
+    void freshReadUpdatesTheCache() {
         put("orders");
         reader.cachedOrRead(ORDERS);
         Topic second = put("orders");

@@ -80,7 +80,7 @@ final class AppendDecisionTest {
     }
 
     @Test
-    void stateOfProducerMovedOutOfTheHeadIsReadBeforeAppending() {
+    void appendFirstLoadsStateOfEvictedProducer() {
         PartitionHead parked = head(Map.of(), 601, OpenTransactions.NONE);
         PendingBatch batch = batch(4, 15);
         assertThat(decide(parked, batch)).isEqualTo(Need.PARKED_STATE);
@@ -97,7 +97,7 @@ final class AppendDecisionTest {
     }
 
     @Test
-    void appendSkipsProducerLookupIfHeadHoldsAllProducerStates() {
+    void producerLookupIsSkippedIfNoProducerWasEvicted() {
         assertThat(change(decide(head(Map.of()), batch(0, 40))).before()).isEmpty();
     }
 
@@ -117,7 +117,7 @@ final class AppendDecisionTest {
         PartitionHead head = head(Map.of());
         PendingBatch batch = transactional(0, 0);
         batch.transactionConfirmed(TRANSACTION, head, ARRIVED);
-        // This head has a higher fencing counter ("turn"), so it rejects appends planned with the old value.
+        // An incremented fencing counter (Guards.turn) means that the transaction may have ended.
         PartitionHead nextTurn = new PartitionHead(
                 head.offsets(),
                 head.tail(),
@@ -154,7 +154,7 @@ final class AppendDecisionTest {
     }
 
     @Test
-    void batchIsStoredAgainIfOrphanCleanupMayHaveDeletedItsObject() {
+    void batchIsUploadedAgainIfItsObjectIsTooOld() {
         PendingBatch batch = plain();
         assertThat(decide(headWithFloor(OBJECT_MS + 1), batch))
                 .as("the batch has no object yet")
@@ -167,7 +167,7 @@ final class AppendDecisionTest {
     }
 
     @Test
-    void newProducerIsNotAddedToAHeadWithAThousandProducers() {
+    void newProducerIsNotAddedToFullHead() {
         Map<Long, ProducerState> producers = new HashMap<>();
         for (long id = 1_000; id < 1_000 + AppendDecision.MAX_PRODUCERS; id++) {
             producers.put(id, KNOWN);

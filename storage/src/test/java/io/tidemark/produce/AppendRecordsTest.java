@@ -66,7 +66,7 @@ final class AppendRecordsTest {
     }
 
     @Test
-    void recordsWithoutKeyOfOneRequestGoToOnePartition() {
+    void keylessRecordsInOneRequestShareAPartition() {
         List<Integer> partitions = new ArrayList<>();
         for (int i = 0; i < 40; i++) {
             List<ResultOrError<RecordAppendResult>> answers = produce(anywhere("a"), anywhere("b"));
@@ -217,7 +217,7 @@ final class AppendRecordsTest {
     }
 
     @Test
-    void invalidTimestampAndTransactionWithoutProducerAreRejected() {
+    void invalidRequestArgumentsAreRejected() {
         assertThatIllegalArgumentException().isThrownBy(() -> to(0, "before the epoch", -2));
         assertThat(to(0, "no time", -1).record().timestampMs()).isEqualTo(-1);
         assertThatIllegalArgumentException()

@@ -106,7 +106,7 @@ final class AppendTest {
     }
 
     @Test
-    void batchWithProducerIdThatIsReservedForIdempotencyKeysIsRejected() {
+    void batchWithReservedProducerIdIsRejected() {
         ProducerIdAndSequence reserved = IdempotencyKey.stamp(env.topic().id(), "order 9");
 
         assertRefused(produce(env.process(), 0, idempotent(reserved, "a", 10)), KafkaError.INVALID_RECORD);
@@ -139,7 +139,7 @@ final class AppendTest {
     }
 
     @Test
-    void appendSucceedsAsSoonAsItsTopicIsCreated() {
+    void unknownTopicErrorIsNotCached() {
         Tidemark process = env.process();
         TopicName late = new TopicName("late");
         PartitionBatch batch = new PartitionBatch(new TopicPartition(late, 0), plain("a", 10));
@@ -234,7 +234,7 @@ final class AppendTest {
     }
 
     @Test
-    void appendSealsTheTailAtThirtyTwoBatchesIfSealingAtSixteenFailed() {
+    void failedSealIsRetriedByALaterAppend() {
         FaultInjector gate = new FaultInjector().fail(call -> call.kind() == Kind.PUT);
         Tidemark process = env.process(gate);
         for (int i = 0; i < 31; i++) {

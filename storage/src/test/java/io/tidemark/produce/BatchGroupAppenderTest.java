@@ -42,8 +42,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Tests updates of a partition head that append the batches of several requests. The first head update of each test is
- * slow. So the batches of all other requests wait, and the second head update appends them together.
+ * Tests combined appends: one head update that appends the batches of several requests. Each test delays the first head
+ * update, so that later requests queue up and share the second update.
  */
 final class BatchGroupAppenderTest {
     private static final Duration SLOW_CALL = Duration.ofSeconds(1);
@@ -57,7 +57,7 @@ final class BatchGroupAppenderTest {
 
     @ParameterizedTest
     @EnumSource(Loss.class)
-    void eachBatchOfAGroupAppendIsStoredOnceIfTheReplyIsLost(Loss loss) throws InterruptedException {
+    void combinedAppendStoresEachBatchOnceDespiteLostResponse(Loss loss) throws InterruptedException {
         faults.lose(StoreCall::isHeadUpdate, 2, loss);
 
         List<Long> offsets = append(plain("a", 1), plain("b", 2, 3), plain("c", 4), plain("d", 5, 6));
@@ -67,7 +67,7 @@ final class BatchGroupAppenderTest {
         assertThat(values()).containsExactly("a.0", "b.0", "b.1", "c.0", "d.0", "d.1");
     }
 
-    /** In a local store, the thread that writes an object also appends the batches of other requests. */
+    /** Local stores take a different code path: one thread writes and appends the batches of several requests. */
     @ParameterizedTest
     @EnumSource(Loss.class)
     void localStoreAppendsEachBatchOnceIfTheReplyIsLost(Loss loss) throws InterruptedException {
@@ -91,7 +91,7 @@ final class BatchGroupAppenderTest {
     }
 
     @Test
-    void groupAppendStoresBatchAgainIfOrphanCleanupDeletedItsObject() throws InterruptedException {
+    void waitingBatchIsUploadedAgainIfDeletedAsOrphan() throws InterruptedException {
         faults.beforeFirst(call -> faults.count(Kind.PUT_OBJECT) == 2, () -> time.sleep(SLOW_CALL.dividedBy(2)));
         beforeSecondUpdate(() -> env.maintain(
                 StoreInterceptor.NONE,
@@ -110,7 +110,7 @@ final class BatchGroupAppenderTest {
     }
 
     @Test
-    void duplicateOfABatchInAGroupAppendReturnsItsOffset() throws InterruptedException {
+    void duplicateGetsOriginalOffsetAfterCombinedAppend() throws InterruptedException {
         Bytes batch = idempotent(stamp(7, 0, 0), "c", 5);
 
         assertThat(append(plain("a", 1), plain("b", 2, 3, 4), batch)).containsExactly(0L, 1L, 4L);
@@ -129,7 +129,7 @@ final class BatchGroupAppenderTest {
     }
 
     @Test
-    void duplicatesOfTheLastFiveOfNineConcurrentBatchesAreDetected() throws InterruptedException {
+    void duplicatesAreDetectedAfterSeveralCombinedAppends() throws InterruptedException {
         Bytes[] batches = numberedBatches(9);
 
         assertThat(append(batches)).containsExactly(0L, 1L, 2L, 3L, 4L, 5L, 6L, 7L, 8L);
@@ -205,7 +205,7 @@ final class BatchGroupAppenderTest {
     }
 
     @Test
-    void transactionInAGroupAppendBeginsAtItsFirstBatch() throws InterruptedException {
+    void transactionStartsAtItsOwnFirstBatchInCombinedAppend() throws InterruptedException {
         ProducerEpoch producer =
                 value(process.initProducer(InitProducerRequest.begin(Optional.of("t"), Duration.ofMinutes(1))));
         Bytes first = transactional(stamp(producer.producerId(), producer.epoch(), 0), "c", 5);
@@ -218,7 +218,7 @@ final class BatchGroupAppenderTest {
     }
 
     @Test
-    void groupAppendThatMakesTheTailLongSealsTheTail() throws InterruptedException {
+    void combinedAppendSealsALongTail() throws InterruptedException {
         List<Bytes> batches = new ArrayList<>();
         for (int i = 0; i < 21; i++) {
             batches.add(plain("a" + i, i));
@@ -230,7 +230,7 @@ final class BatchGroupAppenderTest {
     }
 
     @Test
-    void groupAppendToAnEmptyTailSchedulesMaintenance() throws InterruptedException {
+    void combinedAppendSchedulesMaintenanceIfTailWasEmpty() throws InterruptedException {
         beforeSecondUpdate(() -> {
             PartitionHead head = env.head(0);
             new TailSealer(new PartitionHeadStore(env.items()), Runnable::run)

@@ -23,7 +23,7 @@ final class ConcurrentAppendTest {
     private final Tidemark others = env.process(new FaultInjector().fail(call -> call.kind() == Kind.PUT));
 
     @Test
-    void appendSucceedsAlthoughOtherProcessesFillTheTailAgainAndAgain() {
+    void appendSucceedsAlthoughOtherProcessesKeepFillingTheHead() {
         TailFiller gate = new TailFiller();
 
         BatchAppendResult appended = value(produce(env.process(gate), 0, plain("slow", 1)));
@@ -48,7 +48,10 @@ final class ConcurrentAppendTest {
         assertThat(env.head(0).guards().turn()).isEqualTo(TIMES);
     }
 
-    /** Lets other processes fill the tail before each of the first {@link #TIMES} head updates of the tested append. */
+    /**
+     * Makes an append lose a race {@link #TIMES} times: just before it updates the partition head, other processes fill
+     * the head with their batches.
+     */
     private final class TailFiller implements StoreInterceptor {
         private int filled;
 

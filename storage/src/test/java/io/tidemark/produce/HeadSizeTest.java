@@ -37,10 +37,7 @@ final class HeadSizeTest {
         assertThat(largestHeadBytes()).isLessThan(ItemSize.MAX_ITEM_BYTES * 2L / 3);
     }
 
-    /**
-     * Returns the size of a head with a full tail and the maximum number of producers. Each producer has a transaction
-     * that is being aborted.
-     */
+    /** Returns the worst-case size of a partition head: as many batches, producers and transactions as possible. */
     private static long largestHeadBytes() {
         Map<Long, ProducerState> producers = new HashMap<>();
         Map<ProducerTransaction, Long> open = new HashMap<>();

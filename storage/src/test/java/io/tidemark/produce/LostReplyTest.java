@@ -34,7 +34,7 @@ final class LostReplyTest {
     private static final List<Integer> BATCHES_BEFORE = List.of(1, 15, 31, 40);
 
     @Test
-    void acknowledgedBatchIsStoredOnceIfAnyStoreCallIsLost() {
+    void acknowledgedBatchIsStoredOnceDespiteAnySingleStoreFailure() {
         for (int before : BATCHES_BEFORE) {
             for (Bytes batch : List.of(PLAIN, IDEMPOTENT)) {
                 for (boolean warm : List.of(true, false)) {
@@ -47,7 +47,7 @@ final class LostReplyTest {
     }
 
     @Test
-    void acknowledgedBatchIsStoredOnceIfAnyTwoStoreCallsAreLost() {
+    void acknowledgedBatchIsStoredOnceDespiteAnyTwoStoreFailures() {
         for (Bytes batch : List.of(PLAIN, IDEMPOTENT)) {
             for (Loss first : List.of(Loss.NO_EFFECT_UNKNOWN, Loss.LOST_REPLY, Loss.LATE, Loss.VERY_LATE)) {
                 for (Loss second : List.of(Loss.NO_EFFECT, Loss.LOST_REPLY, Loss.LATE, Loss.VERY_LATE)) {
@@ -58,9 +58,9 @@ final class LostReplyTest {
     }
 
     @Test
-    void failedAppendIsRepeatedOnlyWhenItsFirstUpdateCanNoLongerTakeEffect() {
-        // If the result of the first head update is unclear, a second update increases the fencing counter "turn" of
-        // the partition head. After that, the first update can no longer take effect.
+    void appendWithUnknownOutcomeIsFencedBeforeItIsRetried() {
+        // Below, "turn" is the update that increments the head's fencing counter. It prevents a delayed append from
+        // taking effect.
         for (Bytes batch : List.of(PLAIN, IDEMPOTENT)) {
             assertThat(updates(batch, Loss.NO_EFFECT)).as("append, retry").isEqualTo(2);
             assertThat(updates(batch, Loss.LOST_REPLY))
@@ -138,10 +138,7 @@ final class LostReplyTest {
         }
     }
 
-    /**
-     * Returns how many head updates an append needs if its first head update fails in the way that {@code loss}
-     * describes.
-     */
+    /** Appends the batch, injects {@code loss} into the first head update, and returns the number of head updates. */
     private static long updates(Bytes batch, Loss loss) {
         Trial trial = new Trial(3, true);
         FaultInjector gate = new FaultInjector().lose(StoreCall::isHeadUpdate, 1, loss);
@@ -152,10 +149,7 @@ final class LostReplyTest {
         return gate.calls().stream().filter(StoreCall::isHeadUpdate).count();
     }
 
-    /**
-     * A partition with some batches, and the process that appends the tested batch. Producer 7 has written the first
-     * batch.
-     */
+    /** Fixture: a Tidemark process and a prefilled partition, whose first batch has producer id 7. */
     private static final class Trial {
         private final TopicEnvironment env = TopicEnvironment.inMemory(1);
         private final Switch gate = new Switch();

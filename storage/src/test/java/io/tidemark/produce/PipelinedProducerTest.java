@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class PipelinedProducerTest {
     private static final int BATCHES = 300;
 
-    /** Record value that is too large for the table, so its object is stored in the bucket. */
+    /** A record value that is too large to be stored inline in DynamoDB, so it goes to S3. */
     private static final String LARGE = "a".repeat(SmallObjectItem.MAX_SIZE_BYTES);
 
     private final ExecutorService pool = Executors.newCachedThreadPool();
@@ -80,7 +80,7 @@ final class PipelinedProducerTest {
     }
 
     @Test
-    void batchSentAfterAFailedBatchGetsTheSameRetriableError() {
+    void storageErrorAlsoFailsTheNextPipelinedBatch() {
         CountDownLatch bothSent = new CountDownLatch(1);
         FaultInjector faults = new FaultInjector().beforeFirst(call -> call.kind() == Kind.PUT_OBJECT, () -> {
             ConditionWaiter.open(bothSent);
@@ -99,7 +99,7 @@ final class PipelinedProducerTest {
 
     /** Batch 2 fails while batch 1 is pending. Batch 3 must fail too, or it would be appended before batch 1. */
     @Test
-    void thirdBatchFailsIfSecondFailedWhileFirstIsStillPending() {
+    void batchCannotOvertakeAPendingBatchAfterAFailure() {
         CountDownLatch othersFailed = new CountDownLatch(1);
         AtomicInteger puts = new AtomicInteger();
         FaultInjector faults = new FaultInjector().beforeEach((call, number) -> {
@@ -144,7 +144,7 @@ final class PipelinedProducerTest {
         assertThat(env.head(0).offsets().high()).isEqualTo(5);
     }
 
-    /** Sends one request for each sequence number, all with one call. Returns their offsets. */
+    /** Submits one produce request per sequence number, all at once. Returns their base offsets. */
     private static List<Long> produceTogether(Tidemark process, int... sequences) {
         List<ProduceRequest> requests = Arrays.stream(sequences)
                 .mapToObj(sequence -> request(idempotent(stamp(7, 0, sequence), "b", sequence)))

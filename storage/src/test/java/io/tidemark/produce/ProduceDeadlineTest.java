@@ -25,7 +25,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
-/** Tests that an append starts no further step after the deadline of its request. */
+/** Tests how a produce request behaves when its deadline passes. */
 final class ProduceDeadlineTest {
     private static final int SEALED_LENGTH = 16;
     private static final Duration TIME = Duration.ofSeconds(1);
@@ -95,7 +95,7 @@ final class ProduceDeadlineTest {
     }
 
     @Test
-    void outcomeOfAppendWithLostReplyIsNotCheckedAfterTheDeadline() {
+    void appendOutcomeStaysUnknownIfResponseIsLostAtDeadline() {
         FaultInjector lost = new FaultInjector().lose(StoreCall::isHeadUpdate, 1, Loss.LOST_REPLY);
         StoreInterceptor slow = passingTheDeadlineAt(StoreCall::isHeadUpdate);
 
@@ -119,7 +119,7 @@ final class ProduceDeadlineTest {
     }
 
     @Test
-    void lengthOfTheLongestTailIsReportedOnceAndThenReset() {
+    void readingTheLongestTailMetricResetsIt() {
         Tidemark process = env.process();
         assertThat(process.takeSealLag()).isZero();
         for (int i = 0; i < 3; i++) {

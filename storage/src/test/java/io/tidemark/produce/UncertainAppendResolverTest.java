@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Tests the search for a batch whose append got no reply from the store. */
+/** Tests how the resolver finds out whether a batch was appended after the store's response was lost. */
 final class UncertainAppendResolverTest {
     private final TopicEnvironment env = TopicEnvironment.inMemory(1);
     private final PartitionId partition = env.topic().partition(0);
@@ -54,7 +54,7 @@ final class UncertainAppendResolverTest {
     }
 
     @Test
-    void delayedAppendIsRejectedOnceItWasReportedAsNotAppended() {
+    void resolverFencesADelayedAppend() {
         appendOthers(40);
 
         assertThat(find(0)).isEqualTo(new Result.NotAppended());
@@ -64,7 +64,7 @@ final class UncertainAppendResolverTest {
     }
 
     @Test
-    void secondSearchForAnAppendWithLostReplyHasTheSameResult() {
+    void resolvingAnAppendTwiceGivesTheSameResult() {
         append(own, 0);
 
         assertThat(find(0)).isEqualTo(new Result.Found(0, env.head(0)));
@@ -72,7 +72,7 @@ final class UncertainAppendResolverTest {
     }
 
     @Test
-    void searchForAppendWithLostReplySkipsOlderPages() {
+    void resolverSkipsPagesOlderThanTheAppend() {
         appendOthers(64);
         FaultInjector pages = new FaultInjector().fail(call -> call.kind() == StoreCall.Kind.QUERY);
 
@@ -81,7 +81,7 @@ final class UncertainAppendResolverTest {
     }
 
     @Test
-    void outcomeOfAppendWithLostReplyIsUnknownIfAPageIsMissing() {
+    void outcomeIsUnknownIfAPageIsMissing() {
         appendOthers(48);
         env.items().delete(BatchReferencePage.key(partition, 16), List.of());
 
@@ -91,7 +91,7 @@ final class UncertainAppendResolverTest {
     }
 
     @Test
-    void outcomeOfAppendWithLostReplyIsUnknownIfAllPagesAreMissing() {
+    void outcomeIsUnknownIfAllPagesAreMissing() {
         appendOthers(16);
         env.items().delete(BatchReferencePage.key(partition, 0), List.of());
 
@@ -99,7 +99,7 @@ final class UncertainAppendResolverTest {
     }
 
     @Test
-    void outcomeOfAppendWithLostReplyIsUnknownIfSearchLimitIsExceeded() {
+    void outcomeIsUnknownIfThereAreTooManyPagesToSearch() {
         int pages = 32 * 64;
         for (int i = 0; i < pages; i++) {
             putPage(i);
@@ -114,14 +114,14 @@ final class UncertainAppendResolverTest {
     }
 
     @Test
-    void outcomeOfAppendWithLostReplyIsUnknownIfTheStoreFails() {
+    void outcomeIsUnknownIfTheStoreFails() {
         append(own, 0);
 
         assertThat(find(new FaultInjector().fail(StoreCall::isHeadUpdate), 0)).isEqualTo(new Result.Unclear());
     }
 
     @Test
-    void searchInADeletedTopicReportsThatNothingWasAppended() {
+    void batchCountsAsNotAppendedIfTopicIsDeleted() {
         value(env.process().topics().delete(TopicEnvironment.TOPIC));
 
         assertThat(find(0)).isEqualTo(new Result.NotAppended());

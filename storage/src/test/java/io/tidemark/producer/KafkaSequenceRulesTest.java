@@ -77,8 +77,8 @@ final class KafkaSequenceRulesTest {
     private record Sent(ProducerIdAndSequence stamp, int count) {}
 
     /**
-     * Returns a random batch: usually the next in sequence, often a duplicate, and sometimes one out of order. The
-     * first sequence number is near the point where the numbers wrap around to 0.
+     * Returns a random batch: the next in sequence, a duplicate, or one out of order. Sequences start near
+     * {@code Integer.MAX_VALUE}, to test the wraparound.
      */
     private static Sent next(Random random, Optional<ProducerState> known, List<Sent> sent) {
         int choice = random.nextInt(100);
@@ -113,10 +113,7 @@ final class KafkaSequenceRulesTest {
                 : "next";
     }
 
-    /**
-     * Returns what a broker does with the batch. Like a broker, first looks for duplicates, and then checks epoch and
-     * sequence number.
-     */
+    /** Returns Kafka's result for the batch: "next" (accepted), "duplicate of" an offset, or the name of an error. */
     private static String judged(ProducerStateManager kafka, Sent next, long high) {
         ProducerIdAndSequence stamp = next.stamp();
         int lastSequence = SequenceNumbers.after(stamp.baseSequence(), next.count() - 1);

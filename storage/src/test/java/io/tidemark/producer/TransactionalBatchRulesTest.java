@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class TransactionalBatchRulesTest {
     private static final String NONE = "-";
 
-    /** A known producer is in epoch 3. Its last batch has the sequence numbers 8 and 9 and the offset 40. */
+    /** If the partition knows the producer, its last batch has epoch 3, sequence numbers 8 and 9, and offset 40. */
     @ParameterizedTest
     @CsvSource({
         // Columns: whether the producer is known; epoch and sequence number of the batch; whether the batch is

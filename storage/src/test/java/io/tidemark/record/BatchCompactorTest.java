@@ -39,7 +39,7 @@ final class BatchCompactorTest {
 
     @ParameterizedTest
     @EnumSource(CompressionCodec.class)
-    void compactedBatchKeepsOffsetsAndProducerAndGetsNewMaxTimestamp(CompressionCodec codec) {
+    void compactedBatchHasCorrectRecordsAndHeader(CompressionCodec codec) {
         StoredBatch batch = batch(codec, 100, 900, 200, 150);
 
         StoredBatch kept =

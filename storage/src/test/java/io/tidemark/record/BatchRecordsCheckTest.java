@@ -18,7 +18,7 @@ class BatchRecordsCheckTest {
 
     @ParameterizedTest
     @CsvSource({"-1,-1", "-5,-1", "-1,5"})
-    void maximumTimestampOfBatchIsAtLeastMinusOne(long first, long second) {
+    void negativeMaxTimestampIsClampedToMinusOne(long first, long second) {
         assertThat(lenient()
                         .accepts(HandmadeBatchBuilder.at(RAW, first, second))
                         .maxTimestampMs())

@@ -30,10 +30,7 @@ class BatchValidatorAgainstKafkaTest {
     private int equalBatches;
     private int equalRejections;
 
-    /**
-     * Kinds of batches for which Tidemark intentionally gives another result than Kafka. Each kind has the error that
-     * Tidemark returns.
-     */
+    /** Cases in which Tidemark deliberately differs from Kafka, each with the error that Tidemark returns. */
     private enum Difference {
         LOG_APPEND_TIME_ON_A_CREATE_TIME_TOPIC(Errors.INVALID_TIMESTAMP),
         WRONG_DELTAS_IN_A_BATCH_THAT_KEEPS_ITS_CODEC(Errors.INVALID_RECORD),
@@ -43,8 +40,8 @@ class BatchValidatorAgainstKafkaTest {
         NEGATIVE_TIMESTAMP_IN_ANOTHER_CODEC(Errors.INVALID_TIMESTAMP),
         RECORD_LENGTH_THAT_KAFKA_DOES_NOT_CHECK(Errors.INVALID_RECORD),
         /**
-         * The batch has a producer id below -1, and the topic stores it in another codec. Tidemark accepts it as a
-         * batch without a producer. Kafka does this only if the codec stays the same.
+         * Tidemark always treats a producer id below -1 as "no producer". Kafka does so only if it does not recompress
+         * the batch with another codec.
          */
         PRODUCER_ID_BELOW_MINUS_ONE_IN_ANOTHER_CODEC(Errors.NONE);
 

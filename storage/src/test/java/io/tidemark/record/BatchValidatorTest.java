@@ -103,7 +103,7 @@ class BatchValidatorTest {
 
     @ParameterizedTest
     @EnumSource(value = CompressionCodec.class, names = "UNCOMPRESSED", mode = EnumSource.Mode.EXCLUDE)
-    void batchCompressedWithAnotherCodecThanItsHeaderSaysIsRejected(CompressionCodec codec) {
+    void batchWithWrongCodecInItsHeaderIsRejected(CompressionCodec codec) {
         short attributes = codec.compression().type().id;
 
         lenient().rejects(HandmadeBatchBuilder.at(RAW, 1).set(ATTRIBUTES, attributes), KafkaError.INVALID_RECORD);

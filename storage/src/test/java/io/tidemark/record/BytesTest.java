@@ -86,7 +86,7 @@ class BytesTest {
     }
 
     @Test
-    void printedBytesShowSizeAndAtMostTwentyBytes() {
+    void toStringTruncatesLongContent() {
         assertThat(Bytes.wrap(new byte[20])).hasToString("Bytes[20: " + "00".repeat(20) + "]");
         assertThat(Bytes.wrap(new byte[21])).hasToString("Bytes[21: " + "00".repeat(20) + "…]");
     }

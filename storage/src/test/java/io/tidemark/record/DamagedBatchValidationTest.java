@@ -41,7 +41,7 @@ class DamagedBatchValidationTest {
 
     @ParameterizedTest
     @EnumSource(CompressionCodec.class)
-    void truncatedRecordsWithCorrectLengthAndChecksumAreRejected(CompressionCodec codec) {
+    void truncatedRecordsAreRejectedDespiteValidBatchHeader(CompressionCodec codec) {
         Bytes payload = HandmadeBatchBuilder.at(codec, 100, 200, 300).build();
 
         for (int size = PAYLOAD; size < payload.size(); size++) {

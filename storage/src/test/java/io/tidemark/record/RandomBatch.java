@@ -60,10 +60,7 @@ record RandomBatch(Bytes raw, TopicBatchRules rules) {
         return random.nextInt(8) == 0 ? size - 1 + random.nextInt(3) : 1 << 20;
     }
 
-    /**
-     * Sets random header fields to values that may be wrong. The checksum is computed afterwards, so it fits these
-     * values.
-     */
+    /** Overwrites random header fields with possibly invalid values. The checksum stays valid. */
     private static void falsifyHeader(RandomGenerator random, HandmadeBatchBuilder batch) {
         batch.set(HandmadeBatchBuilder.LEADER_EPOCH, random.nextInt(-1, 3));
         if (random.nextInt(3) == 0) {

@@ -14,7 +14,7 @@ class ResultOrErrorTest {
     }
 
     @Test
-    void errorIsKeptAndLaterFunctionsAreSkipped() {
+    void errorShortCircuitsChainedOperations() {
         AtomicInteger runs = new AtomicInteger();
         ResultOrError<Integer> refused = ResultOrError.failure(KafkaError.INVALID_RECORD, "no");
 

@@ -15,16 +15,16 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Records the store calls of one Tidemark process. Tests can make some of these calls fail, or run actions before or
- * after them. The first call has number 1. Thread-safe.
+ * Records the ItemStore and ObjectStore calls of one Tidemark process, numbered from 1. Tests can fail selected calls,
+ * or run actions before or after them. Thread-safe.
  */
 public final class FaultInjector implements StoreInterceptor {
 
     /** How a store call fails: whether it still takes effect, and when. */
     public enum Loss {
-        /** The call has no effect, and the process can see this from the error. */
+        /** The call has no effect, and the exception says so. */
         NO_EFFECT(0),
-        /** The call has no effect, but the process cannot know this from the error. */
+        /** The call has no effect, but the exception reports the outcome as unknown. */
         NO_EFFECT_UNKNOWN(0),
         /** The call takes effect, but the process gets an error, because the reply is lost. */
         LOST_REPLY(0),
@@ -45,7 +45,7 @@ public final class FaultInjector implements StoreInterceptor {
         }
     }
 
-    /** Time of a simulated crash: before or after the last store call takes effect. */
+    /** Whether the simulated failure happens before or after the store call takes effect. */
     public enum Stop {
         BEFORE(Loss.NO_EFFECT_UNKNOWN),
         AFTER(Loss.LOST_REPLY);
@@ -131,7 +131,7 @@ public final class FaultInjector implements StoreInterceptor {
     }
 
     /**
-     * Makes the store call with this number fail.
+     * Fails store call {@code number}, counting from 1.
      *
      * @param loss whether the failed call still takes effect, and when
      */
@@ -167,7 +167,7 @@ public final class FaultInjector implements StoreInterceptor {
     }
 
     /**
-     * Makes the store call with this number fail. Later calls succeed again.
+     * Fails only store call {@code number}, counting from 1.
      *
      * @param stop whether the failed call still takes effect
      */
@@ -176,9 +176,9 @@ public final class FaultInjector implements StoreInterceptor {
     }
 
     /**
-     * Simulates a crash of the process during the store call with this number. This call and all later calls fail.
+     * Simulates a process crash: store call {@code number} and all later calls fail.
      *
-     * @param stop whether the call with this number still takes effect
+     * @param stop whether the crash happens before or after that call takes effect
      */
     public FaultInjector stopAt(int number, Stop stop) {
         return failAt(number, stop).stopAfter(number);
@@ -190,7 +190,7 @@ public final class FaultInjector implements StoreInterceptor {
                 current > number ? Optional.of(new Fault(Loss.NO_EFFECT_UNKNOWN)) : Optional.empty());
     }
 
-    /** Makes the object store report that it is on this machine. Call this before the process starts. */
+    /** Makes the object store claim to be local rather than remote. Call this before the process starts. */
     public FaultInjector local() {
         isLocal = true;
         return this;
@@ -201,7 +201,7 @@ public final class FaultInjector implements StoreInterceptor {
         return isLocal;
     }
 
-    /** Lets all further store calls succeed. Failed calls that are only delayed still take effect later. */
+    /** Stops injecting failures. Calls that are already delayed still take effect later. */
     public void heal() {
         rules.clear();
     }
@@ -211,10 +211,7 @@ public final class FaultInjector implements StoreInterceptor {
         applyLateCalls(Integer.MAX_VALUE);
     }
 
-    /**
-     * Returns whether a planned fault has really happened: whether a store call has failed, or an action of
-     * {@link #beforeCall} or {@link #beforeFirst} has run.
-     */
+    /** Returns whether a failure was injected, or a {@link #beforeCall} or {@link #beforeFirst} action has run. */
     public boolean triggered() {
         return triggered.get();
     }
@@ -293,7 +290,7 @@ public final class FaultInjector implements StoreInterceptor {
             try {
                 Object unused = call.action().get();
             } catch (StoreUnavailableException lostAgain) {
-                // A second fault injector has made the delayed call fail. This injector does not retry it.
+                // Another FaultInjector failed the delayed call, so the call is dropped.
             }
         }
     }

@@ -19,7 +19,7 @@ final class FaultInjectorTest {
     private int applied;
 
     @Test
-    void oneThirdOfWritesFailAndSomeOfThemStillTakeEffect() {
+    void someFailedWritesStillTakeEffect() {
         Map<Effect, Integer> lost = call(WRITE, CALLS);
 
         int notSent = lost.getOrDefault(Effect.NONE, 0);
@@ -36,7 +36,7 @@ final class FaultInjectorTest {
     }
 
     @Test
-    void delayedStoreCallTakesEffectWithinFourCalls() {
+    void delayedWriteEventuallyTakesEffect() {
         int calls = 0;
         int notSent = 0;
         while (applied == calls - notSent) {

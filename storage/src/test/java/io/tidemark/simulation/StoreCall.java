@@ -24,8 +24,8 @@ public record StoreCall(Kind kind, String key) {
     }
 
     /**
-     * Describes a call that reads or writes the item with this key. If the item holds a small batch object, the call
-     * counts as an object call. So tests need not know where an object is stored.
+     * Describes a call to the item store. Small objects are stored as items, but calls for them count as object store
+     * calls. So tests need not know where an object is stored.
      */
     static StoreCall of(Kind kind, ItemKey key) {
         boolean isObject = key.partitionKey().startsWith("D#");

@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Head, batches and time-index entries of one partition, as they are stored. Works only until maintenance deletes the
- * first page, because it needs all batches since offset 0.
+ * The stored head, batches and time index of one partition. Needs all batches from offset 0, so use it only before
+ * maintenance deletes a page.
  */
 public record StoredPartition(PartitionHead head, List<BatchReferenceAtOffset> batches, List<TimeIndexEntry> entries) {
     private static final int ANY_NUMBER = 1_000_000;
@@ -56,10 +56,7 @@ public record StoredPartition(PartitionHead head, List<BatchReferenceAtOffset> b
         return new StoredPartition(head, List.copyOf(batches), entries);
     }
 
-    /**
-     * Checks that a time-index entry is correct. The entry contains a range of offsets and a maximum timestamp. No
-     * stored batch in this range may have a larger timestamp.
-     */
+    /** Asserts that no batch in the offset range of the index entry has a timestamp above the entry's maximum. */
     public void assertTrue(TimeIndexEntry entry) {
         assertThat(batches)
                 .as("%s is true", entry)
@@ -69,8 +66,8 @@ public record StoredPartition(PartitionHead head, List<BatchReferenceAtOffset> b
     }
 
     /**
-     * Checks the maximum timestamp that the head stores for sealed batches (all batches before the tail). No sealed
-     * batch above the log start may have a larger timestamp. Lookups could miss such a batch.
+     * Asserts that no sealed, undeleted batch has a timestamp above the head's {@code sealedMax}. Timestamp lookups
+     * could miss such a batch.
      */
     public void assertMaximumCovers() {
         long sealed = head.offsets().sealed();

@@ -76,7 +76,7 @@ public class TestEnvironment {
         this.environment = new RuntimeEnvironment(clock, random, pause -> {}, executor);
     }
 
-    /** Item store that tells all processes the same time, even if the clocks of the processes are wrong. */
+    /** Item store whose {@code now} returns one shared time and ignores the caller's possibly skewed clock. */
     private static final class SharedClockItemStore extends ForwardingItemStore {
         private final Clock clock;
 
@@ -193,9 +193,7 @@ public class TestEnvironment {
         process().deleteRecords(new DeleteRecordsRequest(partition.topic(), List.of(entry)));
     }
 
-    /**
-     * Runs maintenance for all partitions and transactions that are due. Its store calls go through the interceptor.
-     */
+    /** Runs the maintenance that is scheduled for now or earlier. Its store calls go through the interceptor. */
     public final MaintenanceReport runDue(StoreInterceptor interceptor) {
         return maintain(interceptor, MaintenanceRequest.due(BUDGET));
     }

@@ -65,7 +65,7 @@ public final class TransactionWritingProcess {
         return new ProducerEpoch(producerId, (short) epoch);
     }
 
-    /** Returns the first transaction of a producer in this epoch. */
+    /** Returns this producer's transaction number 1. */
     public static ProducerTransaction numbered(ProducerEpoch producer) {
         return new ProducerTransaction(producer, 1);
     }

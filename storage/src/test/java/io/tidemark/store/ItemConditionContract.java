@@ -16,10 +16,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests that an item is updated only if the conditions of the update are true. Each implementation of {@link ItemStore}
- * must pass them.
- */
+/** Contract tests for conditional updates, which every {@link ItemStore} must pass. */
 interface ItemConditionContract extends ItemStoreTestMethods {
     Item SAMPLE = item(Map.of(
             "n", ItemValue.of(5),
@@ -127,7 +124,7 @@ interface ItemConditionContract extends ItemStoreTestMethods {
     }
 
     @Test
-    default void updateWithFalseConditionAndInvalidActionReportsOnlyTheCondition() {
+    default void failedConditionTakesPrecedenceOverInvalidUpdateAction() {
         given(key("i"), SAMPLE);
         ItemUpdate misfit = ItemUpdate.builder()
                 .when(absent(AttributePath.of("n")))

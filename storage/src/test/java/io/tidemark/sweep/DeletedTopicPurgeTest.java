@@ -37,7 +37,7 @@ final class DeletedTopicPurgeTest {
     private final SweepEnvironment env = new SweepEnvironment(41);
 
     @Test
-    void purgeAndSweepDeleteItemsAndObjectsOfDeletedTopic() {
+    void maintenanceRemovesItemsAndObjectsOfDeletedTopic() {
         Topic topic = filled("orders");
         Topic other = filled("others");
         CompactionCursor cursor = new CompactionCursor(0, 20, 10, Set.of());
@@ -60,7 +60,7 @@ final class DeletedTopicPurgeTest {
     }
 
     @Test
-    void lateWriteToDeletedTopicIsRemovedAfterOneHour() {
+    void itemWrittenAfterTopicPurgeIsDeletedOneHourLater() {
         Topic topic = filled("orders");
         ItemQueryResult.Entry page = env.itemsOf(topic.partition(1)).stream()
                 .filter(entry -> entry.key().sortKey().startsWith("B#"))
@@ -244,10 +244,7 @@ final class DeletedTopicPurgeTest {
         assertThat(purge().entries()).isEqualTo(1);
     }
 
-    /**
-     * The purge must delete the heads of a topic before its other items. Without its head, no process can read or write
-     * a partition that is already half deleted.
-     */
+    /** Deleting the head first stops other processes from reading or writing a half-deleted partition. */
     @Test
     void purgeDeletesPartitionHeadsBeforeOtherItems() {
         Topic topic = filled("orders");
@@ -279,10 +276,7 @@ final class DeletedTopicPurgeTest {
         return filled(env, name);
     }
 
-    /**
-     * Creates a topic with two partitions. The first one has a segment, a page and a tail. The second one has a page
-     * and a tail.
-     */
+    /** Creates a topic with two partitions that contain records. Only partition 0 has a segment. */
     static Topic filled(SweepEnvironment env, String name) {
         Topic topic = env.create(name, 2);
         for (int i = 0; i < 20; i++) {

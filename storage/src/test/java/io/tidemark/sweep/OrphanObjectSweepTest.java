@@ -323,7 +323,7 @@ final class OrphanObjectSweepTest {
     }
 
     @Test
-    void sweepDeletesOrphansWithAnyObjectId() {
+    void sweepDeletesOrphansUnderEveryKeyPrefix() {
         List<String> all =
                 IntStream.range(0, 2_000).mapToObj(i -> env.garbage(DAY)).toList();
         assertThat(all.stream().map(key -> key.substring(5, 7)).distinct()).contains("00", "ff");

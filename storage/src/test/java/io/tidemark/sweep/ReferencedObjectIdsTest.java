@@ -39,7 +39,7 @@ final class ReferencedObjectIdsTest {
     }
 
     @Test
-    void addingToFullObjectIdSetNarrowsItsIdRange() {
+    void fullSetNarrowsTheRangeOfTrackedIds() {
         ReferencedObjectIds marks = new ReferencedObjectIds(1_000, 0, ObjectId.SLICES);
         List<ObjectId> marked = ids(5_000);
         marked.forEach(marks::add);

@@ -19,10 +19,7 @@ final class SweepWithLittleMemoryTest {
 
     private final SweepEnvironment env = new SweepEnvironment(41);
 
-    /**
-     * The ids of all referenced objects do not fit into memory. So the orphan sweep lists the bucket once for each
-     * subset of the ids. It must never delete a referenced object.
-     */
+    /** Only some ids of the referenced objects fit into memory at once, so the sweep lists the bucket several times. */
     @Test
     void sweepWithLittleMemoryKeepsAllSegmentsInUse() {
         Topic topic = env.create("orders", PARTITIONS);

@@ -20,9 +20,8 @@ final class TopicPurgePlanTest {
     private static final Instant SINCE = Instant.parse("2026-03-04T05:06:07.089Z");
 
     /**
-     * Columns: 1. What a process was doing with the topic when it stored the cleanup request. 2. The topic that now has
-     * this name ({@code other}: a new one). 3. Age of the request in milliseconds; the limit is one hour. 4. What the
-     * purge must do.
+     * Columns: cause of the {@link PendingTopicPurge}, state of the topic, age of the purge request in ms, expected
+     * action. The state {@code other} means that a new topic has taken the name.
      */
     @ParameterizedTest
     @CsvSource({

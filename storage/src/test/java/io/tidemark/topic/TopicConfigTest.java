@@ -32,7 +32,7 @@ final class TopicConfigTest {
     }
 
     @Test
-    void configuredLimitsOfTopicApplyToBatches() {
+    void batchRulesAreDerivedFromTheTopicConfig() {
         TopicConfig config = config(Map.of(
                 "message.timestamp.type", " LogAppendTime",
                 "message.timestamp.before.max.ms", "11",
@@ -82,7 +82,7 @@ final class TopicConfigTest {
     }
 
     @Test
-    void recordsNeverExpireWithoutRetentionLimitOrDeletePolicy() {
+    void retentionAppliesOnlyWithALimitAndTheDeletePolicy() {
         assertThat(TopicConfig.DEFAULTS.retentionTime()).contains(Duration.ofDays(7));
         assertThat(TopicConfig.DEFAULTS.retentionSizeBytes()).isEmpty();
         TopicConfig limits = config(Map.of("retention.ms", "0", "retention.bytes", "0"));
@@ -97,7 +97,7 @@ final class TopicConfigTest {
     }
 
     @Test
-    void configValuesAreStoredAsSentButDescribedWithoutSpacesAndDuplicates() {
+    void configValuesAreNormalizedOnlyWhenDescribed() {
         TopicConfig config = config(Map.of("retention.ms", " +5 ", "cleanup.policy", "delete ,delete"));
 
         assertThat(config.overrides()).isEqualTo(Map.of("retention.ms", " +5 ", "cleanup.policy", "delete ,delete"));

@@ -55,7 +55,7 @@ final class EndTransactionRulesTest {
                 .isEqualTo(decision);
     }
 
-    /** Clients before Kafka 4.0 keep their epoch. So the previous transaction of this producer also had the epoch 5. */
+    /** Clients before Kafka 4.0 reuse their epoch across transactions. "7.5" means producer id 7, epoch 5. */
     @ParameterizedTest
     @CsvSource({
         "Ongoing,        5, true,  PrepareCommit 7.5",

@@ -85,7 +85,7 @@ final class InitProducerRulesTest {
     }
 
     @Test
-    void initProducerChangesTimeoutUnlessTransactionIsOpen() {
+    void initProducerIdUpdatesTheTimeoutUnlessATransactionIsOpen() {
         TransactionItem again = written(InitProducerRules.decide(
                 ID, newProducer(), Optional.of(item(TransactionItemSamples.complete(true))), NO_NEW_PRODUCER_ID, NOW));
         TransactionItem aborted = written(InitProducerRules.decide(
@@ -102,7 +102,7 @@ final class InitProducerRulesTest {
     }
 
     @Test
-    void previousEpochIsStoredOnlyIfInitProducerContainsAnEpoch() {
+    void previousEpochIsStoredOnlyIfTheClientSendsIt() {
         TransactionItem started = written(InitProducerRules.decide(
                 ID, newProducer(), Optional.of(item(TransactionItemSamples.empty())), NO_NEW_PRODUCER_ID, NOW));
         TransactionItem continued = written(InitProducerRules.decide(

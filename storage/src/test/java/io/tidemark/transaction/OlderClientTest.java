@@ -31,7 +31,7 @@ final class OlderClientTest {
     private final OlderTransactionalProducer client = OlderTransactionalProducer.started(process);
 
     @Test
-    void transactionsWithTheSameEpochCommitAndAbortIndependently() {
+    void abortDoesNotAffectOtherTransactionsInTheSameEpoch() {
         client.sendIn(0, "a");
         client.sendIn(1, "b");
         value(client.end(true));
@@ -122,7 +122,7 @@ final class OlderClientTest {
     }
 
     @Test
-    void commitAfterTheTransactionTimeoutIsFencedAndTheProducerCanStartAgain() {
+    void producerCanReinitializeAfterATransactionTimeoutFencesIt() {
         client.sendIn(0, "a");
         env.clock().advance(TestTransactionalProducer.TIMEOUT);
         process.maintain(MaintenanceRequest.due(Duration.ofMinutes(1)));
@@ -157,7 +157,7 @@ final class OlderClientTest {
         assertThat(visible(process, 0)).containsExactly("a.0", "b.0");
     }
 
-    /** If a request gets no answer, the client kafkajs uses its sequence number again for the next batch. */
+    /** KafkaJS reuses the sequence number of a batch for which it got no response. */
     @Test
     void sequenceOfAnAbortedBatchCanBeUsedAgainInTheNextTransaction() {
         client.sendIn(0, "a");
@@ -173,7 +173,7 @@ final class OlderClientTest {
         assertThat(visible(process, 0)).containsExactly("b.0", "b.1", "c.0");
     }
 
-    /** In CI, this test runs more transactions than a 16-bit producer epoch could count. */
+    /** In CI, this runs 40,000 transactions. One epoch bump per transaction would overflow the 16-bit epoch. */
     @Test
     void manyTransactionsUseOnlyOneEpoch() {
         int transactions = SeededTestRunner.THOROUGH ? 40_000 : 1_000;
@@ -193,7 +193,7 @@ final class OlderClientTest {
         assertThat(client.visibleFrom(2L * transactions)).containsExactly("b.0");
     }
 
-    /** Process that stops at its first update of a partition head. The update can take effect later. */
+    /** Simulates a process that stalls just before it updates a partition head. The test applies the update later. */
     private static final class StoppedProcess implements StoreInterceptor {
         private Optional<Supplier<?>> headUpdate = Optional.empty();
 

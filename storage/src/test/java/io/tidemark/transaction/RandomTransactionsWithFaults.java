@@ -81,10 +81,7 @@ final class RandomTransactionsWithFaults {
         }
     }
 
-    /**
-     * Returns a replacement for the transaction coordinator. It accepts a batch if the batch has the current epoch of
-     * its producer, and rejects it otherwise.
-     */
+    /** Returns a stub of the transaction coordinator, which accepts only each producer's current epoch. */
     private TransactionPartitionAdder partitionAdder() {
         return (transactionalId, transaction, partitions, adds) ->
                 transaction.epoch() == epochs[(int) transaction.producerId()]

@@ -78,7 +78,7 @@ final class TestTransactionalProducer {
         return sendAll(Map.of(partition, value)).get(0);
     }
 
-    /** Sends one record to each of these partitions, all in one request. Returns the answers ordered by partition. */
+    /** Sends one record to each of these partitions, all in one request. Returns the results ordered by partition. */
     List<ResultOrError<BatchAppendResult>> sendAll(Map<Integer, String> values) {
         List<Integer> partitions = values.keySet().stream().sorted().toList();
         List<PartitionBatch> batches = new ArrayList<>();

@@ -51,7 +51,7 @@ final class TransactionCoordinatorTest {
     }
 
     @Test
-    void lastStableOffsetPassesCommittedTransactionAndStopsAtOpenOne() {
+    void lastStableOffsetStopsAtTheFirstOpenTransaction() {
         TestTransactionalProducer client = TestTransactionalProducer.started(process);
         value(client.send(0, "a"));
         value(client.commit());
@@ -91,7 +91,7 @@ final class TransactionCoordinatorTest {
     }
 
     @Test
-    void abortWithoutOpenTransactionSucceedsAndCommitIsRejected() {
+    void emptyTransactionCanBeAbortedButNotCommitted() {
         TestTransactionalProducer client = TestTransactionalProducer.started(process);
 
         assertThat(error(client.commit())).isEqualTo(KafkaError.INVALID_TXN_STATE);
@@ -101,7 +101,7 @@ final class TransactionCoordinatorTest {
     }
 
     @Test
-    void newProducerAbortsTransactionOfOldProducerAndFencesOldProducer() {
+    void newProducerFencesOldProducerWithOpenTransaction() {
         TestTransactionalProducer zombie = TestTransactionalProducer.started(process);
         value(zombie.send(0, "a"));
         TestTransactionalProducer newer = new TestTransactionalProducer(env.process());
@@ -130,10 +130,7 @@ final class TransactionCoordinatorTest {
         assertThat(lost.epoch()).isEqualTo(client.epoch()).hasToString("0.1");
     }
 
-    /**
-     * Two processes handle an InitProducerId request of the same producer at the same time. Both try to store the same
-     * new epoch. Only one write may succeed, and the other request must get an error. So no epoch is used twice.
-     */
+    /** Both requests try to store the same new epoch. Only one may succeed, or two producers would share an epoch. */
     @Test
     void slowerOfTwoConcurrentInitProducerRequestsGetsARetriableError() {
         TestTransactionalProducer first = TestTransactionalProducer.started(process);
@@ -186,11 +183,7 @@ final class TransactionCoordinatorTest {
                         List.of());
     }
 
-    /**
-     * Each transaction must need the same store calls, however many transactions there were before. The coordinator's
-     * item is written three times. Each partition gets {@code headUpdates} head updates and {@code abortedItems} new
-     * items that describe an aborted transaction.
-     */
+    /** The expected counts {@code headUpdates} and {@code abortedItems} are per transaction and partition. */
     @ParameterizedTest
     @CsvSource({"true, 2, 0", "false, 3, 1"})
     void storeCallsPerTransactionDoNotGrowWithNumberOfTransactions(
@@ -236,7 +229,7 @@ final class TransactionCoordinatorTest {
     }
 
     @Test
-    void producerIdsAreUniqueAndNeedFewStoreCalls() {
+    void allocatingUniqueProducerIdsNeedsFewStoreCalls() {
         FaultInjector faults = new FaultInjector();
         List<Tidemark> processes = List.of(env.process(faults), env.process());
         Set<Long> given = new HashSet<>();
@@ -298,7 +291,7 @@ final class TransactionCoordinatorTest {
     }
 
     @Test
-    void listRequestsWithCursorReturnAllTransactionsInOrder() {
+    void paginatedListingReturnsAllTransactionsInOrder() {
         List<String> ids =
                 IntStream.range(1_000, 1_250).mapToObj(i -> "id-" + i).toList();
         ids.forEach(id -> value(init(process, id, 1)));

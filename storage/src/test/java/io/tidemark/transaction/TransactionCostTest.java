@@ -27,7 +27,7 @@ final class TransactionCostTest {
 
     /** The batch needs 2.25 write units, the coordinator 3, and the marker 1. */
     @Test
-    void committedTransactionNeedsLittleMoreThanSixWriteUnits() {
+    void committedTransactionCostsAboutSixWriteUnits() {
         assertThat(writeUnitsPerTransaction(true)).isBetween(6.0, 6.3);
     }
 
@@ -36,7 +36,7 @@ final class TransactionCostTest {
      * update of the partition head.
      */
     @Test
-    void abortedTransactionNeedsLittleMoreThanEightWriteUnits() {
+    void abortedTransactionCostsAboutEightWriteUnits() {
         assertThat(writeUnitsPerTransaction(false)).isBetween(8.0, 8.3);
     }
 

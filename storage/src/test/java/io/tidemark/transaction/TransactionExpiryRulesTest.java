@@ -28,7 +28,7 @@ final class TransactionExpiryRulesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"PrepareCommit", "PrepareAbort"})
-    void transactionWithMissingMarkersIsCompletedAtOnce(String state) {
+    void transactionWithMissingMarkersNeedsMaintenanceImmediately(String state) {
         TransactionItem decided = item(TransactionItemSamples.named(state));
 
         assertThat(TransactionExpiryRules.isDue(decided, STARTED)).isTrue();
@@ -46,7 +46,7 @@ final class TransactionExpiryRulesTest {
     }
 
     @Test
-    void expiryCheckOfTransactionalIdIsAtMostADayLate() {
+    void transactionalIdIsCheckedWithinOneDayAfterItExpires() {
         Instant check = TransactionExpiryRules.nextCheck(item(TransactionItemSamples.empty()));
 
         assertThat(Duration.between(NOW.minusSeconds(10).plus(Duration.ofDays(7)), check))

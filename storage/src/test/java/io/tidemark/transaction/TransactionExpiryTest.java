@@ -157,11 +157,11 @@ final class TransactionExpiryTest {
     }
 
     /**
-     * Ten transactions add only two entries to the maintenance queue: a transaction can use the entry of an earlier
-     * one. The last transaction stays open. Maintenance must abort it after its own timeout, not earlier.
+     * Ten transactions share two maintenance queue entries. The last transaction stays open, and must not be aborted
+     * before its own timeout.
      */
     @Test
-    void transactionsShareQueueEntriesAndAreAbortedOnTime() {
+    void transactionIsAbortedOnTimeDespiteSharedQueueEntry() {
         FaultInjector faults = new FaultInjector();
         TestTransactionalProducer client = TestTransactionalProducer.started(env.process(faults));
         for (int i = 0; i < 10; i++) {
@@ -202,7 +202,7 @@ final class TransactionExpiryTest {
     }
 
     @Test
-    void sweepCorrectsMaintenanceQueueEntryThatIsTooLate() {
+    void sweepReschedulesTimeoutCheckThatWasScheduledTooLate() {
         TestTransactionalProducer dead = TestTransactionalProducer.started(process);
         value(dead.send(0, "a"));
         queued().forEach(entry -> env.items().delete(entry.key(), List.of()));

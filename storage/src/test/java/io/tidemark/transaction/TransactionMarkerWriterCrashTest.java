@@ -25,9 +25,8 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Ends a transaction in one partition while one store call fails, for each store call in turn. Then the same process
- * retries, or another process ends the transaction. The partition must get exactly one marker, also if the failed call
- * still takes effect later.
+ * Tests that ending a transaction writes exactly one marker, no matter which store call fails. After the failure, the
+ * same process or another one retries. The failed call may still take effect later.
  */
 final class TransactionMarkerWriterCrashTest {
     private static final ProducerEpoch ENDED = transaction(7, 3);

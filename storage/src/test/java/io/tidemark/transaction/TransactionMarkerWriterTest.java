@@ -86,7 +86,7 @@ final class TransactionMarkerWriterTest {
     }
 
     @Test
-    void abortedTransactionIsStoredBeforeLastStableOffsetMoves() {
+    void lastStableOffsetAdvancesOnlyAfterTheAbortIsRecorded() {
         value(process.write(0, FIRST, 0));
         FaultInjector faults = new FaultInjector().fail(call -> call.kind() == Kind.PUT);
         TransactionWritingProcess failing = new TransactionWritingProcess(env, faults);
@@ -164,7 +164,7 @@ final class TransactionMarkerWriterTest {
     }
 
     @Test
-    void abortedTransactionItemContainsLastStableOffsetAfterItsMarker() {
+    void eachAbortStoresTheResultingLastStableOffset() {
         ProducerEpoch third = transaction(9, 0);
         value(process.write(0, FIRST, 0)); // offset 0
         value(process.write(0, OTHER, 0)); // offset 1
@@ -197,7 +197,7 @@ final class TransactionMarkerWriterTest {
     }
 
     @Test
-    void transactionMarkerSealsTheTailIfItIsThe16thBatch() {
+    void appendingAMarkerSealsALongTail() {
         for (int i = 0; i < 15; i++) {
             value(process.write(0, FIRST, i));
         }

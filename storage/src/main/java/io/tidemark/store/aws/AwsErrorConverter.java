@@ -16,11 +16,10 @@ import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.exception.SdkException;
 
 /**
- * Converts exceptions of the AWS SDK to a {@link StoreUnavailableException}, which says whether the failed call may
- * have changed data.
+ * Converts AWS SDK exceptions to {@link StoreUnavailableException}.
  *
- * <p>After a failed write, it is usually unknown whether data has changed. The write has certainly changed nothing in
- * two cases: 1. The SDK has sent only one request, and AWS has rejected it. 2. No request can have reached AWS.
+ * <p>A failed write counts as possibly applied, unless AWS rejected the only attempt or no attempt can have reached
+ * AWS.
  */
 final class AwsErrorConverter {
     private static final Set<String> DENIED = Set.of(
@@ -49,10 +48,7 @@ final class AwsErrorConverter {
 
     private static final Set<String> THROTTLED = Set.of("SlowDown", "RequestLimitExceeded", "Throttling");
 
-    /**
-     * Part of the error message that DynamoDB returns if the table has other key attributes than {@code pk} and
-     * {@code sk}.
-     */
+    /** Text in DynamoDB's error message when the table's key schema is not {@code pk} and {@code sk}. */
     private static final String OTHER_KEYS = "does not match the schema";
 
     private AwsErrorConverter() {}
@@ -71,10 +67,7 @@ final class AwsErrorConverter {
         return withoutReply(failure, awsCall, transmissions);
     }
 
-    /**
-     * Creates the exception for one object that S3 could not delete in a DeleteObjects request. S3 may have deleted the
-     * other objects of the request.
-     */
+    /** Converts a per-key error from an S3 DeleteObjects response. Other keys may have been deleted. */
     static StoreUnavailableException ofOneKey(String code, String message, AwsCall awsCall) {
         Kind kind = kind(code, 0);
         return new StoreUnavailableException(Effect.UNKNOWN, kind, describe(kind, awsCall, code + ": " + message));

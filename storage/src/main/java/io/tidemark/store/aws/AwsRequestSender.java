@@ -58,10 +58,9 @@ final class AwsRequestSender {
     }
 
     /**
-     * Sends a request to AWS, and returns its result.
+     * Sends a request to AWS, and returns the response.
      *
-     * @param request the request that {@code send} builds and sends. This method attaches a counter for the SDK's
-     *     attempts to it.
+     * @param request the builder that {@code send} uses; needed here to count the SDK's retries
      * @throws StoreUnavailableException if the SDK throws an exception
      */
     <R> R call(AwsCall awsCall, AwsRequest.Builder request, Supplier<R> send) {

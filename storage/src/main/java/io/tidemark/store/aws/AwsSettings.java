@@ -55,7 +55,7 @@ public record AwsSettings(
      * Timeouts and other limits for calls to AWS.
      *
      * @param connect timeout for opening a connection
-     * @param attempt timeout for sending one request and receiving its reply
+     * @param attempt timeout for sending one request and receiving its response
      * @param call timeout for a call with all its retries
      * @param attempts how often a request is sent at most, if it is safe to send it again; at least 1
      * @param calls how many calls can run at the same time, for both stores together. Further calls wait. If they have

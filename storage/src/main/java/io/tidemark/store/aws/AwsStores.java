@@ -83,8 +83,8 @@ public final class AwsStores implements AutoCloseable {
     /**
      * Creates the clients for DynamoDB and S3. Does not send any request yet.
      *
-     * @param random creates an id for each new object. If the reply to a put is lost, the id shows whether this process
-     *     has created the object. Two processes must never get the same numbers.
+     * @param random generates an id for each new object. After a lost PUT response, the id shows whether this process
+     *     created the object. So two processes must never use the same seed.
      */
     public static AwsStores open(AwsSettings settings, RandomGenerator random) {
         return new AwsStores(settings, random);

@@ -14,8 +14,8 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
 /**
  * Creates one object in S3, if no object with this key exists. Not thread-safe.
  *
- * <p>A lost reply would normally cause a wrong result: 1. S3 creates the object, but its reply is lost. 2. The AWS SDK
- * sends the request again. 3. S3 rejects it, because the object exists.
+ * <p>A lost response would normally cause a wrong result: 1. S3 creates the object, but its response is lost. 2. The
+ * AWS SDK sends the request again. 3. S3 rejects it, because the object exists.
  *
  * <p>So each object has a random id in its metadata. If S3 reports that the object exists, this class reads the id. The
  * id shows whether this process or another caller has created the object.
@@ -108,7 +108,7 @@ final class S3ObjectCreation {
 
     /**
      * Returns whether S3 reports an unknown upload only because an earlier attempt has already completed it. The SDK
-     * gets this error if it retries after a lost reply.
+     * gets this error if it retries after a lost response.
      */
     private boolean isUploadCompletedBefore(S3Exception failure) {
         return failure.statusCode() == NOT_FOUND
@@ -122,7 +122,7 @@ final class S3ObjectCreation {
             return true;
         }
         // The object exists already. If the SDK sent the request only once, another caller has created the object. If
-        // the SDK sent it again, the first request may have created the object, and its reply was lost.
+        // the SDK sent it again, the first request may have created the object, and its response was lost.
         return transmissions.count() > 1 && isOwnObject();
     }
 

@@ -26,8 +26,8 @@ final class S3ObjectStore implements ObjectStore {
     private static final int RANGE_NOT_SATISFIABLE = 416;
 
     /**
-     * The permissions for reading an object, as error messages name them. Without s3:ListBucket, S3 returns "access
-     * denied" instead of "not found" if an object does not exist.
+     * IAM actions to name in the error message if a read is denied. Without s3:ListBucket, S3 returns "access denied"
+     * instead of "not found" if an object does not exist.
      */
     private static final String READ_PERMISSIONS = "s3:GetObject or s3:ListBucket";
 

@@ -5,7 +5,7 @@
  * objects, and deleting more than 1,000 objects.
  *
  * <p>The SDK retries reads, and writes that are safe to repeat. It never retries a conditional write of an item. If the
- * reply to such a write is lost, the caller must read the item, to see whether the write was applied.
+ * response to such a write is lost, the caller must read the item, to see whether the write was applied.
  */
 @NullMarked
 package io.tidemark.store.aws;

@@ -84,10 +84,7 @@ final class CrashSafeFile extends FileBaseDefault {
         }
     }
 
-    /**
-     * Writes all changes since the last sync to the disk. No other thread writes to this file, so no changes are added
-     * during the call.
-     */
+    /** Writes the pending changes to disk and fsyncs them. Assumes that no other thread writes meanwhile. */
     @Override
     public void force(boolean metaData) throws IOException {
         List<ItemFileChange> group;

@@ -73,8 +73,8 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
         this.files = files;
         this.memory = memory;
         this.store = builder.autoCommitDisabled().open();
-        // By default, MVStore waits before it overwrites obsolete data, because the newer data may not be on the disk
-        // yet. This store needs no delay, because it syncs each checkpoint before the next one.
+        // Let MVStore overwrite obsolete data at once. This is crash-safe, because each checkpoint is fsynced before
+        // the next one begins.
         store.setRetentionTime(0);
         checkVersion();
         this.items = store.openMap(MAP, MvStoreItemTypes.map());
@@ -241,9 +241,9 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
     }
 
     /**
-     * Evaluates one write of a group commit. The write sees the changes of earlier writes in the group. The writer
-     * calls the returned supplier after the commit. The supplier returns the result of the write, or throws an
-     * exception if the write is not valid.
+     * Evaluates one write of a group commit, on top of the earlier writes in {@code changes}.
+     *
+     * @return a supplier to call after the commit, which returns the write's result or throws its exception
      */
     private static Supplier<ConditionalWriteResult<Item>> evaluate(Write write, ItemChanges changes) {
         ConditionalWriteResult<Item> outcome;

@@ -11,9 +11,8 @@ import java.util.Optional;
 import org.h2.mvstore.MVMap;
 
 /**
- * Items that a group of writes has changed. First the store evaluates the writes and adds their changes here. Then
- * {@link #encode} returns the changes for the journal. At last, {@link #apply} changes the stored items. Not
- * thread-safe.
+ * Pending item changes of one group commit. The store collects them here, writes them to the journal ({@link #encode}),
+ * and only then calls {@link #apply}. Not thread-safe.
  */
 final class ItemChanges {
     private final MVMap<ItemKey, EncodedItem> stored;
@@ -71,7 +70,7 @@ final class ItemChanges {
         return Bytes.wrap(out.toByteArray());
     }
 
-    /** Adds changes that {@link #encode} has encoded. */
+    /** Parses the output of {@link #encode}, and adds those changes to this object. */
     void decode(ByteBuffer encoded) {
         while (encoded.hasRemaining()) {
             ItemKey key = new ItemKey(ItemCodec.readText(encoded), ItemCodec.readText(encoded));

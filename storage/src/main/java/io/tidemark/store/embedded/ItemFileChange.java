@@ -71,10 +71,9 @@ sealed interface ItemFileChange {
         }
 
         /**
-         * Copies the new bytes of this write into {@code target}, which holds bytes that were read from the file. So
-         * readers see the new bytes before they are written to the file.
+         * Applies this pending write to a read buffer, so that readers see the new bytes before they reach the file.
          *
-         * @param from the position in the file at which {@code target} begins
+         * @param from the file position from which {@code target} was read
          */
         void overlay(long from, byte[] target) {
             long first = Math.max(position, from);

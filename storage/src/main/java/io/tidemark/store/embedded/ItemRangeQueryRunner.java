@@ -37,7 +37,7 @@ final class ItemRangeQueryRunner {
             }
             entries.add(new ItemQueryResult.Entry(key, item));
             if (entries.size() == range.limit()) {
-                // like DynamoDB, always return a query for the next page at the limit, even if no items are left
+                // like DynamoDB, a full page always points to a next page, even if no items are left
                 return pageWithNext(entries, range);
             }
         }

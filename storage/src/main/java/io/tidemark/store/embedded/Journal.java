@@ -47,8 +47,8 @@ final class Journal implements Closeable {
     private long fileBytes;
 
     /**
-     * Whether the last {@link #clear} has failed, so that the next write must repeat it. The failed call may have
-     * erased the first journal entry, and crash recovery would not find any entry after it.
+     * Whether the last {@link #clear} failed. The next write must then clear again. Otherwise crash recovery could stop
+     * at the erased first entry, and lose the new entries behind it.
      */
     private boolean mustClear;
 
@@ -111,8 +111,8 @@ final class Journal implements Closeable {
     /** Removes all entries. */
     void clear() throws IOException {
         mustClear = true;
-        // Erase the header of the first entry, so that crash recovery finds an empty journal. Otherwise, a crash during
-        // the next write could leave only some old entries readable, and they would restore stale data.
+        // Erase the first header, so that crash recovery finds an empty journal. Otherwise, after a crash in the next
+        // write, recovery could replay only the oldest entries and overwrite newer data.
         file.write(0, Bytes.wrap(new byte[HEADER_BYTES]));
         file.sync();
         position = 0;

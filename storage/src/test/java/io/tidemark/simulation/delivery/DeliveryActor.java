@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * Simulated worker that delivers the records of the partitions queued in {@code starts}. It drops some queue entries,
- * and handles some twice. Used by one thread.
+ * Simulated subscription worker. Takes partitions from the queue {@code starts} and delivers their records. Some queue
+ * entries are randomly dropped or duplicated. Used by one thread.
  */
 record DeliveryActor(
         SimulatedProcess process, SimulatedFunction function, List<SubscribedPartition> starts, Random random)
@@ -41,7 +41,7 @@ record DeliveryActor(
                 log.subscriptions().deliver(partition, function.calledBy(process), CommitDeadline.NONE);
                 return true;
             } catch (StoreUnavailableException e) {
-                // the delivery has failed, and the periodic check must start it again
+                // No retry here: the periodic check of subscriptions must restart the delivery.
                 return false;
             }
         });

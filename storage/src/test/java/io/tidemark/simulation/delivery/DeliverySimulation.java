@@ -34,8 +34,8 @@ import java.util.Random;
 import java.util.Set;
 
 /**
- * Random simulation of one subscription. After all simulated clients have finished, only the periodic check for lost
- * deliveries runs. It must deliver the remaining records.
+ * Random simulation of one subscription. At the end, the periodic check for lost deliveries must deliver all remaining
+ * records on its own.
  */
 final class DeliverySimulation {
     static final String NAME = "billing";
@@ -110,8 +110,8 @@ final class DeliverySimulation {
     }
 
     /**
-     * Delivers the remaining records after all simulated clients have finished. Drops the deliveries that the change
-     * stream triggers, to test that the periodic check restarts lost deliveries.
+     * Delivers the remaining records using only the periodic check for lost deliveries. Deliveries that the change
+     * stream triggers are dropped on purpose.
      */
     private void deliverTheRest() {
         Tidemark process = env.process();
@@ -125,8 +125,8 @@ final class DeliverySimulation {
             starts.forEach(start -> process.subscriptions()
                     .deliver(start, (name, records) -> function.handle(records), CommitDeadline.NONE));
             if (minutes == MAX_MINUTES / 2 && status(process).state() == State.WAITING) {
-                // After ten dead letters in a row, delivery stays at the next record until the function succeeds. If
-                // the function always fails for that record, only a resume request unblocks the delivery.
+                // After ten dead-lettered records in a row, delivery keeps retrying the next record. If that record
+                // always fails too, only a resume request unblocks the subscription.
                 value(process.subscriptions().resume(TopicEnvironment.TOPIC, NAME));
             }
         }

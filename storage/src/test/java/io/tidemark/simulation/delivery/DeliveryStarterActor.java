@@ -13,8 +13,8 @@ import java.util.Random;
 import java.util.function.Supplier;
 
 /**
- * Reads the table's change stream, runs the periodic check for lost deliveries, and moves the clock. The clock can jump
- * by more than the length of a lease, even while a function runs. So leases can end early. Used by one thread.
+ * Simulates the triggers of deliveries: the DynamoDB stream and the periodic check. Also advances the clock, sometimes
+ * so far that a running delivery loses its lease. Used by one thread.
  */
 record DeliveryStarterActor(
         SimulatedProcess process,

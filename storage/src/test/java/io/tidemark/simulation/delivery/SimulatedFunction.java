@@ -58,7 +58,7 @@ final class SimulatedFunction {
 
     /**
      * Returns an invoker that calls this function from the given process. The process can crash during the call, or
-     * lose the answer.
+     * lose the response.
      */
     SubscriberInvoker calledBy(SimulatedProcess process) {
         return (function, records) -> {

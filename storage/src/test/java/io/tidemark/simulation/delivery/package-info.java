@@ -1,6 +1,6 @@
 /**
- * Random simulations of subscriptions. Producers append, records are delivered, and users move and pause the
- * subscription, while store calls fail, processes crash and leases expire early.
+ * Random simulations of subscriptions. Records are produced and delivered while users pause the subscription and reset
+ * its offsets. The injected faults are store failures, process crashes and early lease expiry.
  */
 @NullMarked
 package io.tidemark.simulation.delivery;

@@ -65,9 +65,9 @@ public final class ActorScheduler {
     }
 
     /**
-     * Stops the calling actor until the scheduler chooses it again. Other actors run meanwhile.
+     * Blocks the calling actor until the scheduler chooses it again.
      *
-     * @param stallSteps number of steps to wait; the wait is shorter if all actors are waiting
+     * @param stallSteps number of scheduler steps to skip; fewer if no other actor can run
      */
     public void awaitTurn(int stallSteps) {
         Turn turn = new Turn(currentActor.get(), step + stallSteps, false, new Semaphore(0));
@@ -78,10 +78,7 @@ public final class ActorScheduler {
         }
     }
 
-    /**
-     * Delays a store call, so that it takes effect after this number of steps. Only the running actor may call this
-     * method.
-     */
+    /** Executes a store call after {@code steps} scheduler steps. Only the running actor may call this method. */
     void later(int steps, Supplier<?> request) {
         late.add(new DelayedRequest(step + steps, request));
     }

@@ -68,7 +68,7 @@ final class IdempotentProducer implements Runnable {
         }
     }
 
-    /** Sends new batches without waiting for answers between them. */
+    /** Sends new batches without waiting for responses between them. */
     private void sendNext(int count) {
         Queue<NewBatch> unacknowledged = new ArrayDeque<>();
         for (int i = 0; i < count; i++) {
@@ -107,8 +107,8 @@ final class IdempotentProducer implements Runnable {
     }
 
     /**
-     * Sends an old batch again. If it is one of the last five batches, the answer must be its original offset.
-     * Otherwise the answer must be an error.
+     * Sends an old batch again. If it is one of the last five batches, the result must be its original offset.
+     * Otherwise the result must be an error.
      */
     private void sendOldBatchAgain() {
         int back = 1 + random.nextInt(2 * WINDOW);

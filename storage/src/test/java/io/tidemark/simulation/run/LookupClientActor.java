@@ -38,8 +38,8 @@ record LookupClientActor(
     }
 
     /**
-     * Registers a lookup to check at the end of the simulation. A scan of the log, as it was at some moment during the
-     * lookup, must give the same answer.
+     * Records a lookup result, to be verified when the simulation ends. The result must match a state that the log had
+     * at some moment during the lookup.
      *
      * @param mark start of the lookup, from {@link PartitionSimulationModel#mark}
      */

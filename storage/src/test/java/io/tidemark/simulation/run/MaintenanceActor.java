@@ -25,9 +25,8 @@ import java.util.Random;
 import java.util.Set;
 
 /**
- * Simulated client that runs maintenance. In random order, it deletes records, removes pages of deleted records, seals
- * the tail, moves producer states out of the head, and deletes orphan objects. It advances the clock by hours before it
- * deletes orphans, so even the objects of running requests look like old orphans.
+ * Simulated client that deletes records and runs single maintenance operations in random order. Before it deletes
+ * orphan objects, it advances the clock by hours. So even the objects of in-flight requests look like old orphans.
  */
 record MaintenanceActor(
         SimulatedProcess process,

@@ -26,8 +26,8 @@ public final class ModelHistory<M> {
     }
 
     /**
-     * Returns the index of the current state. To check a request, call this method before the request, and pass its
-     * result to {@link #during} after the request.
+     * Returns the index of the current state. Call it before a request, and pass the index to {@link #during}
+     * afterwards.
      */
     public int mark() {
         return moments.size() - 1;

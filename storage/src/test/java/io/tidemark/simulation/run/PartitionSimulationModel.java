@@ -19,7 +19,7 @@ import java.util.function.Function;
 
 /**
  * Remembers all records that the simulated partition has ever stored. After each store call, it checks how the head has
- * changed. Simulated clients can add checks of their answers, which run at the end of the simulation.
+ * changed. Simulated clients can add checks of their results, which run at the end of the simulation.
  */
 final class PartitionSimulationModel {
     private final TopicEnvironment env;
@@ -88,8 +88,8 @@ final class PartitionSimulationModel {
     }
 
     /**
-     * Registers a lookup to check at the end of the simulation. A scan of the log, as it was at some moment during the
-     * lookup, must give the same answer.
+     * Checks a lookup at the end of the simulation. {@code answer} must equal the result of {@code scan} for at least
+     * one state that the log had during the lookup.
      *
      * @param mark start of the lookup, from {@link #mark}
      */

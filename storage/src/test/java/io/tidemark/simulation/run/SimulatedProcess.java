@@ -105,8 +105,8 @@ public final class SimulatedProcess {
     }
 
     /**
-     * Returns whether a store call of the process failed during the last request or maintenance step of this client.
-     * The call may belong to another client.
+     * Returns whether any store call in this process failed during this client's last operation. Store calls of other
+     * clients count too.
      */
     public boolean wasFaulty() {
         return faulty;
@@ -134,7 +134,7 @@ public final class SimulatedProcess {
         }
     }
 
-    /** A process between its start and its crash. */
+    /** The in-memory state of a process, which is lost when the process crashes. */
     private record Running(StoreFaultInterceptor faults, RuntimeEnvironment environment, Tidemark tidemark) {}
 
     /** Starts the process, and starts it again after a crash. All clients of the process share this object. */

@@ -11,12 +11,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Handles the store calls and the pauses of one simulated process. Before each call, the process waits until the
- * scheduler chooses it. Some calls fail or take effect later, at random. Several actors can use the process, because
- * the scheduler lets only one of them run at a time.
+ * Injects random failures and delays into the store calls of one simulated process. Each call first waits for the
+ * {@link ActorScheduler}. Actors can share an instance, because only one actor runs at a time.
  *
- * <p>{@link io.tidemark.simulation.FaultInjector} cannot be used here. It delays a call only until the same process has
- * sent more calls. Here, other processes must also be able to send calls during the delay.
+ * <p>Unlike {@link io.tidemark.simulation.FaultInjector}, this class lets calls of other processes overtake a delayed
+ * call.
  */
 final class StoreFaultInterceptor implements StoreInterceptor, RuntimeEnvironment.Sleeper {
     private static final int MAX_LATE_STEPS = 200;

@@ -22,10 +22,10 @@ import java.util.Set;
  */
 final class CoordinatorItemCheck {
     /**
-     * Time for which a new transaction may stay open even if its timeout has passed. A slow store call can store a
-     * transaction after its timeout, and maintenance cannot abort it immediately.
+     * Minimum time that maintenance gets to abort a transaction. After a slow write, a transaction may already be timed
+     * out when it first appears in the store.
      */
-    private static final Duration LATEST_LOOK = Duration.ofSeconds(4);
+    private static final Duration ABORT_GRACE_PERIOD = Duration.ofSeconds(4);
 
     private final Map<ProducerTransaction, Boolean> decisions = new HashMap<>();
     private final Map<ProducerTransaction, Set<PartitionId>> unended = new HashMap<>();
@@ -35,9 +35,9 @@ final class CoordinatorItemCheck {
     private final Map<ProducerEpoch, String> owners = new HashMap<>();
 
     /**
-     * Checks a coordinator item that has changed, and remembers its transaction.
+     * Checks and records a new state of a {@link TransactionItem}.
      *
-     * @return the transaction of the item, if it has ended in all its partitions
+     * @return the item's transaction, if it has ended in all its partitions
      */
     Optional<ProducerTransaction> observe(TransactionItem item, Instant now) {
         ProducerEpoch next = item.next();
@@ -50,9 +50,9 @@ final class CoordinatorItemCheck {
             assertThat(decisions).as("%s has ended and must not continue", open).doesNotContainKey(open);
             newest.put(next, open);
             grow(open, partitions(ongoing.partitions()));
-            Instant looked = now.plus(LATEST_LOOK);
+            Instant graceEnd = now.plus(ABORT_GRACE_PERIOD);
             Instant deadline = item.deadline().orElseThrow();
-            deadlines.putIfAbsent(open, deadline.isAfter(looked) ? deadline : looked);
+            deadlines.putIfAbsent(open, deadline.isAfter(graceEnd) ? deadline : graceEnd);
         } else if (item.state() instanceof TransactionState.Prepare prepare) {
             ProducerTransaction ended = new ProducerTransaction(prepare.transaction(), item.number());
             decide(ended, prepare.committed());
@@ -110,8 +110,7 @@ final class CoordinatorItemCheck {
     }
 
     /**
-     * Returns whether a maintenance run that started at {@code begin} must have aborted the transaction, because its
-     * timeout had passed.
+     * Returns whether the transaction had timed out by {@code begin}, so that maintenance starting then must abort it.
      */
     boolean isOverdue(ProducerTransaction transaction, Instant begin) {
         return !deadlines.getOrDefault(transaction, Instant.MAX).isAfter(begin);
@@ -123,8 +122,8 @@ final class CoordinatorItemCheck {
     }
 
     /**
-     * Returns whether all transactions of this epoch have ended in all their partitions. After that, no partition may
-     * accept more batches of this epoch.
+     * Returns whether this epoch is fenced and all its transactions are complete. If so, every partition must reject
+     * its batches.
      */
     boolean isEnded(ProducerEpoch producer) {
         return isOver(producer)
@@ -132,10 +131,7 @@ final class CoordinatorItemCheck {
                         .noneMatch(transaction -> transaction.producer().equals(producer));
     }
 
-    /**
-     * Remembers which producer received this producer id and epoch. Checks that no other producer received the same
-     * ones.
-     */
+    /** Records that {@code owner} received this producer id and epoch. Fails if another owner already has the pair. */
     void given(ProducerEpoch epoch, String owner) {
         assertThat(owners.merge(epoch, owner, (first, second) -> first))
                 .as("owner of %s", epoch)

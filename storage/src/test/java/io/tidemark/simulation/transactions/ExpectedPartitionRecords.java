@@ -55,7 +55,7 @@ final class ExpectedPartitionRecords {
     }
 
     /**
-     * Checks a changed head, and remembers its new records and transactions.
+     * Validates a new version of the partition head, and adds its records and transactions to the expected state.
      *
      * @return whether READ_COMMITTED consumers may now get more records
      */

@@ -21,8 +21,8 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Simulated client that runs maintenance, deletes records, and moves the clock, in random order. For some maintenance
- * runs, the clock is ahead, so that they also handle new data. Used by one thread.
+ * Simulated client that runs maintenance, deletes records, and advances the clock, in random order. Sometimes
+ * maintenance gets a clock that is ahead, so that new data looks old enough to process. Used by one thread.
  */
 final class MaintenanceAndClockActor implements Runnable {
     private static final int STEPS = 18;
@@ -68,9 +68,7 @@ final class MaintenanceAndClockActor implements Runnable {
         }
     }
 
-    /**
-     * Runs all maintenance that is due. Afterwards, no transaction may be open whose timeout had passed before the run.
-     */
+    /** Runs the scheduled maintenance, and checks that it ends all transactions that had timed out. */
     private void maintainDuePartitions() {
         Set<ProducerTransaction> overdue = time.jumps().isEmpty() ? model.overdue(process.now()) : Set.of();
         Optional<MaintenanceReport> report =

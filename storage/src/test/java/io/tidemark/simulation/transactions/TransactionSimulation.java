@@ -52,8 +52,8 @@ final class TransactionSimulation {
     private static final Duration MINUTE = Duration.ofMinutes(1);
 
     /**
-     * Durations by which the clock can jump forward. About one of three simulations uses them. After a jump of 25
-     * hours, partitions forget their idle producers.
+     * Possible forward jumps of the clock, used in about a third of the simulations. A 25-hour jump expires the state
+     * of idle producers.
      */
     private static final List<Duration> JUMPS =
             List.of(MINUTE, Duration.ofMinutes(20), Duration.ofHours(2), Duration.ofHours(25));

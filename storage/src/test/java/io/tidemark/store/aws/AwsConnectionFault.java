@@ -24,10 +24,7 @@ enum AwsConnectionFault {
     ERROR_500_AFTER_EFFECT(true),
     ERROR_503(false),
     THROTTLED(false),
-    /**
-     * The client gets the reply that access is denied. This fault is permanent, like {@link #MISSING} and
-     * {@link #OTHER_REGION}.
-     */
+    /** The client gets an "access denied" error. A retry does not help. */
     DENIED(false),
     MISSING(false),
     OTHER_REGION(false);

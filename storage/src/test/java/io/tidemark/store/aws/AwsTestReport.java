@@ -18,9 +18,8 @@ import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.TestPlan;
 
 /**
- * Reports how many tests have used AWS or an emulator. Adds this number to a file for CI, with one line for each test
- * plan, because several processes run tests. If there was no AWS or emulator, prints which tests were skipped and how
- * to run them.
+ * JUnit listener that counts the tests that used AWS or an emulator, and appends the count to a file for CI. If neither
+ * was available, prints the skipped tests and how to run them.
  */
 public final class AwsTestReport implements TestExecutionListener {
     private static final Path REPORT = Path.of("target", "endpoint-tests.txt");

@@ -117,11 +117,10 @@ class DynamoFaultsIT {
     }
 
     /**
-     * If the condition of a write fails, the reply contains the stored item. If the reply is cut off, the item must not
-     * seem to be missing.
+     * DynamoDB returns the stored item when a condition fails. A truncated response must not be read as "no such item".
      */
     @Test
-    void truncatedReplyToFailedConditionalPutIsReportedAsOutage() {
+    void truncatedConditionFailureIsReportedAsOutage() {
         ItemKey key = given("cut");
         PROXY.injectOnce("PutItem", AwsConnectionFault.CUT_REPLY);
         assertUnavailable(

@@ -96,8 +96,8 @@ public final class FaultProxy implements AutoCloseable {
     }
 
     /**
-     * Waits until the proxy has accepted all connections that clients have opened. The proxy accepts connections in
-     * order, so this method opens one more and waits for its end.
+     * Waits until the proxy has accepted all pending connections. Connections are accepted in order, so it is enough to
+     * open one more and wait until the proxy closes it.
      */
     private void awaitAccepted() {
         try (Socket last = new Socket(server.getInetAddress(), server.getLocalPort())) {

@@ -23,8 +23,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Loses requests to S3 and DynamoDB, or their replies. Each acknowledged record must still be stored exactly once. If a
- * random test fails, the error message contains its seed.
+ * Checks that each acknowledged record is stored exactly once, even if S3 and DynamoDB requests or responses are lost.
+ * A failed random test reports its seed.
  */
 @NeedsAws
 class LostAwsRepliesIT {
@@ -90,9 +90,12 @@ class LostAwsRepliesIT {
     }
 
     /**
-     * Returns how many head updates an append sends if this fault affects its first update. If the result is unclear, a
-     * second update makes sure that the first update can no longer take effect. If the first update took no effect, the
-     * append sends it again.
+     * Returns how many head updates an append sends under this fault. The count is the sum of:
+     * <ul>
+     *   <li>the original update
+     *   <li>a fencing update, if the outcome of the original is unknown
+     *   <li>a retry, if the original was not applied
+     * </ul>
      */
     private static int headUpdates(AwsConnectionFault fault) {
         int rejecting = fault == AwsConnectionFault.NONE || fault == AwsConnectionFault.THROTTLED ? 0 : 1;
@@ -147,11 +150,7 @@ class LostAwsRepliesIT {
         check(log.all(), acknowledged, unknown, seed);
     }
 
-    /**
-     * Appends a record. With a producer stamp (id, epoch and sequence), the append is repeated until it succeeds,
-     * because Tidemark detects duplicates. Without a stamp it is sent only once, because a retry could store the record
-     * twice.
-     */
+    /** Appends a record. Retries only if the append is idempotent, that is, if {@code stamp} is present. */
     private static ResultOrError<BatchAppendResult> produce(
             LogWithLostRequests log, String value, long timestampMs, Optional<ProducerIdAndSequence> stamp) {
         ResultOrError<BatchAppendResult> answer = log.produce(value, timestampMs, stamp);
@@ -205,8 +204,8 @@ class LostAwsRepliesIT {
     }
 
     /**
-     * Checks how many requests of this operation the SDK has sent. After an injected delay there may be more than
-     * {@code needed}: the timeout is short, so it can expire for a retry too.
+     * Checks how many requests the SDK has sent. Allows extra requests after an injected delay, because a retry can
+     * time out too.
      */
     private static void assertSent(String operation, int needed, AwsConnectionFault fault) {
         if (fault.isLate()) {

@@ -30,10 +30,7 @@ record ProxiedHttpRequest(String head, Bytes body) {
         return new ProxiedHttpRequest(text, Bytes.wrap(in.readNBytes(length)));
     }
 
-    /**
-     * Sends this request, and asks the server to close the connection after its reply. So the client knows where the
-     * reply ends.
-     */
+    /** Sends this request with {@code Connection: close}, so that the response can be read until EOF. */
     void writeAsLast(OutputStream out) throws IOException {
         String without = head.replaceAll("(?im)^connection:.*\r\n", "");
         String last = without.substring(0, without.length() - 2) + "Connection: close" + END_OF_HEAD;

@@ -18,15 +18,15 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /**
- * Makes the same appends, lookups and fetches on AWS (or an emulator) and on the embedded store. Tidemark must count
- * the same number of store calls for both. AWS must get the same number of requests.
+ * Checks that the metered store calls match the requests that AWS (or an emulator) receives. The same workload must
+ * give the same counts on the embedded store.
  */
 @NeedsAws
 class RequestCostOnAwsIT {
     private static final int APPENDS = 40;
 
     @Test
-    void storeMeterCountsEveryRequestOfTheAwsSdk() {
+    void meteredCallsMatchRequestsSentToAws() {
         AwsSettings direct = AwsTestEndpoint.newStores();
         try (FaultProxy wire = new FaultProxy(direct.endpoint().orElseThrow());
                 AwsStores stores = AwsTestEndpoint.open(direct.withEndpoint(wire.uri()));
@@ -58,7 +58,7 @@ class RequestCostOnAwsIT {
                 Runnable::run);
         Tidemark process = env.process();
         for (int i = 0; i < APPENDS; i++) {
-            // half of the batches are too large for the table
+            // every second batch is too large to be stored inline in DynamoDB, and goes to S3
             String text = "a".repeat(i % 2 == 0 ? 10 : 5_000);
             value(TopicEnvironment.produce(process, 0, plain(text, timeMs(i))));
         }

@@ -71,10 +71,7 @@ class S3ChecksumsIT {
         });
     }
 
-    /**
-     * Uploads an object in two parts through a proxy, which records all requests. Then calls {@code check} with this
-     * proxy.
-     */
+    /** Does a two-part upload through a proxy. Then {@code check} inspects the requests that the proxy recorded. */
     private static void upload(AwsSettings direct, Consumer<FaultProxy> check) {
         Bytes content = Bytes.wrap(new byte[S3ObjectWriter.PART_BYTES + 1]);
         try (FaultProxy proxy = new FaultProxy(direct.endpoint().orElseThrow());

@@ -60,8 +60,7 @@ class S3FaultsIT {
         assertThat(WIRE.stores(fault).objects().putIfAbsent("put/" + fault, CONTENT))
                 .isTrue();
         PROXY.releaseLate();
-        // Delays are tested with a short timeout. It can also expire for the first retry, and then the SDK retries
-        // again.
+        // Delay faults use a short timeout, so the first retry may time out too and cause a third request.
         assertThat(PROXY.sent("PutObject")).isBetween(fault == AwsConnectionFault.NONE ? 1 : 2, fault.isLate() ? 3 : 2);
         assertThat(objects.get("put/" + fault, 0, 99)).contains(CONTENT);
     }
@@ -77,7 +76,7 @@ class S3FaultsIT {
     }
 
     @Test
-    void errorOfPutWithoutReplySaysThatTheObjectMayBeStored() {
+    void failedPutReportsUnknownEffectIfResponseIsLost() {
         PROXY.inject(operation ->
                 operation.equals("PutObject") ? AwsConnectionFault.DROPPED_REPLY : AwsConnectionFault.NONE);
         assertUnavailable(() -> objects.putIfAbsent("never", CONTENT), Effect.UNKNOWN, Kind.OUTAGE);
@@ -86,7 +85,7 @@ class S3FaultsIT {
     }
 
     @Test
-    void errorOfFailedReadSaysThatNothingWasChanged() {
+    void failedReadReportsNoEffect() {
         PROXY.inject(operation -> AwsConnectionFault.ERROR_503);
         assertUnavailable(() -> objects.get("o", 0, 9), Effect.NONE, Kind.OUTAGE);
         assertUnavailable(() -> objects.list("o", "", 9), Effect.NONE, Kind.OUTAGE);
@@ -95,7 +94,7 @@ class S3FaultsIT {
     }
 
     @Test
-    void errorOfPutWithoutConnectionSaysThatNothingWasStored() throws IOException {
+    void failedPutReportsNoEffectIfS3IsUnreachable() throws IOException {
         // Reserves a port on which no server listens, so that all connections to this port fail.
         try (Socket reserved = new Socket()) {
             reserved.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
@@ -129,7 +128,7 @@ class S3FaultsIT {
         assertThat(objects.get(key, 0, 9)).isEmpty();
     }
 
-    /** Returns the faults to inject into large uploads. Each takes a second, so only CI tests all quick faults. */
+    /** Returns the faults to inject into large uploads. Each upload takes a second, so local builds use only two. */
     static Stream<AwsConnectionFault> faultsOfLargeUploads() {
         return SeededTestRunner.THOROUGH
                 ? quickFaults()

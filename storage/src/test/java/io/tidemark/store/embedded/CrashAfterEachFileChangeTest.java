@@ -78,8 +78,8 @@ class CrashAfterEachFileChangeTest {
     }
 
     /**
-     * Writes random items to a store. Returns all file changes and acknowledged writes in order, and adds the expected
-     * items after each write to {@link #states}.
+     * Puts random items into a store, and returns the recorded file changes and acknowledgements. After each put, adds
+     * the expected store contents to {@link #states}.
      */
     private List<Event> record() throws IOException {
         SplittableRandom random = new SplittableRandom(SEED);

@@ -74,7 +74,7 @@ class FailingDiskTest {
     }
 
     @Test
-    void writeWithFailedSyncHasUnknownEffectAndIsNotVisible() {
+    void itemStaysUnchangedIfFsyncFails() {
         RecordedFileChanges.fail(event -> event.equals(new Event.Synced(StoreFile.WRITES)));
         assertFails(Effect.UNKNOWN, Kind.DISK, () -> store.put(KEY, SECOND, List.of()));
         assertThat(store.get(KEY)).contains(FIRST);
@@ -93,7 +93,7 @@ class FailingDiskTest {
     /** Makes the writes or syncs of one file fail during a checkpoint. No acknowledged write may be lost. */
     @ParameterizedTest
     @CsvSource({"DATABASE,true", "DATABASE,false", "DATABASE_JOURNAL,true", "DATABASE_JOURNAL,false"})
-    void writesFailWhileTheCheckpointFailsAndSucceedAgainAfterwards(StoreFile file, boolean sync) {
+    void storeRejectsWritesUntilCheckpointSucceeds(StoreFile file, boolean sync) {
         Predicate<Event> fault = event -> sync
                 ? event.equals(new Event.Synced(file))
                 : event instanceof Event.Changed changed && changed.file() == file;

@@ -36,7 +36,7 @@ class ItemCodecTest {
             "px", new ItemValue.Dictionary(Map.of("b", ItemValue.of("x"), "a", ItemValue.Dictionary.EMPTY))));
 
     @Test
-    void encodedItemEqualsExampleFileAndIsDecodedUnchanged() throws IOException {
+    void encodingMatchesGoldenFile() throws IOException {
         byte[] golden = golden();
         assertThat(HexFormat.of().formatHex(ItemCodec.encode(GOLDEN)))
                 .isEqualTo(HexFormat.of().formatHex(golden));

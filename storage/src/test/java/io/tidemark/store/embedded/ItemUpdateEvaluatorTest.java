@@ -93,7 +93,7 @@ class ItemUpdateEvaluatorTest {
     }
 
     @Test
-    void errorContainsPathOfInvalidAction() {
+    void invalidUpdateReportsTheAttributePath() {
         assertThatThrownBy(() -> ItemUpdateEvaluator.update(
                         Optional.of(HEAD),
                         ItemUpdate.builder()

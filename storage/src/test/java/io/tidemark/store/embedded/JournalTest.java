@@ -23,7 +23,7 @@ class JournalTest {
     Path directory;
 
     @Test
-    void smallEntriesRarelyChangeTheFileLengthAndSurviveReopening() throws IOException {
+    void smallAppendsRarelyResizeTheJournalFile() throws IOException {
         Path file = directory.resolve("journal");
         Set<Long> lengths = new HashSet<>();
         List<String> written = new ArrayList<>();

@@ -43,9 +43,10 @@ class KilledStoreProcessTest {
     }
 
     /**
-     * Starts a process that writes to the store, and kills it after it has printed this number of lines. The line
-     * {@code t3 17 ok} says that 17 appends of thread {@code t3} are acknowledged. The last such number of each thread
-     * is stored in {@code acknowledged}.
+     * Starts a writer process, and kills it after {@code lines} lines of output.
+     *
+     * @param acknowledged receives the number of acknowledged appends per thread, parsed from lines such as
+     *     {@code t3 17 ok}
      */
     private void runUntilKilled(int lines, Map<String, Long> acknowledged) throws Exception {
         Process process = ChildProcess.start(Appender.class, directory.toString());

@@ -27,7 +27,7 @@ public final class RecordedFileChanges extends FilePathWrapper {
         FilePath.register(new RecordedFileChanges());
     }
 
-    /** The files of the store: the database file, its journal, and the journal of written items. */
+    /** The store's files: the database, the journal that makes it crash-safe, and the write-ahead log of items. */
     enum StoreFile {
         DATABASE(""),
         DATABASE_JOURNAL(CrashSafeFileSystem.JOURNAL_SUFFIX),
@@ -44,7 +44,7 @@ public final class RecordedFileChanges extends FilePathWrapper {
         }
     }
 
-    /** Recorded event: the change or sync of a file, or an update that the store has acknowledged. */
+    /** A file change, an fsync, or the store's acknowledgement of an update. */
     sealed interface Event {
         record Changed(StoreFile file, ItemFileChange change) implements Event {}
 

@@ -45,7 +45,7 @@ class MeteredStoreTest {
     }
 
     @Test
-    void readOfSeveralItemsIsOneRequestAndCostsReadUnitsForEachItem() {
+    void getAllCostsReadUnitsForEachKey() {
         inner.items().put(KEY, sized(4097), List.of());
         inner.items().put(new ItemKey("p", "t"), sized(100), List.of());
 
@@ -152,7 +152,7 @@ class MeteredStoreTest {
         return meter.reading().minus(before).itemWrites().writeUnits();
     }
 
-    /** Returns an item that has this size in bytes, together with its key. */
+    /** Returns an item whose size, including its key, is {@code bytes}. */
     private static Item sized(int bytes) {
         byte[] filling = new byte[Math.max(0, bytes - OVERHEAD_BYTES)];
         return new Item(Map.of("b", ItemValue.of(Bytes.wrap(filling))));

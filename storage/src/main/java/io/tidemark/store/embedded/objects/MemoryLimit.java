@@ -15,8 +15,8 @@ public final class MemoryLimit {
     private final AtomicLong usedBytes = new AtomicLong();
 
     /**
-     * Creates the limit for a heap of this size. New objects are rejected when the stores use half of the heap. Items
-     * may use another eighth, so that topics can still be deleted. The remaining heap is for requests and garbage.
+     * Creates the limit for a heap of this size. Object writes are rejected once the stores use 1/2 of the heap. Item
+     * writes are allowed up to 5/8, so that topics can still be deleted.
      */
     MemoryLimit(long heapBytes) {
         this.maxObjectBytes = heapBytes / 2;

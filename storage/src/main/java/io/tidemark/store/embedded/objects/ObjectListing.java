@@ -30,7 +30,7 @@ final class ObjectListing {
         this.limit = limit;
     }
 
-    /** Lists the objects of a sorted map. */
+    /** Lists the matching objects of an in-memory map from object key to object. */
     <T> List<StoredObject> of(NavigableMap<String, T> objects, ToLongFunction<T> sizeBytes) {
         boolean startsAfter = after.compareTo(prefix) >= 0;
         return objects.tailMap(startsAfter ? after : prefix, !startsAfter).entrySet().stream()
@@ -40,9 +40,7 @@ final class ObjectListing {
                 .toList();
     }
 
-    /**
-     * Lists the objects in a directory. Each of them is a file. Skips subdirectories that cannot contain matching keys.
-     */
+    /** Lists the files under {@code root} as objects. Skips subdirectories that cannot contain matching keys. */
     List<StoredObject> of(Path root) throws IOException {
         walk(root, "");
         return List.copyOf(found);

@@ -144,8 +144,8 @@ final class PackFile implements Closeable {
     }
 
     /**
-     * Adds objects to the end of the file, and syncs it once. If this fails, it is unknown whether the objects exist
-     * after a crash. But the next call of {@link #add} or {@link #removeUnsynced} removes them.
+     * Appends objects to the file, with one fsync. After a failure, the objects may still be on disk until the next
+     * {@link #add} or {@link #removeUnsynced}.
      *
      * @return the objects, in the same order
      */

@@ -133,8 +133,8 @@ final class PackedObjects implements Closeable {
     }
 
     /**
-     * Stores objects, and syncs them. If an object exists, the new content replaces it. After a failure, readers do not
-     * see the objects, but some of them may exist after a crash.
+     * Stores and fsyncs objects, replacing those with the same keys. If this method fails, the new objects are not
+     * visible, but some may appear after crash recovery.
      */
     synchronized void put(Map<String, Bytes> contents) {
         try {
@@ -161,7 +161,7 @@ final class PackedObjects implements Closeable {
             throw new IOException("the store is closed");
         }
         if (newest.isPresent()) {
-            // clean up after failed writes before switching files: open() accepts a damaged end only in the newest file
+            // Remove partial writes before switching files. open() tolerates them only in the newest file.
             newest.get().removeUnsynced();
             newest = Optional.empty();
         }
@@ -179,7 +179,7 @@ final class PackedObjects implements Closeable {
                 .filter(Objects::nonNull)
                 .toList();
         try {
-            // A failed write may have left unindexed copies of the objects to delete. Remove the copies, or they would
+            // First remove the leftovers of failed writes. Otherwise, a leftover copy of a deleted object could
             // reappear after a crash.
             if (newest.isPresent()) {
                 newest.get().removeUnsynced();

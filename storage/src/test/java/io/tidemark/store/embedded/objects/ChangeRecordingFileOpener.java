@@ -20,7 +20,7 @@ final class ChangeRecordingFileOpener implements PackedObjects.FileOpener {
     /** Selects the file changes and syncs that must fail. A failed operation leaves the file unchanged. */
     Predicate<Event> fault = event -> false;
 
-    /** The change or sync of a file, or the end of a call that the test made. */
+    /** A recorded event: a file change, an fsync, or the acknowledgement of a store operation. */
     sealed interface Event {
         record Synced(String file) implements Event {}
 

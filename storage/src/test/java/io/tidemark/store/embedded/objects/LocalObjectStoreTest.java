@@ -53,7 +53,7 @@ class LocalObjectStoreTest extends ObjectStoreContract {
     }
 
     @Test
-    void smallObjectHasItsOwnFileIfTheIndexIsFull() throws IOException {
+    void smallObjectGetsItsOwnFileIfNoMoreCanBePacked() throws IOException {
         PackedObjects.Limits limits = new PackedObjects.Limits(1, 9, 9);
         try (LocalObjectStore full = LocalObjectStore.open(directory.resolve("full"), diskFiles, limits, 0)) {
             full.putIfAbsent("a", Bytes.utf8("1"));
@@ -139,7 +139,7 @@ class LocalObjectStoreTest extends ObjectStoreContract {
     }
 
     @Test
-    void smallObjectInItsOwnFileFromOlderReleaseCanBeReadAndDeleted() throws IOException {
+    void smallObjectsWrittenByAnOlderReleaseRemainUsable() throws IOException {
         FileObjectStore earlier = FileObjectStore.open(directory.resolve("objects"), directory.resolve("side"));
         earlier.putIfAbsent("data/1", Bytes.utf8("old"));
         store.putIfAbsent("data/0", Bytes.utf8("a"));
@@ -154,7 +154,7 @@ class LocalObjectStoreTest extends ObjectStoreContract {
     }
 
     @Test
-    void smallAndLargeObjectWithTheSameKeyAreNeverBothCreated() throws Exception {
+    void onlyOneConcurrentPutWinsEvenIfObjectSizesDiffer() throws Exception {
         for (int round = 0; round < 20; round++) {
             String key = "race/" + round;
             List<Boolean> created = ConcurrentRunner.run(6, thread -> switch (thread % 3) {

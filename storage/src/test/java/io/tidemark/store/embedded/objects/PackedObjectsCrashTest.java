@@ -46,7 +46,7 @@ class PackedObjectsCrashTest {
     private final List<Map<String, Bytes>> attempts = new ArrayList<>();
 
     @Test
-    void acknowledgedCallsSurviveCrashAfterAnyFileChange() throws IOException {
+    void acknowledgedWritesSurviveACrashAtAnyPoint() throws IOException {
         Contents contents = new Contents();
         int acknowledged = 0;
         for (Event event : record()) {
@@ -63,7 +63,7 @@ class PackedObjectsCrashTest {
 
     /** After a power loss, any sectors that were written since the last sync of a file can be missing. */
     @Test
-    void acknowledgedCallsSurvivePowerLossAfterAnyFileChange() throws IOException {
+    void acknowledgedWritesSurviveAPowerLossAtAnyPoint() throws IOException {
         Contents synced = new Contents();
         List<Change> unsynced = new ArrayList<>();
         int acknowledged = 0;
@@ -114,7 +114,7 @@ class PackedObjectsCrashTest {
         return files.events;
     }
 
-    /** Stores an object. One call in four fails, because one of its changes or its sync fails. */
+    /** Stores an object, and returns whether that succeeded. Injects an I/O error into about one put in four. */
     private boolean put(PackedObjects store, String key, Bytes content, ChangeRecordingFileOpener files) {
         int failing = random.nextInt(12);
         AtomicInteger count = new AtomicInteger();
@@ -130,8 +130,8 @@ class PackedObjectsCrashTest {
     }
 
     /**
-     * Opens a store with these files, and checks that all acknowledged puts and deletes are visible. The call that the
-     * crash interrupted may be partly applied. If the put before that call failed, its object may still exist.
+     * Opens a store with these files, and checks that all acknowledged puts and deletes are visible. Two operations may
+     * or may not be visible: the one that the crash interrupted, and a failed put just before it.
      */
     private void assertContains(Contents contents, int acknowledged) throws IOException {
         Map<String, Bytes> before = states.get(acknowledged);

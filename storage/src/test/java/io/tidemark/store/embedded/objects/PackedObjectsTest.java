@@ -65,7 +65,7 @@ class PackedObjectsTest {
         List<Integer> reads = ConcurrentRunner.run(3, thread -> {
             int count = 0;
             for (int round = 0; thread == 0 && round < 100; round++) {
-                // each deletion moves object 0 to a new file
+                // Deleting its neighbors makes the store move object 0 to a new file.
                 put(1, 4);
                 store.delete(names(1, 4).toList());
             }
@@ -109,10 +109,7 @@ class PackedObjectsTest {
         assertThat(store.list("", "", 9)).hasSize(1);
     }
 
-    /**
-     * 1. A deletion moves object 0 to a new file, but cannot empty the old file. 2. Object 0 is deleted. 3. After a
-     * restart, the copy in the old file must not return.
-     */
+    /** Object 0 is moved to a new file, but truncating the old file fails. This leaves the stale copy. */
     @Test
     void deletedObjectStaysDeletedAfterRestartDespiteStaleCopyInOldFile() throws IOException {
         put(0, 4);
@@ -128,7 +125,7 @@ class PackedObjectsTest {
     }
 
     @Test
-    void openingRemovesFileWhoseObjectsWereAllMoved() throws IOException {
+    void restartDeletesFileThatHoldsOnlyStaleCopies() throws IOException {
         put(0, 4);
         files.fault = event -> event instanceof Change.Truncated;
         store.delete(names(1, 4).toList());
