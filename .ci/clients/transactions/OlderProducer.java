@@ -11,7 +11,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** Runs the commands of cases.py with the Java client. */
+/** Producer that the test script {@code cases.py} controls. Uses Kafka's Java client. */
 public class OlderProducer {
     private static final Map<String, Producer<String, String>> PRODUCERS = new HashMap<>();
 

@@ -69,7 +69,7 @@ public record HandlerDependencies(
         this(tidemark, clusterId, clock, invocations, maintenanceMargin, DeliveryAccess.NONE);
     }
 
-    /** Returns a copy that can call the functions of subscriptions. */
+    /** Returns a copy of these dependencies that uses {@code access} to invoke subscribed functions. */
     public HandlerDependencies with(DeliveryAccess access) {
         return new HandlerDependencies(tidemark, clusterId, clock, invocations, maintenanceMargin, access);
     }

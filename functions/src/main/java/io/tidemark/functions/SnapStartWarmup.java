@@ -30,8 +30,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Makes typical calls before a SnapStart snapshot is taken. The snapshot then contains the classes that requests need,
- * so the first request after a restore is faster. No call changes stored data: the requests use a log in memory.
+ * Preloads classes before the SnapStart snapshot by running typical requests. This speeds up the first request after a
+ * restore. The warm-up changes no stored data.
  */
 public final class SnapStartWarmup {
     private static final String CLUSTER = "primed";

@@ -25,7 +25,7 @@ import java.util.stream.IntStream;
 final class TopicRoutes {
     private static final int CREATED = 201;
 
-    /** Approximate maximum number of topics in one answer. The answer has a link to the remaining topics. */
+    /** Approximate maximum number of topics in one response. The response has a link to the remaining topics. */
     private static final int MAX_LISTED = 1_000;
 
     private final HandlerDependencies service;

@@ -115,7 +115,7 @@ class AdminHandlerTest {
     }
 
     @Test
-    void patchAddsPartitionsToATopic() {
+    void httpPatchAddsPartitionsToATopic() {
         HttpAnswer grown = api.send("PATCH", ORDERS, JSON, "{\"partitions_count\":5}");
 
         assertThat(grown.json().path("partitions_count").intValue()).isEqualTo(5);

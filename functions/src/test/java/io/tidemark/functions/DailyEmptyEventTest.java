@@ -72,7 +72,7 @@ class DailyEmptyEventTest {
 
     /** Maintenance runs every minute, so its store requests are a large part of what an idle log costs. */
     @Test
-    void maintenanceWithoutWorkCostsSixteenReadUnitsAndNothingElse() {
+    void idleMaintenanceCostsOnlySixteenReadUnits() {
         MaintenanceHandler maintenance = new MaintenanceHandler(service);
         maintenance.handleRequest(Map.of(), FixedLambdaContext.with(Duration.ofMinutes(1)));
         StoreUsage before = meter.reading();

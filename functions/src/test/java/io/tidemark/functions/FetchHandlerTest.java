@@ -234,10 +234,7 @@ class FetchHandlerTest {
         assertThat(api.send("GET", RECORDS + "?offset=0", OCTETS, "").status()).isEqualTo(200);
     }
 
-    /**
-     * The largest record that can be stored must also be readable. Its batch is too large for a binary answer, so the
-     * record must fit into a JSON answer.
-     */
+    /** The batch of this record is too large for a binary response, so the client must be able to fetch it as JSON. */
     @Test
     void largestRecordFitsIntoAJsonAnswer() {
         String value =
@@ -291,7 +288,7 @@ class FetchHandlerTest {
     }
 
     @Test
-    void largestBinaryBodyInBase64ExactlyFitsThePayloadLimit() {
+    void binarySizeLimitAccountsForBase64Overhead() {
         assertThat((HttpLimits.MAX_BINARY_BYTES + 2L) / 3 * 4).isEqualTo(HttpLimits.MAX_CARRIED_BYTES);
     }
 

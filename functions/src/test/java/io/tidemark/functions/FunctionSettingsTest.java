@@ -84,7 +84,7 @@ class FunctionSettingsTest {
     }
 
     @Test
-    void shortStoreAttemptTimeoutLowersTheConnectTimeout() {
+    void connectTimeoutIsAtMostTheTimeoutPerAttempt() {
         assertThat(((StoreLocation.Aws) FunctionSettings.of(with("TIDEMARK_STORE_ATTEMPT_MS", "100"))
                                 .stores())
                         .settings()
@@ -94,7 +94,7 @@ class FunctionSettingsTest {
     }
 
     @Test
-    void longStoreAttemptTimeoutRaisesTheTotalCallTimeout() {
+    void totalTimeoutIsAtLeastTheTimeoutPerAttempt() {
         assertThat(((StoreLocation.Aws) FunctionSettings.of(with("TIDEMARK_STORE_ATTEMPT_MS", "20000"))
                                 .stores())
                         .settings()

@@ -102,7 +102,7 @@ class HttpApiTest {
     }
 
     @Test
-    void base64BodyIsDecodedAndInvalidBase64OrUtf8IsRejected() {
+    void bodyMustBeValidBase64AndUtf8() {
         Map<String, String> json = Map.of("content-type", "application/json");
         byte[] body = "{\"topic_name\":\"t\"}".getBytes(StandardCharsets.UTF_8);
         assertThat(api.sendBinary("POST", TOPICS, json, body).status()).isEqualTo(201);

@@ -25,7 +25,7 @@ class IdempotencyKeyHeaderTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"{\"partition_id\":0}", "{}", "{}{}{}", TWO_PARTITIONS})
-    void repeatedRequestReturnsTheOffsetsOfTheStoredRecordsAndAppendsNothing(String records) {
+    void repeatedRequestReturnsOriginalOffsetsWithoutAppending(String records) {
         List<JsonNode> first = send("/records", "order 9", records).values();
         long stored = recordCount();
 

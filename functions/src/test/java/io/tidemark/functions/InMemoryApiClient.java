@@ -183,10 +183,7 @@ final class InMemoryApiClient {
         }
     }
 
-    /**
-     * Finds the route for an event. If the event has a route key, its path is already decoded. Otherwise, this method
-     * decodes the path.
-     */
+    /** Finds the route for an event. The path is already URL-decoded if the event has a route key. */
     private static Optional<Route> route(APIGatewayV2HTTPEvent event) {
         String path = event.getRawPath();
         List<String> segments = event.getRouteKey() == null

@@ -19,10 +19,10 @@ import org.junit.jupiter.api.Test;
 class OpenApiCheckerTest {
     private static final Pattern VARIABLE = Pattern.compile("\\{(\\w+)}");
 
-    /** Tags of operations that only the local server has, but no Lambda function. */
+    /** OpenAPI tags of the operations that exist on the local server but not on Lambda. */
     private static final Set<String> ONLY_ON_THE_SERVER = Set.of("server", "consumer groups");
 
-    /** The media type of event streams. Only the server can send them. */
+    /** The media type of server-sent events, which the Lambda functions do not support. */
     private static final String EVENTS = "text/event-stream";
 
     private final OpenApiChecker description = new OpenApiChecker();

@@ -34,7 +34,7 @@ class ProduceHandlerTest {
     }
 
     @Test
-    void produceAnswerContainsOffsetAndTimestampAndSizesOfRecord() {
+    void produceReturnsOffsetTimestampAndSizes() {
         HttpAnswer answer = api.post(RECORDS, """
             {"partition_id":1,"key":{"type":"STRING","data":"ä"},"value":{"type":"JSON","data":{"n": 1.50}},
              "headers":[{"name":"h","value":"AQI="},{"name":"h","value":null}],

@@ -65,7 +65,7 @@ class SnapStartHooksTest {
         "wake, GET",
         "deliver, GET GET_OBJECT UPDATE",
     })
-    void warmupTriesAllPermittedAwsCallsEvenIfEachOneFails(String handler, String expected) {
+    void warmupContinuesAfterFailedAwsCalls(String handler, String expected) {
         List<String> calls = new ArrayList<>();
         StoreInterceptor denial = new StoreInterceptor() {
             @Override

@@ -69,7 +69,7 @@ class StoreFailureReplyTest {
     }
 
     @Test
-    void produceReturns200WithErrorInBodyIfItIsUnknownWhetherTheRecordWasStored() {
+    void produceReturns200WithAnErrorIfTheOutcomeIsUnknown() {
         loseReplyToTheFirstAppend();
 
         HttpAnswer unknown = api.post(RECORDS, "{\"partition_id\":0}");

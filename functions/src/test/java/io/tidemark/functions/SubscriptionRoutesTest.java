@@ -47,7 +47,7 @@ class SubscriptionRoutesTest {
     }
 
     @Test
-    void subscriptionSupportsPauseSeekResumeRedriveAndDelete() {
+    void subscriptionLifecycleWorksOverHttp() {
         put("");
 
         assertThat(api.post(SUBSCRIPTION + ":pause", "").json().path("state").asText())
@@ -82,7 +82,7 @@ class SubscriptionRoutesTest {
                 "{\"partition_id\":1}",
                 "{\"timestamp\":\"5\",\"partition_id\":1,\"offset\":1}"
             })
-    void seekWithoutEitherATimeOrAnOffsetIsRejected(String body) {
+    void invalidSeekRequestReturns400(String body) {
         put("");
         assertThat(api.post(SUBSCRIPTION + ":seek", body).status()).isEqualTo(400);
     }

@@ -162,7 +162,7 @@ class TransactionsHandlerTest {
     }
 
     @Test
-    void transactionalIdWithSlashIsNotFoundIfApiGatewayHasDecodedThePath() {
+    void decodedSlashInTransactionalIdPathReturns404() {
         init("a/b");
 
         assertThat(routed("GET", "", "a/b", "").status()).isEqualTo(404);
@@ -194,7 +194,7 @@ class TransactionsHandlerTest {
     }
 
     @Test
-    void initProducerWithProducerIdMinusOneReturnsTheNextEpoch() {
+    void initProducerTreatsProducerIdMinusOneAsAbsent() {
         init("pay");
 
         assertThat(api.post(PRODUCERS, "{\"transactional_id\":\"pay\",\"producer_id\":-1,\"producer_epoch\":-1}")

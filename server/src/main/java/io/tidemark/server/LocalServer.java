@@ -38,9 +38,7 @@ public final class LocalServer implements AutoCloseable {
 
     private static final Duration STORE_CALL_GRACE = Duration.ofSeconds(2);
 
-    /**
-     * Maximum number of concurrent calls with large bodies. The start script sets a heap size that fits this number.
-     */
+    /** Maximum number of concurrent requests with large bodies. The start script sizes the heap for this limit. */
     private static final int MAX_LARGE_CALLS = 8;
 
     /**

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * deployment deliver the records.
  */
 final class LocalSubscriptionDelivery implements AutoCloseable {
-    /** Maximum number of partitions of all subscriptions together. Each partition needs its own thread. */
+    /** Limit on subscribed partitions, summed over all subscriptions. Each one needs its own thread. */
     private static final int MAX_PARTITIONS = 1_000;
 
     private static final Duration SCHEDULE = Duration.ofMinutes(1);
@@ -50,7 +50,7 @@ final class LocalSubscriptionDelivery implements AutoCloseable {
         return thread;
     });
 
-    /** Partitions that have changed since a thread last looked for their undelivered records. */
+    /** Changed partitions that are waiting to be checked for undelivered records. */
     private final Set<PartitionId> changed = ConcurrentHashMap.newKeySet();
 
     private volatile Optional<SubscriptionService> subscriptions = Optional.empty();
@@ -60,7 +60,7 @@ final class LocalSubscriptionDelivery implements AutoCloseable {
         this.isActive = location instanceof DataLocation.Directory || location instanceof DataLocation.Memory;
     }
 
-    /** Wraps an item store, so that this object is informed when a partition changes. */
+    /** Wraps the item store so that a change to a partition triggers delivery of its records. */
     ItemStore watched(ItemStore items) {
         return isActive ? new ChangeNotifyingItemStore(items, this::changed) : items;
     }
@@ -74,7 +74,7 @@ final class LocalSubscriptionDelivery implements AutoCloseable {
     /**
      * Starts to deliver records.
      *
-     * @param wake is called every minute, to repeat deliveries that have failed
+     * @param wake the function that retries failed deliveries; invoked every minute
      */
     void start(SubscriptionService all, LocalLambdaFunction<?, ?> wake, RuntimeEnvironment environment) {
         if (isActive) {

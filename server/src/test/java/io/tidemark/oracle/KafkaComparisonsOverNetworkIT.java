@@ -125,7 +125,7 @@ class KafkaComparisonsOverNetworkIT {
     }
 
     @Test
-    void randomRequestsReturnTheSameAnswersAsKafkaAndModel() throws InterruptedException {
+    void randomRequestsGetTheSameResponsesAsFromKafka() throws InterruptedException {
         try (KafkaLog broker = new KafkaLog(KafkaBroker.running().connect())) {
             SeededTestRunner.forEach(
                     5,

@@ -40,7 +40,7 @@ class AuditOptionsTest {
     }
 
     @Test
-    void auditAcceptsTableAndBucketOnAwsOrEmulator() {
+    void tableAndBucketOptionsAreParsedWithOrWithoutEndpoint() {
         assertThat(parse("--table", "t", "--bucket", "b"))
                 .contains(new AuditOptions(new DataLocation.Aws("t", "b", Optional.empty()), AuditScope.quick()));
         assertThat(parse("--endpoint", "http://127.0.0.1:4566", "--table", "t", "--bucket", "b"))

@@ -10,9 +10,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Runs the commands in the documentation pages against a local server. Their answers must be the same as in the pages.
- */
+/** Runs the commands in the docs against a local server, and checks that they print the documented output. */
 class DocumentationCommandsIT {
     private static LocalServer server;
 
@@ -28,8 +26,8 @@ class DocumentationCommandsIT {
     }
 
     @Test
-    void readmeCommandsReturnTheAnswersShownInReadme(@TempDir Path directory) throws Exception {
-        // The text of the README also shows how to stream records and how to delete the topic.
+    void readmeCommandsPrintTheDocumentedOutput(@TempDir Path directory) throws Exception {
+        // These two commands appear in the README's prose. Put them in a console block so that they run too.
         String readme = Files.readString(Path.of("..", "README.md"));
         String stream = "-N -H 'Accept: text/event-stream'";
         String delete = "curl -X DELETE \"$topics/orders\"";
@@ -54,7 +52,7 @@ class DocumentationCommandsIT {
     }
 
     @Test
-    void commandsInTheSubscriptionGuideReturnTheAnswersShownThere() throws Exception {
+    void subscriptionGuideCommandsPrintTheDocumentedOutput() throws Exception {
         assertSucceeds("docs/subscriptions.md");
     }
 

@@ -11,15 +11,12 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/**
- * Runs the commands in docs/tour.md against a server that uses DynamoDB and S3. Their answers must be the same as in
- * the page.
- */
+/** Runs the commands in docs/tour.md against a server on DynamoDB and S3, and checks their output. */
 @NeedsAws
 class DocumentationCommandsOnAwsIT {
     private static final String SCRIPT = "../tidemark";
 
-    /** Builds the server if necessary, so that its later output contains no messages about a build. */
+    /** Builds the server up front, to keep build messages out of the output that the tests check. */
     @BeforeAll
     static void build() throws IOException, InterruptedException {
         try (ServerProcess help = ServerProcess.run(SCRIPT, "local", "--help")) {
@@ -28,7 +25,7 @@ class DocumentationCommandsOnAwsIT {
     }
 
     @Test
-    void tutorialCommandsReturnTheSameAnswersOnDynamoDbAndS3() throws Exception {
+    void tutorialCommandsWorkOnDynamoDbAndS3() throws Exception {
         AwsSettings stores = AwsTestEndpoint.newStores();
 
         try (ServerProcess server = on(stores)) {

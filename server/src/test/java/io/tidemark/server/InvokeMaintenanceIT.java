@@ -13,7 +13,7 @@ class InvokeMaintenanceIT {
     private static final String PATH = "/2015-03-31/functions/maintenance/invocations";
 
     @Test
-    void maintenanceCanBeStartedThroughLambdasInvokeApi() throws Exception {
+    void lambdaInvokeRequestStartsMaintenance() throws Exception {
         try (LocalServer server = LocalServer.start(
                 ServerOptions.DEFAULT.withPort(0).withKafkaPort(0).withLocation(new DataLocation.Memory()))) {
             HttpApiClient api = new HttpApiClient(server.url());

@@ -115,7 +115,7 @@ class LocalSubscriptionDeliveryIT {
     }
 
     @Test
-    void tenHangingFunctionsDelayNoOtherSubscription() throws Exception {
+    void hangingFunctionsDoNotBlockOtherSubscriptions() throws Exception {
         for (int i = 0; i < HANGING; i++) {
             subscribe("slow" + i, "/hangs");
             append("slow" + i, "never");

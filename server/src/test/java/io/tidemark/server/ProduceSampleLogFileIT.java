@@ -102,8 +102,7 @@ class ProduceSampleLogFileIT {
     }
 
     /**
-     * Returns the timestamp for the lookup with this number. The first lookups test special cases, such as a time
-     * before the first line. The others use times at or near random lines.
+     * Returns the timestamp to look up. Lookups 0 to 6 use fixed cases; later ones are within 1 ms of a random line.
      */
     private long time(int lookup, List<Line> lines) {
         long first = lines.stream().mapToLong(Line::timestampMs).min().orElseThrow();

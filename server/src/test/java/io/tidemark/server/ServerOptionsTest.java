@@ -116,7 +116,7 @@ class ServerOptionsTest {
     }
 
     @Test
-    void hostAndAllowedHostNamesAndOriginsCanBeSet() {
+    void httpAccessOptionsAreParsed() {
         assertThat(parse("--host", "0.0.0.0", "--allow-host", "a", "--allow-origin", "https://b", "--allow-host", "c"))
                 .contains(ServerOptions.DEFAULT.withAccess(
                         new HttpAccessSettings("0.0.0.0", Set.of("a", "c"), Set.of("https://b"))));

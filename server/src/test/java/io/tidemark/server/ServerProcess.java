@@ -111,7 +111,6 @@ public final class ServerProcess implements AutoCloseable {
         }
     }
 
-    /** Returns the process id. */
     long pid() {
         return process.pid();
     }

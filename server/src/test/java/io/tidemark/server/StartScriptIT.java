@@ -177,7 +177,7 @@ class StartScriptIT {
                 .endsWith("no route to host\ntidemark: Maven cannot get the libraries; its messages are above\n");
     }
 
-    /** Returns shell code that replaces the Java compiler. It runs {@code commands} and creates an empty jar. */
+    /** Returns shell code for a fake JDK, which runs {@code commands} instead of compiling. */
     private static String compiler(String commands) {
         return """
             case "$*" in

@@ -1,4 +1,4 @@
-/** Lambda handlers that deliver records to the functions of subscriptions. No HTTP request calls them. */
+/** Background Lambda handlers that deliver records to subscriber functions. They are not part of the HTTP API. */
 @NullMarked
 package io.tidemark.functions.background;
 

@@ -10,11 +10,11 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * How this process calls the functions of subscriptions, and which functions a subscription may call.
+ * Permissions and callbacks for invoking the functions of subscriptions.
  *
- * @param refusal returns the reason why a subscription may not call a given function; empty if it may call the function
+ * @param refusal maps a function to the reason why it is forbidden; empty if it is allowed
  * @param maxPartitions maximum number of partitions of all subscriptions together
- * @param start starts the delivery for a partition, and returns without waiting for it
+ * @param start starts the delivery for a partition asynchronously
  */
 public record DeliveryAccess(
         Function<String, Optional<String>> refusal,

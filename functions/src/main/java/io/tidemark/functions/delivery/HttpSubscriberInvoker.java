@@ -22,8 +22,8 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls the function of a subscription at an HTTP URL, for example in Lambda's runtime interface emulator. The request
- * body is the event, and the response body is the function's result. Thread-safe.
+ * Invokes a subscriber function at an HTTP URL, for example in Lambda's runtime interface emulator. The request body is
+ * the event, and the response body is the function's result. Thread-safe.
  */
 public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoCloseable {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
@@ -36,12 +36,12 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
             .build();
     private final String clusterId;
     private final Duration timeout;
-    /** Actions that cancel the running calls, one for each call. */
+    /** One cancel action for each running invocation. */
     private final Set<Runnable> cancellations = ConcurrentHashMap.newKeySet();
 
     private volatile boolean closed;
 
-    /** @param timeout how long to wait for an answer */
+    /** @param timeout how long to wait for the function's response */
     public HttpSubscriberInvoker(String clusterId, Duration timeout) {
         this.clusterId = clusterId;
         this.timeout = timeout;
@@ -91,7 +91,7 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
         return new Answer.Failed(Optional.empty(), reason);
     }
 
-    /** Cancels all running calls, and rejects new ones. */
+    /** Cancels all running invocations, and rejects new ones. */
     @Override
     public void close() {
         closed = true;
@@ -103,8 +103,8 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
         if (status == UNAVAILABLE || status / 100 == 4) {
             return new Answer.Unavailable("the function was not called: HTTP status " + status, false);
         }
-        // The runtime interface emulator answers with status 200 even if the function has failed, and does not send
-        // Lambda's error header. So only the body shows the failure.
+        // Look for an error in the body. When a function fails, Lambda's runtime interface emulator still returns 200,
+        // with no error header.
         Optional<String> error = KafkaTriggerJson.error(response.body());
         if (status != OK || error.isPresent()) {
             return new Answer.Failed(Optional.empty(), error.orElse("HTTP status " + status));

@@ -45,9 +45,9 @@ public final class LambdaSubscriberInvoker implements SubscriberInvoker, AutoClo
     }
 
     /**
-     * Creates the {@code DeliveryAccess} that Tidemark's handlers use on AWS Lambda.
+     * Creates the {@link DeliveryAccess} for a handler on AWS Lambda.
      *
-     * @param calls true for the handlers that invoke other Lambda functions: {@code wake} and {@code deliver}
+     * @param calls whether the handler needs a Lambda client. Only {@code wake} and {@code deliver} do.
      */
     public static DeliveryAccess access(DeliverySettings settings, boolean calls) {
         Function<String, Optional<String>> refusal = DeliveryAccess.onlyListed(settings.allowed());

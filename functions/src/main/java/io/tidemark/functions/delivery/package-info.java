@@ -1,6 +1,6 @@
 /**
- * Subscriptions: the HTTP operations that manage them, and the Lambda functions {@code wake} and {@code deliver}.
- * Records reach a function as the event of Lambda's own Kafka trigger.
+ * The HTTP API for subscriptions, and the Lambda functions {@code wake} and {@code deliver}. Subscribers receive
+ * records in the same event format as from Lambda's Kafka event source.
  */
 @NullMarked
 package io.tidemark.functions.delivery;

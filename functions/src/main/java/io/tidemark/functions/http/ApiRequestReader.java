@@ -66,10 +66,10 @@ final class ApiRequestReader {
     }
 
     /**
-     * Returns the percent-decoded segments of the path. If API Gateway has matched a route, it has already decoded the
-     * path. Otherwise, this method decodes it.
+     * Returns the percent-decoded segments of the path.
      *
-     * <p>A path that is decoded twice could match another route, for which the caller has no permission.
+     * <p>If API Gateway matched a route, the path is already decoded. Do not decode it again. Otherwise it could match
+     * another route, for which the caller has no permission.
      */
     private static List<String> segments(APIGatewayV2HTTPEvent event) {
         String path = Optional.ofNullable(event.getRawPath()).orElse("");

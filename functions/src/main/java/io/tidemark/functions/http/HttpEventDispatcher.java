@@ -21,8 +21,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Answers the HTTP events of one Lambda function. It finds the operation for each event and calls it. If the operation
- * throws an exception, the client gets an error answer. Thread-safe if the operations are thread-safe.
+ * Routes the HTTP events of one Lambda function to their operations, and turns exceptions into error responses.
+ * Thread-safe if the operations are thread-safe.
  */
 public final class HttpEventDispatcher {
     private static final System.Logger LOG = System.getLogger(HttpEventDispatcher.class.getName());
@@ -130,9 +130,9 @@ public final class HttpEventDispatcher {
     }
 
     /**
-     * Returns the answer if it fits into Lambda's size limit.
+     * Returns the response if it fits into Lambda's size limit.
      *
-     * @throws HttpErrorException if the answer is too large; unlike Lambda's own error, the message states the limit
+     * @throws HttpErrorException if the response is too large; unlike Lambda's own error, the message states the limit
      */
     private static ApiReply checkSize(ApiReply reply) {
         if (reply.carriedBytes() > HttpLimits.MAX_CARRIED_BYTES) {

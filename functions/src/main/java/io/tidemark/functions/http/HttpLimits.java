@@ -2,7 +2,7 @@ package io.tidemark.functions.http;
 
 import java.time.Duration;
 
-/** Limits for HTTP requests and their answers. */
+/** Limits for HTTP requests and their responses. */
 public final class HttpLimits {
     /**
      * Maximum size of a body inside a Lambda event or response. This is the size after encoding: binary data is sent as
@@ -14,7 +14,7 @@ public final class HttpLimits {
     public static final int MAX_BINARY_BYTES = MAX_CARRIED_BYTES / 4 * 3;
 
     /**
-     * Maximum number of records in a produce request that is a stream of JSON objects. The answer has one result for
+     * Maximum number of records in a produce request that is a stream of JSON objects. The response has one result for
      * each record, and must fit into Lambda's size limit.
      */
     public static final int MAX_RECORDS = 5_000;
@@ -30,7 +30,7 @@ public final class HttpLimits {
     public static final Duration MAX_WAIT = Duration.ofSeconds(20);
 
     /**
-     * Maximum number of aborted transactions in the binary answer to a fetch. They are listed in a header, and API
+     * Maximum number of aborted transactions in the binary response to a fetch. They are listed in a header, and API
      * Gateway limits the size of headers.
      */
     public static final int MAX_ABORTED_TRANSACTIONS = 150;

@@ -1,9 +1,9 @@
 /**
- * Reads HTTP requests from API Gateway events, and creates answers and errors. Other packages read and write the
- * content of bodies.
+ * Reads HTTP requests from API Gateway events, and builds the responses. Other packages read and write the content of
+ * bodies.
  *
- * <p>If a request cannot be answered, the code throws {@link io.tidemark.functions.http.HttpErrorException}.
- * {@link io.tidemark.functions.http.HttpEventDispatcher} turns all exceptions into answers, and
+ * <p>To reject a request, throw {@link io.tidemark.functions.http.HttpErrorException}.
+ * {@link io.tidemark.functions.http.HttpEventDispatcher} turns all exceptions into error responses, and
  * {@link io.tidemark.functions.http.HttpErrorConverter} gives Kafka's errors an HTTP status.
  */
 @NullMarked

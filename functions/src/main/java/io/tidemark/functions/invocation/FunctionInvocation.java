@@ -11,8 +11,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * One invocation of a Lambda function, with its deadline, its metrics and its subject. The subject is the operation,
- * topic and partition of the request.
+ * One invocation of a Lambda function, with its deadline, its metrics and its {@link Subject}.
  *
  * <p>Only the thread that runs the handler may add metrics. Other threads may read the subject and the deadline.
  */
@@ -38,9 +37,9 @@ public final class FunctionInvocation {
     }
 
     /**
-     * What a request is about. Log lines and metrics contain these values.
+     * The operation, topic and partition of a request, for log lines and metrics.
      *
-     * @param operation the operation id in the API description; empty if unknown
+     * @param operation the OpenAPI {@code operationId}; empty if unknown
      * @param topic the name as the client wrote it, which may be invalid
      */
     public record Subject(String operation, Optional<String> topic, Optional<String> partition) {}

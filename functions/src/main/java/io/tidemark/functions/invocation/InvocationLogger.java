@@ -22,10 +22,10 @@ public final class InvocationLogger implements InvocationObserver {
     private StoreUsage before;
 
     /**
-     * Creates an observer.
+     * Creates the logger.
      *
-     * @param metrics the formatter for metrics; absent if no metrics are sent
-     * @param output gets the metric line of each invocation, except for invocations that had nothing to do
+     * @param metrics formats the metrics; empty turns metrics off
+     * @param output receives one line of metrics per invocation. Idle invocations produce no line.
      */
     public InvocationLogger(
             Clock clock,

@@ -33,7 +33,7 @@ public enum InvocationMetric {
     /** Number of partitions that still needed maintenance when a maintenance run had no time left. */
     MAINTENANCE_LEFT_DUE("MaintenanceLeftDue", Unit.COUNT),
     /**
-     * Age of the oldest sealed batch that is not yet merged into a segment. Only includes the partitions that the
+     * Age of the oldest batch that waits in a page to be merged into a segment. Only includes the partitions that the
      * maintenance run has visited.
      */
     MERGE_LAG("MergeLag", Unit.SECONDS),

@@ -2,7 +2,7 @@ package io.tidemark.functions.invocation;
 
 import java.time.Duration;
 
-/** Gets a call before and after every invocation of a function, for example to print its metrics. */
+/** Callback that runs before and after every function invocation, for example to print metrics. */
 public interface InvocationObserver {
     /** An observer that does nothing. */
     InvocationObserver NONE = new InvocationObserver() {

@@ -71,8 +71,8 @@ public final class ListOffsetsJson {
     }
 
     /**
-     * Returns the request to the log. It contains only the partitions with a valid topic name. The client gets an error
-     * for each other partition.
+     * Converts the body to a {@link ListOffsetsRequest}. Skips invalid topic names, which {@link #toJson} reports as
+     * errors.
      */
     public ListOffsetsRequest toRequest() {
         List<ListOffsetsRequest.Entry> requests = new ArrayList<>();

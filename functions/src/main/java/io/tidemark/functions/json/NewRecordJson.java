@@ -15,7 +15,7 @@ import java.util.Optional;
 /**
  * A record in the JSON body of a produce request.
  *
- * @param entry the record for the log
+ * @param entry the parsed record, ready to be appended
  * @param key the key as the client sent it; absent if there is none
  * @param value the value as the client sent it; absent if there is none
  */

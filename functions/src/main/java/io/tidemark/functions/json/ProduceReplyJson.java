@@ -11,7 +11,7 @@ import io.tidemark.topic.TopicName;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
 
-/** Writes the answer to a produce request. It has a result for each record, in the order of the request. */
+/** Writes the response to a produce request. It has a result for each record, in the order of the request. */
 public final class ProduceReplyJson {
     private final String clusterId;
     private final TopicName topic;
@@ -22,7 +22,7 @@ public final class ProduceReplyJson {
     }
 
     /**
-     * Returns the answer to a request with a stream of records. Each line is a JSON object with the result of one
+     * Returns the response to a request with a stream of records. Each line is a JSON object with the result of one
      * record.
      */
     public Bytes stream(List<NewRecordJson> records, List<ResultOrError<RecordAppendResult>> answers) {
@@ -42,7 +42,7 @@ public final class ProduceReplyJson {
     }
 
     /**
-     * Returns the answer to a request with a list of records. It has two lists: the stored records and the failed
+     * Returns the response to a request with a list of records. It has two lists: the stored records and the failed
      * records.
      */
     public ObjectNode batch(ProduceRequestJson body, List<ResultOrError<RecordAppendResult>> answers) {

@@ -48,10 +48,7 @@ public record ProduceRequestJson(List<NewRecordJson> records, List<String> ids, 
         return new ProduceRequestJson(records, List.of(), ProducerRequestFields.read(request, first));
     }
 
-    /**
-     * Reads one JSON object with the list {@code entries}. Each entry is a record with an id, which the client has
-     * chosen.
-     */
+    /** Parses a body of the form {@code {"entries": [...]}}. Each entry is a record with a client-chosen id. */
     public static ProduceRequestJson readBatch(ApiRequest request, long nowMs) {
         JsonFieldReader body = JsonFieldReader.of(
                 "The body", Json.read(request.text()), join(List.of("entries"), ProducerRequestFields.FIELDS));

@@ -73,10 +73,10 @@ public record ProducerRequestFields(
     }
 
     /**
-     * Returns the producer id, epoch and base sequence; absent if the request has no idempotent producer.
+     * Returns the producer id, epoch and base sequence; absent if none is given, or if the producer id is -1.
      *
-     * @throws HttpErrorException 400 if only some of the three values are given, or if one is negative. A negative
-     *     value causes INVALID_RECORD, as in Kafka
+     * @throws HttpErrorException 400 if only some of the three values are given, or if one is negative (except with
+     *     producer id -1). A negative value causes INVALID_RECORD, as in Kafka
      */
     private static Optional<ProducerIdAndSequence> stamp(
             Optional<Long> id, Optional<Long> epoch, Optional<Long> sequence) {

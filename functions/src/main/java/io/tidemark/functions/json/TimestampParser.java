@@ -16,7 +16,7 @@ public final class TimestampParser {
 
     private static final Pattern RFC_3339 = Pattern.compile("(\\d{4}-\\d{2}-\\d{2})[Tt ](\\d{2}:\\d{2}:\\d{2})"
             + "(?:(\\.\\d{1,9})\\d{0,21})?([Zz]|[+-]\\d{2}:\\d{2})");
-    /** Start of the range of timestamps that are rejected because they are probably epoch seconds, not milliseconds. */
+    /** Lowest timestamp that is rejected because it looks like epoch seconds instead of milliseconds. */
     private static final long FIRST_SECONDS = 1_000_000_000L;
 
     private static final long END_OF_SECONDS = 100_000_000_000L;

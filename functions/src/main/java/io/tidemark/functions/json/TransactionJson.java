@@ -35,7 +35,7 @@ public final class TransactionJson {
 
     private TransactionJson() {}
 
-    /** Reads an InitProducerId request. Accepts any numbers, because the log checks Kafka's rules later. */
+    /** Parses an InitProducerId request. The values are validated against Kafka's rules later. */
     public static InitProducerRequest readInit(String text) {
         JsonFieldReader body = JsonFieldReader.of(
                 "The body",
@@ -103,8 +103,8 @@ public final class TransactionJson {
     }
 
     /**
-     * Returns the resource for a transaction. Its URL has the transactional id in the path. If the id has characters
-     * that are not safe in a path, such as a slash, it is in the query.
+     * Returns the REST resource of a transaction. The id goes in the URL path, or in the query string if it is unsafe
+     * in a path (such as {@code a/b}).
      */
     private static ApiResource address(String clusterId, String id) {
         ApiResource inPath = ApiResource.cluster(clusterId).child(TRANSACTIONS, "transaction", id);

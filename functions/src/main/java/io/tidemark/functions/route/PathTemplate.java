@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 
 /**
  * A path with variables in OpenAPI's notation, such as {@code /v3/clusters/{cluster_id}/topics}. A variable matches one
- * path segment. A variable can have a suffix such as {@code :end}, which is called a verb.
+ * path segment. A variable can have a suffix such as {@code :end}.
  *
  * @param parts the text between the slashes
  */
@@ -61,8 +61,8 @@ public record PathTemplate(String text, List<String> parts) {
         if (!isVariable(part)) {
             return part.equals(segment);
         }
-        String verb = verb(part);
-        return segment.length() > verb.length() && segment.endsWith(verb);
+        String suffix = suffixOf(part);
+        return segment.length() > suffix.length() && segment.endsWith(suffix);
     }
 
     /** Returns the values of the variables, by name; absent if {@code segments} do not match this template. */
@@ -77,7 +77,7 @@ public record PathTemplate(String text, List<String> parts) {
                 String segment = segments.get(i);
                 variables.put(
                         part.substring(1, part.indexOf('}')),
-                        segment.substring(0, segment.length() - verb(part).length()));
+                        segment.substring(0, segment.length() - suffixOf(part).length()));
             }
         }
         return Optional.of(Map.copyOf(variables));
@@ -87,20 +87,18 @@ public record PathTemplate(String text, List<String> parts) {
         return part.startsWith("{");
     }
 
-    /**
-     * Returns the path for API Gateway. It has no verbs such as {@code :end}, because API Gateway does not allow text
-     * after a variable.
-     */
+    /** Returns the path without suffixes such as {@code :end}, because API Gateway allows no text after a variable. */
     public String deployed() {
         return parts.stream()
                 .map(segment -> isVariable(segment)
-                        ? segment.substring(0, segment.length() - verb(segment).length())
+                        ? segment.substring(
+                                0, segment.length() - suffixOf(segment).length())
                         : segment)
                 .collect(Collectors.joining("/"));
     }
 
-    /** Returns the verb after a variable, such as {@code :end}; empty if there is none. */
-    private static String verb(String variable) {
+    /** Returns the suffix of a path variable: ":end" for "{id}:end", and "" for "{id}". */
+    private static String suffixOf(String variable) {
         return variable.substring(variable.lastIndexOf('}') + 1);
     }
 }

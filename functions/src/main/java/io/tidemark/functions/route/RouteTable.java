@@ -22,9 +22,8 @@ public final class RouteTable {
     private static final String TRANSACTION = CLUSTER + "/transactions/{transactional_id}";
 
     /**
-     * Placeholder in a path. It means that the transactional id is in the query string. An id with a slash must be in
-     * the query: API Gateway decodes the slash in a path, and would then find no route. API Gateway does not decode the
-     * query.
+     * Path placeholder that means "the transactional id is in the query string". Needed for ids with a slash: API
+     * Gateway decodes {@code %2F} in a path, and then finds no route.
      */
     public static final String IN_THE_QUERY = "-";
 

@@ -1,6 +1,6 @@
 /**
- * The list of all HTTP routes, and the function for each one. The handlers, the local server, the deployment and the
- * API description are all checked against this list.
+ * Maps each HTTP route to the Lambda function that serves it. The handlers, the local server, the deployment and the
+ * OpenAPI description are all checked against this mapping.
  */
 @NullMarked
 package io.tidemark.functions.route;

@@ -46,7 +46,7 @@ class KafkaTriggerJsonTest {
     }
 
     @Test
-    void eventHasTheFieldsOfLambdasKafkaTrigger() {
+    void eventHasSameFieldsAsAwsKafkaTriggerEvent() {
         assertThat(KafkaTriggerJson.event("tidemark", RECORDS.subList(0, 2)).utf8())
                 .isEqualTo("{\"eventSource\":\"SelfManagedKafka\",\"bootstrapServers\":\"tidemark\",\"records\":"
                         + "{\"orders-0\":["
@@ -100,7 +100,7 @@ class KafkaTriggerJsonTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "null", "{}", "\"done\"", "{\"batchItemFailures\":[]}", "{\"batchItemFailures\":null}"})
-    void answerWithoutFailuresMeansThatAllRecordsAreHandled(String answer) {
+    void allRecordsSucceedIfResponseListsNoFailures(String answer) {
         assertThat(answer(answer)).isEqualTo(new Answer.Handled());
     }
 
@@ -124,7 +124,7 @@ class KafkaTriggerJsonTest {
                 "{\"batchItemFailures\":[{\"itemIdentifier\":{\"partition\":\"orders-0\",\"offset\":17}}]}",
                 "{\"batchItemFailures\":[{\"itemIdentifier\":{\"partition\":\"orders-0\",\"offset\":\"16\"}}]}"
             })
-    void answerWithInvalidJsonOrUnknownRecordMeansThatAllRecordsHaveFailed(String answer) {
+    void allRecordsFailIfResponseIsInvalid(String answer) {
         assertThat(answer(answer))
                 .isInstanceOfSatisfying(
                         Answer.Failed.class,

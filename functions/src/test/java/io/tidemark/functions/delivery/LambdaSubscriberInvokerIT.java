@@ -76,7 +76,7 @@ class LambdaSubscriberInvokerIT {
     }
 
     @Test
-    void answerWithoutErrorMeansThatTheRecordsAreHandled() {
+    void successfulInvocationIsReportedAsHandled() {
         answer(200, Map.of(), "null");
         assertThat(call()).isEqualTo(new Answer.Handled());
         assertThat(requests).singleElement().asString().contains("/2015-03-31/functions/billing/invocations");
@@ -101,7 +101,7 @@ class LambdaSubscriberInvokerIT {
     }
 
     @Test
-    void startingADeliveryInvokesLambdaAsynchronouslyAndIgnoresErrors() {
+    void asynchronousInvocationIgnoresErrors() {
         answer(429, Map.of("X-Amzn-ErrorType", "TooManyRequestsException"), "{}");
         TopicId topic = TopicId.parse("0f8fad5b-d9cb-469f-a165-70867728950e");
         SubscribedPartition partition =

@@ -26,7 +26,7 @@ class AcceptHeaderTest {
                 "text/html, application/octet-stream;q=0.3, */*;q=0.2 | OCTETS",
                 "application/json; charset=utf-8                      | JSON",
             })
-    void answerHasTheMediaTypeThatAcceptHeaderPrefers(String header, MediaType chosen) {
+    void responseUsesMediaTypePreferredByAcceptHeader(String header, MediaType chosen) {
         assertThat(AcceptHeader.choose(header, BOTH)).contains(chosen);
     }
 

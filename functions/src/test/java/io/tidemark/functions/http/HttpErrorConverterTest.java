@@ -17,17 +17,17 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class HttpErrorConverterTest {
     /**
-     * An error that Kafka's clients retry, because a broker may not know a new topic yet. HTTP clients must not retry
-     * it, because here the topic really does not exist.
+     * Errors that are retriable in Kafka, but not over HTTP. A Kafka broker may not know a new topic yet, but in
+     * Tidemark an unknown topic really does not exist.
      */
-    private static final Set<KafkaError> UNKNOWN = EnumSet.of(KafkaError.UNKNOWN_TOPIC_OR_PARTITION);
+    private static final Set<KafkaError> RETRIABLE_ONLY_IN_KAFKA = EnumSet.of(KafkaError.UNKNOWN_TOPIC_OR_PARTITION);
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
     void everyKafkaErrorHasAnHttpStatusAndKeepsItsNameAndCode(KafkaError error) {
         HttpError problem = HttpErrorConverter.problem(new KafkaErrorDetails(error, "why"));
 
-        boolean later = error.retriable() && !UNKNOWN.contains(error);
+        boolean later = error.retriable() && !RETRIABLE_ONLY_IN_KAFKA.contains(error);
         assertThat(problem.status()).isBetween(400, 599);
         assertThat(problem.status() == 503).isEqualTo(later);
         assertThat(problem.headers().containsKey("retry-after")).isEqualTo(later);
@@ -67,7 +67,7 @@ class HttpErrorConverterTest {
     }
 
     @Test
-    void valueOfReturnsValueOnSuccessAndThrowsHttpErrorOnFailure() {
+    void unwrappingAFailedResultThrowsHttpError() {
         assertThat(HttpErrorConverter.valueOf(ResultOrError.of(7))).isEqualTo(7);
         assertThatThrownBy(() -> HttpErrorConverter.valueOf(ResultOrError.failure(KafkaError.INVALID_RECORD, "bad")))
                 .isInstanceOf(HttpErrorException.class)

@@ -82,7 +82,7 @@ class JsonTest {
 
     @ParameterizedTest
     @CsvSource({"2,true", "3,true", "4,false"})
-    void moreJsonValuesThanTheMaximumAreRejected(int count, boolean accepted) {
+    void textWithTooManyJsonValuesIsRejected(int count, boolean accepted) {
         String text = "{}".repeat(count);
         if (accepted) {
             assertThat(Json.readSeveral(text, 3)).hasSize(count).allMatch(JsonNode::isObject);

@@ -145,7 +145,7 @@ class InvocationLoggerTest {
     }
 
     @Test
-    void commitsMayStartUntilSixSecondsBeforeTheLambdaTimeout() {
+    void commitDeadlineIsSixSecondsBeforeLambdaTimeout() {
         run(Duration.ofSeconds(6), call -> assertThat(call.isLate()).isFalse());
         run(Duration.ofMillis(5_999), call -> assertThat(call.isLate()).isTrue());
         run(Duration.ofSeconds(8), call -> {

@@ -53,7 +53,7 @@ class FetchedRecordsJsonTest {
     }
 
     @Test
-    void readCommittedHidesAbortedTransactionBegunBelowFetchOffset() {
+    void readCommittedHidesAbortedRecordsWhenFetchStartsMidTransaction() {
         assertThat(visible(IsolationLevel.READ_COMMITTED, LOG.subList(2, 9), List.of(new AbortedRecords(1, 0))))
                 .containsExactly(2L, 5L, 7L);
     }

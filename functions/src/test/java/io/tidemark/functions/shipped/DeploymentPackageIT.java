@@ -141,7 +141,7 @@ class DeploymentPackageIT {
     }
 
     @Test
-    void tooLargeRequestIsRejectedWithAdvice() {
+    void oversizedRequestGets413ThatSuggestsSplittingIt() {
         JsonNode body = body(call("produce", post(TOPICS + "/large/records", " ".repeat(6_000_001)), 413));
         assertThat(body.path("message").textValue()).contains("6000000 bytes").contains("several requests");
     }
@@ -212,7 +212,7 @@ class DeploymentPackageIT {
     }
 
     @Test
-    void snapStartFunctionLogsSuccessfulWarmupAndIsRestoredOnce() throws InterruptedException {
+    void snapStartFunctionIsRestoredAfterSuccessfulWarmup() throws InterruptedException {
         PackagedFunction function = function(FROM_SNAPSHOT);
         assertThat(function.restores()).isOne();
         String message = "\"all calls before the snapshot succeeded\"";
@@ -233,7 +233,7 @@ class DeploymentPackageIT {
     }
 
     @Test
-    void answerWithoutContentHasEmptyStringAsBody() {
+    void responseWithStatus204HasEmptyStringAsBody() {
         create("deleted", "{}");
         assertThat(call("admin", delete(TOPICS + "/deleted"), 204).path("body")).isEqualTo(TextNode.valueOf(""));
     }
@@ -320,10 +320,7 @@ class DeploymentPackageIT {
         return response;
     }
 
-    /**
-     * Waits until the function has printed the metrics of {@code calls} invocations for a topic. Returns all log lines
-     * about this topic.
-     */
+    /** Waits for the metrics of {@code calls} invocations. Returns all log lines that mention the topic. */
     private static List<JsonNode> linesAbout(String handler, String topic, int calls) throws InterruptedException {
         return function(handler)
                 .lines(line -> line.contains("\"_aws\"") && line.contains("\"topic\":\"" + topic + "\""), calls)

@@ -61,7 +61,7 @@ final class IamActionCollector {
     private static final String JSON = "application/json";
     private static final String MAINTENANCE = "maintenance";
 
-    /** Number of appends to each topic. It is high enough that a produce request must seal the tail. */
+    /** Appends per topic: enough that a produce request must move batch references from the head to a page item. */
     private static final int APPENDS = 35;
 
     /** A record value that is too large for the table. A batch with it is stored as an object in the bucket. */
@@ -83,7 +83,7 @@ final class IamActionCollector {
         this.service = service();
     }
 
-    /** Makes all calls, and returns the IAM actions that each function needed. */
+    /** Exercises all Lambda functions, and returns the IAM actions that each one needed. */
     Map<String, Set<Action>> run() {
         IamActionInterceptor.take();
         topics();
@@ -138,8 +138,8 @@ final class IamActionCollector {
     }
 
     private void records() {
-        // This record has the largest timestamp of its partition. The next call of this method deletes it, so that
-        // maintenance has to rebuild the time index.
+        // This record has the partition's largest timestamp. The next call of records() deletes the record, which
+        // forces maintenance to rebuild the time index.
         long start = call("POST", TOPICS + "/kept/records", recordJson(2000, LARGE_VALUE))
                 .path("offset")
                 .asLong();
@@ -213,8 +213,8 @@ final class IamActionCollector {
     }
 
     /**
-     * Delivers a topic's records to a function that fails for the first record. The delivery must recreate the deleted
-     * dead letter topic and copy the failed record there. The record is large, so the copy is written to S3.
+     * Runs a delivery that needs extra IAM actions: it must recreate the dead-letter topic, and write a large failed
+     * record to S3.
      */
     private void deliver() {
         call("DELETE", TOPICS + "/kept.roles.dead", "");
@@ -322,10 +322,7 @@ final class IamActionCollector {
         }
     }
 
-    /**
-     * Creates the dependencies of the handlers, with empty caches. Their clock and the clock of the table are
-     * {@code age} ahead of the real time, so that stored data seems old.
-     */
+    /** Creates new handler dependencies. Their clocks run {@code age} ahead, so that stored data looks old. */
     private HandlerDependencies service() {
         Clock clock = Clock.offset(Clock.systemUTC(), age);
         RuntimeEnvironment environment = new RuntimeEnvironment(clock, new SecureRandom(), pause -> {}, Runnable::run);

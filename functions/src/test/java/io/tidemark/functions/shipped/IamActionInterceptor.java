@@ -16,8 +16,8 @@ import software.amazon.awssdk.services.s3.model.DeleteObjectsRequest;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /**
- * Records which IAM actions are needed for the AWS calls of this process. The AWS SDK tells this class about each call,
- * because the file {@code execution.interceptors} names the class. Thread-safe.
+ * AWS SDK interceptor that records the IAM actions that this process needs. It is registered in the file
+ * {@code execution.interceptors}. Thread-safe.
  */
 public final class IamActionInterceptor implements ExecutionInterceptor {
     /**

@@ -23,8 +23,8 @@ import java.util.TreeSet;
  */
 public final class TerraformRolesCheck {
     /**
-     * Permissions that are needed although {@link IamActionCollector} does not use them, each with the reason. If a key
-     * begins with a function, such as {@code produce s3:GetObject}, it applies only to that function.
+     * IAM actions that are exempt from the check for unused permissions, each with the reason. A key such as
+     * {@code produce s3:GetObject} exempts the action for one function only.
      */
     private static final Map<String, String> NOT_CALLED = Map.ofEntries(
             Map.entry("logs:CreateLogStream", "Lambda writes the logs with the role of the function"),
@@ -64,8 +64,8 @@ public final class TerraformRolesCheck {
                 Set<Action> actions = called.getOrDefault(handler, Set.of());
                 roles.checkCalled(handler, function.role(), actions);
                 roles.checkAllowed(handler, function.role(), actions);
-                // The role must also allow the SnapStart warmup calls. They run after the check for unused permissions,
-                // so that a permission that only the warmup needs is reported as unused.
+                // Check the SnapStart warmup separately: its calls must be allowed, but do not justify extra
+                // permissions.
                 SnapStartWarmup.storeCalls(handler, stores.objects(), stores.items())
                         .forEach(Runnable::run);
                 roles.checkAllowed(handler, function.role(), IamActionInterceptor.take());

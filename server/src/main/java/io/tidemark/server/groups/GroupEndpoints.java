@@ -17,7 +17,7 @@ import org.apache.kafka.clients.admin.Admin;
 public final class GroupEndpoints implements AutoCloseable {
     private static final Duration MEASURE = Duration.ofMinutes(1);
 
-    /** A call fails after this time if no server coordinates the group. */
+    /** Timeout of admin client requests, for example while a group has no coordinator. */
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
     private final Admin admin;
@@ -25,10 +25,10 @@ public final class GroupEndpoints implements AutoCloseable {
     private final ScheduledExecutorService timer;
 
     /**
-     * Creates an admin client for this server, and starts to measure the lag of all groups every minute.
+     * Connects a Kafka admin client to this server, and measures consumer lag every minute.
      *
      * @param bootstrapServers the address of this server for Kafka clients
-     * @param metrics registry to which the lag of all groups is added
+     * @param metrics registry for the lag metric
      */
     public GroupEndpoints(String clusterId, String bootstrapServers, Clock clock, PrometheusRegistry metrics) {
         this.admin = Admin.create(Map.of(
@@ -51,7 +51,7 @@ public final class GroupEndpoints implements AutoCloseable {
                 timer.scheduleWithFixedDelay(lags, MEASURE.toMillis(), MEASURE.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** Returns the answer; empty if the request does not concern consumer groups. */
+    /** Handles a consumer group request. Returns empty for any other request. */
     public Optional<HttpReply> answer(HttpRequest request) {
         return api.answer(request);
     }

@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
  * there are new records. Thread-safe.
  */
 public final class LagMonitor implements Runnable {
-    /** A warning is logged if a group with unread records has not committed a new offset for this time. */
-    static final Duration STILL = Duration.ofMinutes(5);
+    /** How long a lagging group may go without committing a new offset before a warning is logged. */
+    static final Duration STALL_THRESHOLD = Duration.ofMinutes(5);
 
     private static final Logger LOG = LoggerFactory.getLogger(LagMonitor.class);
 
@@ -36,10 +36,14 @@ public final class LagMonitor implements Runnable {
 
     private record Position(String groupId, TopicPartition partition) {}
 
-    /** @param isReported whether a warning about this partition is already logged */
+    /**
+     * A group's committed offset in one partition, and since when the group has made no progress.
+     *
+     * @param isReported whether a warning about this partition is already logged
+     */
     private record Progress(long committed, Instant since, boolean isReported) {}
 
-    /** @param registry registry to which the lag of all groups is added */
+    /** Creates the monitor, and registers its lag metric in {@code registry}. */
     public LagMonitor(Admin admin, Clock clock, PrometheusRegistry registry) {
         this.groups = new ConsumerGroupStateReader(admin);
         this.clock = clock;
@@ -85,8 +89,8 @@ public final class LagMonitor implements Runnable {
             Progress before = progress.getOrDefault(position, new Progress(-1, now, false));
             boolean moves = lag.records() == 0 || before.committed() != lag.committed();
             Progress current = moves ? new Progress(lag.committed(), now, false) : before;
-            boolean isStill = Duration.between(current.since(), now).compareTo(STILL) >= 0;
-            if (isStill && !current.isReported()) {
+            boolean isStalled = Duration.between(current.since(), now).compareTo(STALL_THRESHOLD) >= 0;
+            if (isStalled && !current.isReported()) {
                 LOG.warn(
                         "a consumer group stands still, group={} partition={} offset={} lag={} member={}",
                         each.groupId(),

@@ -159,10 +159,7 @@ public final class HttpRequestDispatcher implements AutoCloseable {
                 || path.startsWith(LambdaInvokeApi.PREFIX);
     }
 
-    /**
-     * Answers the request. The answer can be large, so the call keeps its permit from {@link #largeCalls} until the
-     * client has received the answer.
-     */
+    /** Handles a request whose response can be large. Holds a {@link #largeCalls} permit until the response is sent. */
     private void handleLarge(HttpRequest request, HttpExchange exchange, boolean mayWait) {
         Optional<BooleanSupplier> isAbandoned =
                 mayWait ? Optional.of(() -> exchange.ended().isDone()) : Optional.empty();

@@ -6,8 +6,8 @@ import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 
 /**
- * Limits how many calls with large bodies run at the same time, so that the heap is always large enough. A fetch that
- * waits for new records does not count, so many fetches can wait. Thread-safe.
+ * Limits the number of concurrent function invocations with large bodies, to prevent an OutOfMemoryError. A long poll
+ * does not count while it sleeps. Thread-safe.
  */
 public final class LargeCallLimiter {
     private final Semaphore free;
@@ -19,12 +19,13 @@ public final class LargeCallLimiter {
     }
 
     /**
-     * Waits for a permit, and then runs the call.
+     * Waits for a permit, and then runs {@code call}.
      *
-     * @param isAbandoned returns whether the client has disconnected; present only for a long poll (a fetch that waits
-     *     for new records). A long poll releases its permit while it sleeps, and is interrupted afterwards if its
-     *     client has disconnected. Any other call keeps its permit, because other permit holders may wait for that
-     *     call.
+     * <p>Only a long poll releases its permit while it sleeps. If other invocations did, they could deadlock with
+     * permit holders that wait for them.
+     *
+     * @param isAbandoned present only for a long poll. Returns true if the client has disconnected; the long poll is
+     *     then interrupted after its sleep.
      */
     void run(Optional<BooleanSupplier> isAbandoned, Runnable call) {
         free.acquireUninterruptibly();
@@ -34,15 +35,12 @@ public final class LargeCallLimiter {
         } finally {
             current.remove();
             free.release();
-            // Clears the interrupt of this thread, because the thread will run other calls later.
+            // Clear the interrupt flag, because this thread is reused for other requests.
             boolean unused = Thread.interrupted();
         }
     }
 
-    /**
-     * Returns a sleeper for the calls that this limiter runs. A call that can wait for new records releases its permit
-     * while it sleeps.
-     */
+    /** Wraps a sleeper so that a long poll releases its permit while it sleeps. */
     public Sleeper pausing(Sleeper sleeper) {
         return duration -> {
             Optional<BooleanSupplier> isAbandoned = current.get();
@@ -54,7 +52,7 @@ public final class LargeCallLimiter {
             try {
                 sleeper.sleep(duration);
             } finally {
-                // This cannot cause a deadlock: a call that holds a permit never waits for a long poll.
+                // No deadlock is possible here: permit holders never wait for a long poll.
                 free.acquireUninterruptibly();
             }
             if (isAbandoned.get().getAsBoolean()) {

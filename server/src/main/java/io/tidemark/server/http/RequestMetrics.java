@@ -39,7 +39,7 @@ final class RequestMetrics {
                 .observe(elapsedNanos / NANOS);
     }
 
-    /** Returns the operation id in the API description; {@code other} if no route matches. */
+    /** Returns the route's OpenAPI {@code operationId}, or {@code "other"} if no route matches. */
     private static String operation(String method, String rawPath) {
         return PathTemplate.segmentsOf(rawPath).map(RouteTable::at).orElse(List.of()).stream()
                 .filter(route -> route.method().equals(method))

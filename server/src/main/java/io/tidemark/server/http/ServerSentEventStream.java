@@ -30,7 +30,7 @@ final class ServerSentEventStream {
     private static final List<String> OWN_PARAMETERS = List.of("offset", "from", "limit", "max_wait_ms");
 
     private static final int MAX_FETCHED_RECORDS = 500;
-    /** Used if the query parameter {@code limit} is not a valid number. It makes the first fetch return an error. */
+    /** Replaces a malformed {@code limit} query parameter, so that the first fetch returns an error. */
     private static final long INVALID = -1;
 
     private static final int UNAVAILABLE = 503;
@@ -77,8 +77,8 @@ final class ServerSentEventStream {
     }
 
     /**
-     * Returns whether the client asks for an event stream. The Accept header must begin with {@code text/event-stream}.
-     * A later position does not count, because generated clients list all media types, with JSON first.
+     * Returns whether the client asks for an event stream. {@code text/event-stream} must come first in the Accept
+     * header, because generated JSON clients also list it, after JSON.
      */
     static boolean isAskedFor(HttpRequest request) {
         return request.method().equals("GET")

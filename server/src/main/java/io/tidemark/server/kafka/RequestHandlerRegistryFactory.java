@@ -69,7 +69,11 @@ record RequestHandlerRegistryFactory(
         EmbeddedGroupCoordinator groups,
         Executor workers) {
 
-    /** @param timer checks regularly for appends of other processes, to wake waiting fetches */
+    /**
+     * Creates the registry with all handlers.
+     *
+     * @param timer polls for records that other processes have appended, and wakes waiting fetches
+     */
     RequestHandlerRegistry served(ScheduledExecutorService timer, Executor appenders, Clock clock) {
         RequestHandlerRegistry served = new RequestHandlerRegistry(workers, servers::isSilent);
         FetchApi fetch = new FetchApi(tidemark, workers, timer, clock);

@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 /**
  * Converts HTTP requests to API Gateway events (payload format 2.0).
  *
- * <p>The events look as if no route had matched, because API Gateway leaves the path of such events percent-encoded.
- * This allows an encoded slash in a transactional id.
+ * <p>The events imitate the {@code $default} route, where API Gateway leaves the path percent-encoded. A transactional
+ * id can therefore contain {@code %2F}.
  */
 final class GatewayEventConverter {
     private static final String NO_ROUTE = "$default";

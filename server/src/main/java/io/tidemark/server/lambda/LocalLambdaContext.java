@@ -18,7 +18,7 @@ final class LocalLambdaContext implements Context {
     /** How long a request may take. HTTP functions have the same timeout on Lambda. */
     static final Duration TIMEOUT = Duration.ofSeconds(25);
 
-    /** How long a scheduled call may take. The maintenance function has the same timeout on Lambda. */
+    /** Timeout of a scheduled invocation. Equals the timeout of the maintenance function on Lambda. */
     static final Duration SCHEDULED_TIMEOUT = Duration.ofMinutes(15);
 
     private static final int MIB = 1024 * 1024;

@@ -1,6 +1,6 @@
 /**
- * Replaces API Gateway and Lambda in the local server: converts HTTP requests to events, calls functions, and converts
- * their responses to HTTP answers.
+ * Local stand-in for API Gateway and Lambda. Converts HTTP requests to events, invokes the functions, and converts
+ * their results to HTTP responses.
  */
 @NullMarked
 package io.tidemark.server.lambda;

@@ -170,7 +170,7 @@ class HttpLimitsIT {
     }
 
     @Test
-    void stoppingServerFinishesRunningRequestsAndRejectsNewOnes() throws Exception {
+    void shutdownFinishesRunningRequestsAndRejectsNewOnes() throws Exception {
         List<CompletableFuture<RawHttpClient.Answer>> held = hold("/any", 1);
         CompletableFuture<Void> stopped =
                 CompletableFuture.runAsync(() -> server.stop(ConditionWaiter.PATIENCE), clients);
@@ -189,7 +189,7 @@ class HttpLimitsIT {
     }
 
     @Test
-    void stoppingServerClosesRunningRequestsAfterTheGracePeriod() throws Exception {
+    void shutdownAbortsRunningRequestsAfterTheGracePeriod() throws Exception {
         List<CompletableFuture<RawHttpClient.Answer>> held = hold("/any", 1);
 
         server.stop(Duration.ofMillis(1));

@@ -29,7 +29,10 @@ final class LargeCallLimiterTest {
         waiting.join();
     }
 
-    /** A sleeping append that released its permit could deadlock with calls that hold permits and wait for it. */
+    /**
+     * An append must keep its permit while it sleeps. Otherwise, requests that wait for the append could take all
+     * permits, and deadlock.
+     */
     @Test
     void sleepingCallKeepsItsPermitUnlessItIsALongPoll() throws InterruptedException {
         AtomicBoolean otherHasRun = new AtomicBoolean();

@@ -32,7 +32,7 @@ final class StubHttpServer implements AutoCloseable {
                 new HttpRequestDispatcher(largeCalls, invoke, new LocalApiGateway(router, clock, random)));
     }
 
-    /** Returns a sleeper that lets other large calls run while a long poll sleeps, as in the real server. */
+    /** Wraps the sleeper so that a sleeping long poll does not count against the limit on concurrent large requests. */
     Sleeper pausing(Sleeper sleeper) {
         return largeCalls.pausing(sleeper);
     }

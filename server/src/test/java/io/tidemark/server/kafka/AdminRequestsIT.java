@@ -69,7 +69,7 @@ final class AdminRequestsIT {
     }
 
     @Test
-    void transactionsAreListedByFilterAndDescribed() throws Exception {
+    void adminClientCanListAndDescribeTransactions() throws Exception {
         try (KafkaProducer<String, String> idle = server.producer(Map.of("transactional.id", "idle"));
                 KafkaProducer<String, String> busy =
                         server.producer(Map.of("transactional.id", "busy", "transaction.timeout.ms", 600_000))) {

@@ -15,7 +15,7 @@ import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.MetadataResponse;
 import org.junit.jupiter.api.Test;
 
-/** Tests a server that has an advertised address, but does not share its stores. */
+/** Tests the advertised address of a standalone server. */
 final class AdvertisedAddressIT {
     @Test
     void metadataOfStandaloneServerListsOnlyItsAdvertisedAddress() throws Exception {
@@ -31,8 +31,8 @@ final class AdvertisedAddressIT {
                 MetadataResponse metadata = (MetadataResponse) client.call(request);
 
                 assertThat(metadata.brokers()).extracting(Node::host).containsExactly("log.example.com");
-                // The server does not register itself. So after a restart, it need not wait for its old entry to
-                // expire.
+                // A standalone server does not register itself. Otherwise, a restarted server would have to wait for
+                // its old registration to expire.
                 assertThat(registry.all()).containsExactly(crashed);
             }
         }

@@ -72,7 +72,7 @@ final class AlterConfigsIT {
     }
 
     @Test
-    void appendToListConfigKeepsConcurrentlyAddedValue() throws Exception {
+    void appendingToAListConfigKeepsAConcurrentlyAddedValue() throws Exception {
         create(Map.of(POLICY, ""));
         TopicAdmin other = server.process().topics();
         List<TopicConfigChange> changes = List.of(TopicConfigChange.set(POLICY, "delete"));

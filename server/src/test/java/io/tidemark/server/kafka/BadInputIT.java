@@ -131,7 +131,7 @@ final class BadInputIT {
         message.putShort(ApiKeys.API_VERSIONS.id).putShort((short) 99).putInt(1).putShort((short) -1);
         try (RawClient client = client()) {
             client.send(RawClient.withSize(message.rewind()));
-            // the answer has version 0, so that every client can read it
+            // the response has version 0, so that every client can read it
             ApiVersionsResponse response =
                     (ApiVersionsResponse) client.receive(RawClient.header(ApiKeys.API_VERSIONS, 0));
             assertThat(response.data().errorCode()).isEqualTo(Errors.UNSUPPORTED_VERSION.code());
@@ -177,7 +177,7 @@ final class BadInputIT {
     void connectionsThatStopInTheMiddleOfALargeRequestAreClosed() throws IOException {
         List<RawClient> stalled = new ArrayList<>();
         try {
-            // These requests need more memory than the server may use, so it cannot read other requests meanwhile.
+            // Announce ten requests of 1 MiB, but send only 100 bytes of each. This exhausts the request memory.
             for (int i = 0; i < 10; i++) {
                 RawClient client = client();
                 client.send(ByteBuffer.allocate(100).putInt(1 << 20).array());
@@ -195,7 +195,7 @@ final class BadInputIT {
     }
 
     @Test
-    void answersComeInTheOrderOfTheRequests() throws IOException {
+    void responsesArriveInRequestOrder() throws IOException {
         try (RawClient client = client()) {
             List<RequestHeader> sent = new ArrayList<>();
             for (int i = 0; i < 100; i++) {
@@ -203,7 +203,7 @@ final class BadInputIT {
                         i % 3 == 0 ? new ApiVersionsRequest(new ApiVersionsRequestData(), (short) 0) : metadata()));
             }
             for (RequestHeader header : sent) {
-                // throws an exception if the answer belongs to another request
+                // throws an exception if the response belongs to another request
                 assertThat(client.receive(header)).isNotNull();
             }
         }

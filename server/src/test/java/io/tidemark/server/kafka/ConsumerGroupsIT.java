@@ -72,7 +72,7 @@ final class ConsumerGroupsIT {
     }
 
     @Test
-    void offsetsCommittedInATransactionAreVisibleOnlyAfterTheTransactionIsCommitted() throws Exception {
+    void transactionalOffsetsAreHiddenUntilTheTransactionCommits() throws Exception {
         produce("input", 0, 30);
         try (KafkaProducer<String, String> producer = server.producer(Map.of("transactional.id", "copier"))) {
             producer.initTransactions();
@@ -115,7 +115,7 @@ final class ConsumerGroupsIT {
     }
 
     @Test
-    void offsetsCommittedInATransactionAreDroppedAfterTheTransactionTimeout() throws Exception {
+    void transactionalOffsetsAreDiscardedIfTheTransactionTimesOut() throws Exception {
         produce("input", 0, 30);
         KafkaProducer<String, String> dead =
                 server.producer(Map.of("transactional.id", "dead", "transaction.timeout.ms", 1_000));

@@ -44,7 +44,7 @@ final class ExpiredServerHeartbeatIT {
     private static final short END_VERSION = 5;
     private static final int TIMEOUT_MS = 600_000;
 
-    /** Lets all heartbeats of a server fail. */
+    /** Makes all heartbeats of a server fail. */
     private static final class NoHeartbeats implements StoreInterceptor {
         @Override
         public <T> T intercept(StoreCall call, Supplier<T> action) {
@@ -71,7 +71,8 @@ final class ExpiredServerHeartbeatIT {
                 assertThat(errors(toSilent, end(producer, false))).containsExactly(Errors.NOT_COORDINATOR);
                 assertThat(errors(toSilent, init())).containsExactly(Errors.NOT_COORDINATOR);
 
-                // The rejected requests changed nothing: sequence number 1 is missing, and the transaction is open.
+                // The rejected requests had no effect: sequence 1 was not appended, and the transaction was not
+                // aborted.
                 assertThat(errors(toHealthy, produce(producer, 2)))
                         .containsExactly(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
                 assertThat(errors(toHealthy, end(producer, true))).containsExactly(Errors.NONE);

@@ -72,7 +72,7 @@ final class KafkaConnectIT {
                         Map.entry("status.storage.replication.factor", "1")));
     }
 
-    /** Creates the connector. Repeats the request while the worker still joins its group. */
+    /** Creates the connector. Retries, because the Connect worker may still be joining its group. */
     private static void create(Connect<DistributedHerder> worker, Path file) {
         URI connector = worker.rest().advertisedUrl().resolve("/connectors/file/config");
         HttpRequest request = HttpRequest.newBuilder(connector)

@@ -6,7 +6,7 @@ import io.tidemark.simulation.StoreInterceptor;
 import java.time.Duration;
 import java.util.function.Supplier;
 
-/** Server for {@code benchmarks/slow-stores.sh}. Its stores are in memory, but answer late, like those of AWS. */
+/** Server for {@code benchmarks/slow-stores.sh}. Its in-memory stores simulate the latency of AWS. */
 public final class SlowStoreServer implements StoreInterceptor {
     private static final Duration OBJECT_DELAY = Duration.ofMillis(25);
     private static final Duration ITEM_DELAY = Duration.ofMillis(5);

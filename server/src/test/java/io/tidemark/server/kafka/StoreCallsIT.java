@@ -121,7 +121,7 @@ final class StoreCallsIT {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void serverPrefetchesForConsumerThatIsBehindAndReadsEachObjectOnce(boolean hasLocalStores) throws Exception {
+    void serverPrefetchesEachObjectOnceForALaggingConsumer(boolean hasLocalStores) throws Exception {
         CallCounter calls = new CallCounter();
         calls.isLocal = hasLocalStores;
         TopicPartition partition = new TopicPartition("behind", 0);
@@ -152,7 +152,7 @@ final class StoreCallsIT {
         }
 
         assertThat(calls.count(Kind.GET_OBJECT)).isEqualTo(4);
-        // The network thread must not wait for AWS. It may only read single items of a local store.
+        // The network thread must never block on AWS. Its only allowed store call is a GET on a local store.
         assertThat(calls.callsOfNetworkThread).isSubsetOf(hasLocalStores ? Set.of(Kind.GET) : Set.of());
     }
 
@@ -165,7 +165,7 @@ final class StoreCallsIT {
     }
 
     @Test
-    void serverPollsAllPartitionsOfIdleConsumerInOneBatchRead() throws Exception {
+    void serverPollsAllIdlePartitionsWithOneStoreCall() throws Exception {
         int idleSeconds = SeededTestRunner.THOROUGH ? 20 : 5;
         CallCounter calls = new CallCounter();
         try (TestServer server = new TestServer(NetworkLimits.DEFAULT, calls);
@@ -184,7 +184,7 @@ final class StoreCallsIT {
 
             assertThat(consumer.poll(Duration.ofSeconds(idleSeconds))).isEmpty();
         }
-        // The server reads the offsets 4 times a second for 8 seconds, and then once a second.
+        // The server polls once per second, plus 3 more times per second during the first 8 seconds.
         int expected = idleSeconds + 3 * Math.min(idleSeconds, 8);
         assertThat(calls.count(Kind.GET_ALL)).isBetween(expected / 4 + 1, expected + 4);
         assertThat(calls.count(Kind.GET)).isLessThan(10);

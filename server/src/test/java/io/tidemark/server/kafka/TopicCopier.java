@@ -40,7 +40,7 @@ public final class TopicCopier implements AutoCloseable {
     /** @param protocol the group protocol: classic or consumer */
     public static TopicCopier start(String bootstrapServers, String protocol, int number) {
         TopicCopier copier = new TopicCopier();
-        // Refresh metadata often, so that the client finds a recovered server before the other server fails.
+        // Refresh metadata often, so that the client discovers a restarted server before the next server failure.
         copier.configs.put("metadata.max.age.ms", 5_000);
         copier.configs.putAll(Map.of(
                 "bootstrap.servers",
@@ -115,7 +115,7 @@ public final class TopicCopier implements AutoCloseable {
             producer.sendOffsetsToTransaction(next, consumer.groupMetadata());
             untilAnswered(producer::commitTransaction);
         } catch (ProducerFencedException | InvalidProducerEpochException e) {
-            // The producer cannot continue after these errors. They end this member, so that the test fails.
+            // These errors are fatal for the producer. Stop the copier, so that the test fails.
             throw e;
         } catch (KafkaException e) {
             untilAnswered(producer::abortTransaction);
@@ -157,7 +157,7 @@ public final class TopicCopier implements AutoCloseable {
         return assignedPartitions;
     }
 
-    /** Returns the error that has ended this member. */
+    /** Returns the exception that stopped this copier, if any. */
     public Optional<Throwable> failure() {
         return failure;
     }

@@ -26,8 +26,8 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * Writes numbers to the topic that {@link TopicCopier copiers} read, and reads their copy. Also watches the committed
- * offsets of their group.
+ * Checks that {@link TopicCopier}s copy a topic exactly once. Produces numbered records to the source topic, consumes
+ * the target topic, and watches the copiers' committed offsets.
  */
 public final class TopicCopyChecker implements AutoCloseable {
     private static final int PARTITIONS = 4;
@@ -146,7 +146,7 @@ public final class TopicCopyChecker implements AutoCloseable {
         }
     }
 
-    /** Ends writing. Then checks that each record was copied exactly once, and that no committed offset went back. */
+    /** Stops producing. Checks that each record was copied exactly once, and that committed offsets never decreased. */
     public int finish(List<TopicCopier> copiers) throws ExecutionException, InterruptedException {
         isWriting = false;
         writer.join();

@@ -81,7 +81,7 @@ class LambdaInvokeApiTest {
     }
 
     @Test
-    void invokeWithOtherMethodThanPostIsRejected() {
+    void nonPostRequestIsRejected() {
         HttpReply reply = answer("GET", PATH, Map.of(), "").orElseThrow();
 
         assertThat(reply.status()).isEqualTo(405);
@@ -89,7 +89,7 @@ class LambdaInvokeApiTest {
     }
 
     @Test
-    void invokeByAWebPageIsRejected() {
+    void crossOriginInvocationIsRejected() {
         assertRejected(403, "AccessDeniedException", post(PATH, Map.of("origin", List.of("http://example.org")), "{}"));
     }
 

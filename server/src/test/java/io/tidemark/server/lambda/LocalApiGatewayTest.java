@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class LocalApiGatewayTest {
     @Test
-    void requestIdIsTheSameInLambdaContextAndEventAndAnswer() {
+    void responseHasTheRequestIdThatTheFunctionReceived() {
         HttpReply reply = answer((event, context) -> LambdaTestSamples.response(
                 200, context.getAwsRequestId() + " " + event.getRequestContext().getRequestId()));
 

@@ -39,7 +39,7 @@ final class HeadlessBrowser implements AutoCloseable {
     private final AtomicInteger lastId = new AtomicInteger();
     private Optional<String> session = Optional.empty();
 
-    /** Receives the messages of the browser, and gives each answer to the call that waits for it. */
+    /** Receives DevTools messages, and matches responses to requests by id. */
     private static final class Answers implements WebSocket.Listener {
         private final Map<Integer, CompletableFuture<JsonNode>> waiting = new ConcurrentHashMap<>();
         private final List<String> exceptions = new CopyOnWriteArrayList<>();

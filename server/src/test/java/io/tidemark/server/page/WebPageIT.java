@@ -26,10 +26,7 @@ class WebPageIT {
     private static final String CONSUMER = "#panel-3 tbody tr";
     private static final String ROWS = "[...document.querySelectorAll('.records tbody tr')]";
 
-    /**
-     * JavaScript that finds the bar for 20 May 2026, 16:27 on the time line. The fields below the bars contain the
-     * start of the first bar and the end of the last one.
-     */
+    /** JavaScript that returns the timeline bar for 20 May 2026, 16:27. */
     private static final String BAR_OF_20_MAY = """
         (() => {
           const [from, to] = [...document.querySelectorAll('.range input')].map((field) => Date.parse(field.value));
@@ -83,7 +80,7 @@ class WebPageIT {
     }
 
     @Test
-    void searchFindsThePackageUpgradesOfTheSelectedDay() {
+    void textSearchFindsMatchingRecordsOfTheSelectedDay() {
         open("/");
         browser.click("a[href='#/topics/packages']");
         browser.await("document.querySelector('.bars button')");
@@ -156,7 +153,7 @@ class WebPageIT {
     }
 
     @Test
-    void resettingGroupOffsetsToSelectedTimeUpdatesDisplayedLag() {
+    void displayedLagChangesAfterConsumerGroupIsReset() {
         createTopic("returns");
         writeThreeDays("returns");
         send("POST", "/consumer-groups/shop/offsets:reset", "{topic_name: 'returns', partition_id: 0, offset: 3}");
@@ -173,7 +170,7 @@ class WebPageIT {
     }
 
     @Test
-    void resettingSubscriptionToSelectedTimeUpdatesDisplayedLag() {
+    void displayedLagChangesAfterSubscriptionIsReset() {
         String subscription = "/topics/sales/subscriptions/billing";
         createTopic("sales");
         send("PUT", subscription, "{function: 'http://127.0.0.1:1/', start: 'earliest'}");

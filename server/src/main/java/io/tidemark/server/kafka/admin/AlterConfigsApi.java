@@ -33,7 +33,7 @@ public final class AlterConfigsApi {
         this.topics = topics;
     }
 
-    /** Returns the config changes that a request asks for. They can depend on the current configs of the topic. */
+    /** Computes the requested config changes, given the current topic. */
     @FunctionalInterface
     private interface RequestedChanges {
         ResultOrError<List<TopicConfigChange>> changes(Topic topic);

@@ -18,8 +18,12 @@ public final class ApiVersionsApi {
     private static final long FEATURES_EPOCH = 0;
 
     /**
-     * With version 2 of transactions, producers get a new epoch after each transaction (KIP-890). The other two
-     * features say that the server assigns the partitions of consumer groups (KIP-848) and of Kafka Streams (KIP-1071).
+     * The Kafka features that this server enables.
+     * <ul>
+     *   <li>{@code transaction.version}: an epoch bump after each transaction (KIP-890)
+     *   <li>{@code group.version}: server-side assignment for consumer groups (KIP-848)
+     *   <li>{@code streams.version}: server-side assignment for Kafka Streams (KIP-1071)
+     * </ul>
      */
     private static final Map<String, Short> FEATURES =
             Map.of("transaction.version", (short) 2, "group.version", (short) 1, "streams.version", (short) 1);

@@ -20,7 +20,7 @@ import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.DescribeLogDirsRequest;
 import org.apache.kafka.common.requests.DescribeLogDirsResponse;
 
-/** Answers DescribeLogDirs requests, which ask for the size of partitions. The stores count as one directory. */
+/** Answers DescribeLogDirs requests with the sizes of partitions. Reports a single log directory. */
 public final class DescribeLogDirsApi {
     private static final String DIRECTORY = "tidemark";
 

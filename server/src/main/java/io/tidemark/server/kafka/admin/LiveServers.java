@@ -32,8 +32,8 @@ public final class LiveServers implements AutoCloseable {
     private static final Duration DEAD = Duration.ofSeconds(15);
 
     /**
-     * A server without a new heartbeat for this time must not answer requests for groups. This time is shorter than
-     * {@link #DEAD}, so the server stops answering before other servers take over its groups.
+     * A server stops coordinating groups when its own last heartbeat is this old. Must be shorter than {@link #DEAD}.
+     * Otherwise, two servers could coordinate the same group.
      */
     private static final Duration SILENT = Duration.ofSeconds(10);
 

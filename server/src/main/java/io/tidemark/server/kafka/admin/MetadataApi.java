@@ -49,8 +49,7 @@ public final class MetadataApi {
     }
 
     private MetadataResponseTopic answer(MetadataRequest request, MetadataRequestTopic asked) {
-        // If the client asks for a topic id, the name in the request is null. For an unknown id, Java clients expect an
-        // answer with an empty name.
+        // A lookup by topic id has a null name. If the id is unknown, Java clients expect the name "" in the response.
         String name = Optional.ofNullable(asked.name()).orElse("");
         ResultOrError<Topic> found = asked.topicId().equals(Uuid.ZERO_UUID)
                 ? TopicName.parse(name).then(topics::describe)

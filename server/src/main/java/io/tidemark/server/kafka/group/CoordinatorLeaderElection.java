@@ -48,11 +48,10 @@ final class CoordinatorLeaderElection {
     private volatile Optional<CoordinatorTopicUpdater> topicUpdater = Optional.empty();
 
     /**
-     * Fencing token that identifies the leader of a partition. The partition's head contains this value as a text, in
-     * the field {@code lead}.
+     * Fencing token of a partition's leader, stored in the partition head.
      *
-     * @param start identifies the server process; a restarted server has a new value
-     * @param election a number that this server process uses only once
+     * @param start id of the server process; changes with each restart
+     * @param election election number, unique within the server process
      */
     private record Lead(int nodeId, String start, int election) {
         static Lead parse(String value) {
@@ -206,7 +205,7 @@ final class CoordinatorLeaderElection {
         long pauseMs = FIRST_RETRY.toMillis() << Math.min(before, MAX_RETRY_DOUBLINGS);
         LOG.warn("groups could not be loaded, partition={} retryMs={}", partition.number(), pauseMs, reason);
         try {
-            // Keep the partition in "elected" until the retry. Otherwise the next election would also load its groups.
+            // Keep the partition in "elected". Otherwise balance() would start a second load before the retry.
             ScheduledFuture<?> unused = timer.schedule(() -> retry(partition.number()), pauseMs, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
             LOG.debug("the server stops", e);

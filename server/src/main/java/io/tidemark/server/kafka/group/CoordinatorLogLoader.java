@@ -27,7 +27,7 @@ final class CoordinatorLogLoader implements CoordinatorLoader<CoordinatorRecord>
         this.workers = workers;
     }
 
-    /** Called by the coordinator. Must not throw an exception: the coordinator would then never repeat the load. */
+    /** Starts the load. Report errors through the future: if this method throws, the coordinator never retries. */
     @Override
     public CompletableFuture<LoadSummary> load(TopicPartition tp, CoordinatorPlayback<CoordinatorRecord> coordinator) {
         CompletableFuture<LoadSummary> done = new CompletableFuture<>();
@@ -42,8 +42,8 @@ final class CoordinatorLogLoader implements CoordinatorLoader<CoordinatorRecord>
     }
 
     /**
-     * Loads a partition and completes {@code done}. If a newer load of the partition has begun, leaves {@code done}
-     * incomplete, because the coordinator would mistake it for the result of the newer load.
+     * Loads a partition and completes {@code done}. A load that was superseded must not complete {@code done}.
+     * Otherwise the coordinator would use the stale result for the newer load.
      */
     private void load(
             CoordinatorPartition partition,

@@ -37,7 +37,11 @@ final class CoordinatorLogWriter implements PartitionWriter {
     /** The transactions of all offset commits that the coordinator is still working on. */
     private final Map<VerificationGuard, Transaction> transactions = Collections.synchronizedMap(new WeakHashMap<>());
 
-    /** @param adds whether the server must add the partition to the transaction; older clients do it themselves */
+    /**
+     * The transaction that an offset commit belongs to.
+     *
+     * @param adds whether the server must add the partition to the transaction; older clients do it themselves
+     */
     record Transaction(String transactionalId, boolean adds, ProducerTransaction transaction) {}
 
     CoordinatorLogWriter(Tidemark tidemark, CoordinatorLeaderElection leaderElection) {
@@ -45,10 +49,7 @@ final class CoordinatorLogWriter implements PartitionWriter {
         this.leaderElection = leaderElection;
     }
 
-    /**
-     * Runs {@code call}, which passes an offset commit to the coordinator. The commit becomes a part of
-     * {@code transaction}.
-     */
+    /** Runs the offset commit in {@code call} as a part of {@code transaction}. */
     <T> T inTransaction(Transaction transaction, Supplier<T> call) {
         CURRENT.set(transaction);
         try {
@@ -59,8 +60,8 @@ final class CoordinatorLogWriter implements PartitionWriter {
     }
 
     /**
-     * Links a new guard to the transaction in {@link #CURRENT}, so that the later append can find the transaction. The
-     * coordinator calls this method inside {@link #inTransaction}.
+     * Returns a new {@link VerificationGuard}, which {@code append} later uses as the key to look up the transaction.
+     * Must run inside {@link #inTransaction}.
      */
     @Override
     public CompletableFuture<VerificationGuard> maybeStartTransactionVerification(
@@ -92,7 +93,7 @@ final class CoordinatorLogWriter implements PartitionWriter {
             return refused(partition, refused.details(), count);
         }
         if (isFirst) {
-            // Skip the transaction markers before this batch: the coordinator has no open transaction that they end.
+            // No transaction was open before this batch, so the coordinator can skip all earlier transaction markers.
             partition.markersReadTo(((ResultOrError.Success<BatchAppendResult>) appended)
                     .value()
                     .baseOffset());

@@ -10,9 +10,9 @@ import org.apache.kafka.coordinator.common.runtime.PartitionWriter.Listener;
 /**
  * What this server knows about one partition of {@code __consumer_offsets}. Thread-safe.
  *
- * <p>Kafka's coordinator counts the offsets of its records itself, and expects no other writer. But Tidemark can write
- * transaction markers at any time. So this class keeps a separate offset counter for the coordinator, which can differ
- * from the log's offsets.
+ * <p>Kafka's group coordinator assumes that it is the only writer, and predicts the offsets of its records. But
+ * Tidemark can append transaction markers at any time. So this class gives the coordinator virtual offsets, which can
+ * differ from the log's offsets.
  */
 final class CoordinatorPartition {
     static final TopicName TOPIC = new TopicName("__consumer_offsets");
@@ -90,13 +90,13 @@ final class CoordinatorPartition {
     }
 
     /**
-     * Called when the coordinator has got all records of the partition.
+     * Marks the partition as loaded, after the group coordinator has replayed all its records.
      *
-     * @param load the number of this load
+     * @param load the load number from {@link #markUnloaded}
      * @param logEnd the log was read up to this offset
      * @param lastOffset the offset that the coordinator expects next
-     * @param whenDone tells the coordinator that the load is complete. The coordinator must not get a transaction
-     *     marker before that.
+     * @param whenDone tells the coordinator that the load is complete. Must run before the coordinator receives a
+     *     transaction marker.
      */
     synchronized void loaded(int load, long logEnd, long lastOffset, Runnable whenDone) {
         checkCurrent(load);

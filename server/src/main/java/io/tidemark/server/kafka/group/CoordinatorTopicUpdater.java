@@ -51,9 +51,11 @@ final class CoordinatorTopicUpdater {
     }
 
     /**
-     * Makes sure that the coordinator knows the topic. If a deleted topic had the same name, this method also removes
-     * the committed offsets of the deleted topic. Must be called before offsets of the topic are read or written,
-     * because transactional commits contain only the name of the topic.
+     * Makes sure that the coordinator knows the topic. If the topic was deleted and recreated, removes the old topic's
+     * committed offsets.
+     *
+     * <p>Call this before reading or committing offsets. Transactional commits carry no topic id, so the offsets of the
+     * old and the new topic could otherwise be mixed up.
      */
     void add(Topic topic) {
         if (!known.containsKey(topic.id())) {

@@ -35,21 +35,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The consumer groups of this server: Kafka's group coordinator, which keeps its state in the internal topic
- * {@code __consumer_offsets}. It starts when this topic exists, or with the first request that concerns groups.
- * Thread-safe.
+ * Runs Kafka's group coordinator inside this server. Thread-safe.
+ *
+ * <p>The coordinator starts as soon as {@code __consumer_offsets} exists or the first group request arrives.
  */
 public final class EmbeddedGroupCoordinator implements AutoCloseable {
     /** How often the server looks for partitions of {@code __consumer_offsets} without a leader. */
-    private static final Duration LOOK = Duration.ofSeconds(1);
+    private static final Duration ELECTION_INTERVAL = Duration.ofSeconds(1);
 
-    /** How often the coordinator gets the list of topics, while clients use groups. */
-    private static final Duration TOPICS = Duration.ofSeconds(2);
+    /** How often the coordinator's topic metadata is refreshed while consumer groups are in use. */
+    private static final Duration TOPIC_REFRESH_INTERVAL = Duration.ofSeconds(2);
 
     /**
-     * How often the coordinator gets new transaction markers. It also gets them before each request that reads offsets.
+     * How often new transaction markers are passed to the coordinator. Requests that read committed offsets also
+     * trigger this.
      */
-    private static final Duration MARKERS = Duration.ofSeconds(10);
+    private static final Duration MARKER_POLL_INTERVAL = Duration.ofSeconds(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedGroupCoordinator.class);
 
@@ -88,14 +89,14 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
         this.writer = new CoordinatorLogWriter(tidemark, leaderElection);
         if (settings.hasGroups()) {
             servers.whenSilent(leaderElection::resignAll);
-            repeat(timer, LOOK, this::lead);
+            repeat(timer, ELECTION_INTERVAL, this::lead);
             repeat(
                     timer,
-                    TOPICS,
+                    TOPIC_REFRESH_INTERVAL,
                     () -> current().ifPresent(each -> each.topicUpdater().refreshIfUsed()));
             repeat(
                     timer,
-                    MARKERS,
+                    MARKER_POLL_INTERVAL,
                     () -> current()
                             .ifPresent(each -> leaderElection.loaded().forEach(each.endNotifier()::runIfLoaded)));
         }

@@ -57,14 +57,14 @@ public final class GroupRequestForwarder {
         this.workers = workers;
     }
 
-    /** Starts to answer a request. Runs on a worker thread, so it may wait for the stores. */
+    /** Asynchronous handler of a group request. It is called on a worker thread, so it may block. */
     @FunctionalInterface
-    private interface Call<R extends AbstractRequest> {
+    private interface GroupHandler<R extends AbstractRequest> {
         CompletableFuture<? extends AbstractResponse> start(
                 RunningCoordinator coordinator, R request, RequestSource source);
     }
 
-    private <R extends AbstractRequest> void add(ApiKeys api, Class<R> type, Call<R> call) {
+    private <R extends AbstractRequest> void add(ApiKeys api, Class<R> type, GroupHandler<R> call) {
         served.add(
                 api,
                 type,
@@ -130,7 +130,7 @@ public final class GroupRequestForwarder {
         add(ApiKeys.CONSUMER_GROUP_HEARTBEAT, ConsumerGroupHeartbeatRequest.class, (coordinator, request, source) -> {
             commitFilter.heartbeat(request.data().memberId());
             if (request.data().memberEpoch() == 0) {
-                // The new member may ask for a topic that was just created. The coordinator must know this topic.
+                // Refresh the topic metadata: the joining member may subscribe to a topic that was just created.
                 coordinator.topicUpdater().refresh();
             }
             return coordinator

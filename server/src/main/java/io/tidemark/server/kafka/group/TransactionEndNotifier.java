@@ -29,12 +29,12 @@ final class TransactionEndNotifier {
     }
 
     /**
-     * Passes all new transaction markers in the log to the coordinator, which handles them before all later requests.
-     * Does nothing if no transaction has offset commits in this partition.
+     * Passes new transaction markers from the log to the group coordinator. The coordinator applies them before any
+     * later request. No-op if the partition has no transactional offset commits.
      */
     void run(CoordinatorPartition partition) {
         if (!runIfLoaded(partition)) {
-            // Clients retry after COORDINATOR_LOAD_IN_PROGRESS. After NOT_COORDINATOR, they look for another server.
+            // COORDINATOR_LOAD_IN_PROGRESS makes the client retry here. NOT_COORDINATOR makes it send FindCoordinator.
             throw leaderElection.isElected(partition)
                     ? new CoordinatorLoadInProgressException("The coordinator of this group is starting.")
                     : new NotCoordinatorException("Another server coordinates this group.");

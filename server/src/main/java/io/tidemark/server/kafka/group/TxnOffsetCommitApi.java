@@ -110,7 +110,7 @@ final class TxnOffsetCommitApi {
 
     private static Errors error(TxnOffsetCommitRequest request, KafkaError error) {
         if (error == KafkaError.CONCURRENT_TRANSACTIONS) {
-            // The previous transaction of the producer has not ended yet. Clients retry after both of these errors.
+            // The producer's previous transaction has not ended yet. Return an error that makes the client retry.
             return request.version() >= FIRST_VERSION_WITH_LOADING
                     ? Errors.COORDINATOR_LOAD_IN_PROGRESS
                     : Errors.COORDINATOR_NOT_AVAILABLE;

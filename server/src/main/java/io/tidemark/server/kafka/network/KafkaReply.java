@@ -4,10 +4,10 @@ import java.util.Optional;
 import org.apache.kafka.common.requests.AbstractResponse;
 
 /**
- * The answer to a Kafka request, and the action to run after it was sent.
+ * The response to a Kafka request, and the action to run after it was sent.
  *
- * @param response the answer; empty if the client does not want one (acks=0)
- * @param afterSend runs when the answer was sent or the connection is closed, for example to release memory
+ * @param response the response; empty if the client does not want one (acks=0)
+ * @param afterSend runs when the response was sent or the connection is closed, for example to release memory
  */
 public record KafkaReply(Optional<AbstractResponse> response, Runnable afterSend) {
 

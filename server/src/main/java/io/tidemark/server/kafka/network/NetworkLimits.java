@@ -5,13 +5,12 @@ import java.time.Duration;
 /**
  * Limits for clients. They keep the server from running out of memory.
  *
- * @param maxRequestBytes a connection that announces a larger request is closed
+ * @param maxRequestBytes maximum size of a request. A larger request closes the connection.
  * @param maxReceivedBytes approximate limit for the size of all requests in memory. When it is reached, the server
  *     reads no more requests for now.
  * @param maxConnections above this number of connections, the server closes the least recently used one
- * @param maxStall a connection that sends or reads nothing for this time in the middle of a request or an answer is
- *     closed
- * @param maxIdle a connection without traffic for this time is closed. Clients open a new one when they need it.
+ * @param maxStall timeout for a connection that makes no progress in the middle of a request or response
+ * @param maxIdle timeout for a connection without traffic
  */
 public record NetworkLimits(
         int maxRequestBytes, long maxReceivedBytes, int maxConnections, Duration maxStall, Duration maxIdle) {

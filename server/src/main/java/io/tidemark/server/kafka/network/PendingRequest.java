@@ -104,7 +104,7 @@ final class PendingRequest {
         }
     }
 
-    /** Releases the memory of the request and the answer. If there is no answer yet, its memory is released later. */
+    /** Releases the request and response buffers as soon as the response is ready or has failed. */
     void release() {
         isReleased = true;
         CompletableFuture<WrittenAnswer> unused = answer.whenComplete((written, failure) -> {

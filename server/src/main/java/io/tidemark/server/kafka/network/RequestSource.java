@@ -8,7 +8,7 @@ import org.apache.kafka.common.requests.RequestContext;
  * The client that has sent a request.
  *
  * @param context the header of the request, and what is known about the connection
- * @param isOpen whether the client still waits for the answer. It may change at any time.
+ * @param isOpen whether the client still waits for the response. It may change at any time.
  * @param isServerSilent whether the last heartbeat of this server is too old. It may change at any time.
  */
 public record RequestSource(RequestContext context, BooleanSupplier isOpen, BooleanSupplier isServerSilent) {
@@ -17,9 +17,10 @@ public record RequestSource(RequestContext context, BooleanSupplier isOpen, Bool
     }
 
     /**
-     * Returns true if the client is still connected and this server's heartbeat is recent. A late request of a
-     * disconnected client could change that client's next transaction. A server with a stale heartbeat may have been
-     * frozen, and may not have noticed the disconnect yet.
+     * Returns whether the client is known to be still connected. Without this check, a delayed request from a closed
+     * connection could change the client's next transaction.
+     *
+     * <p>Returns false if this server's heartbeat is stale: a paused server may have missed the disconnect.
      */
     public boolean mayChangeTransaction() {
         return !isServerSilent.getAsBoolean() && isOpen.getAsBoolean();

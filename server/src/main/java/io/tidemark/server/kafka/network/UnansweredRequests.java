@@ -10,11 +10,11 @@ import org.apache.kafka.common.network.NetworkReceive;
 import org.apache.kafka.common.network.Send;
 
 /**
- * The requests of one connection that are not answered yet. Answers go out in the order of the requests. Used only by
+ * The requests of one connection that are not answered yet. Responses go out in the order of the requests. Used only by
  * the network thread.
  *
  * <p>The server works on several Produce requests at once, because clients send the next Produce request before they
- * have an answer. All other requests are handled one by one, as in a Kafka broker. So each request sees the effects of
+ * have a response. All other requests are handled one by one, as in a Kafka broker. So each request sees the effects of
  * all requests before it.
  */
 final class UnansweredRequests {
@@ -32,7 +32,11 @@ final class UnansweredRequests {
     private long progressMs;
     private long bytesMoved;
 
-    /** @param whenDone called on any thread when the answer to a request is ready */
+    /**
+     * Creates an empty request queue for a new connection.
+     *
+     * @param whenDone called on any thread when the response to a request is ready
+     */
     UnansweredRequests(RequestHandlerRegistry served, Runnable whenDone, long nowMs) {
         this.served = served;
         this.whenDone = whenDone;
@@ -64,9 +68,9 @@ final class UnansweredRequests {
     }
 
     /**
-     * Returns the next answer to send; empty if it is not ready yet, or if another answer is being sent.
+     * Returns the next response to send; empty if it is not ready yet, or if another response is being sent.
      *
-     * @throws IOException if the answer cannot be sent. Then the connection must be closed.
+     * @throws IOException if the response cannot be sent. Then the connection must be closed.
      */
     Optional<Send> nextToSend(long nowMs) throws IOException {
         while (sending.isEmpty() && !started.isEmpty() && started.getFirst().isDone()) {
@@ -83,7 +87,7 @@ final class UnansweredRequests {
         return Optional.empty();
     }
 
-    /** Called when the whole answer was sent. */
+    /** Called when the whole response was sent. */
     void sent() {
         sending = Optional.empty();
         finishFirst();
@@ -95,12 +99,12 @@ final class UnansweredRequests {
     }
 
     /**
-     * Returns whether the client has stopped in the middle of a request or an answer, and so wastes memory.
+     * Returns whether the client has stopped in the middle of a request or a response, and so wastes memory.
      *
      * @param receiving the request that is being received
      */
     boolean isStalled(Optional<NetworkReceive> receiving, long nowMs, long maxMs) {
-        // A request without a buffer waits for the server to free memory. Its client is not stalled.
+        // Ignore a request that has no buffer yet: it is waiting for the server, not for the client.
         int received = receiving
                 .filter(NetworkReceive::memoryAllocated)
                 .map(NetworkReceive::bytesRead)

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Limits the memory for records in Fetch answers that are not sent yet. Thread-safe. */
+/** Limits the memory for records in Fetch responses that are not sent yet. Thread-safe. */
 final class FetchMemoryLimiter {
     private static final int PAGE_BYTES = 8 << 10;
 
@@ -20,7 +20,10 @@ final class FetchMemoryLimiter {
     private static final ByteBufAllocator POOL =
             new PooledByteBufAllocator(true, 0, 1, PAGE_BYTES, GROWTH_EXPONENT, 0, 0, false);
 
-    /** Buffer that is never released. An empty pool would free its memory, and allocate it again for each answer. */
+    /**
+     * Never released, to keep the pool's memory allocated. An empty pool would free and reallocate its memory for each
+     * response.
+     */
     @SuppressWarnings("unused")
     private static final ByteBuf PINNED = POOL.directBuffer(1);
 
@@ -31,8 +34,8 @@ final class FetchMemoryLimiter {
     }
 
     /**
-     * Reserves memory for the records of one answer. Returns empty if no memory is free. A reservation may exceed the
-     * free memory, so that small answers cannot starve large ones.
+     * Reserves memory for the records of one response. Returns empty if no memory is free. A reservation may exceed the
+     * free memory, so that small responses cannot starve large ones.
      */
     Optional<Reserved> reserve(long bytes) {
         if (freeBytes.addAndGet(-bytes) + bytes <= 0 && bytes > 0) {
@@ -42,7 +45,7 @@ final class FetchMemoryLimiter {
         return Optional.of(new Reserved(bytes));
     }
 
-    /** Memory that one answer has reserved. */
+    /** Memory that one response has reserved. */
     final class Reserved {
         private final AtomicLong bytes;
         private final List<ByteBuf> buffers = new ArrayList<>();
@@ -51,12 +54,12 @@ final class FetchMemoryLimiter {
             this.bytes = new AtomicLong(bytes);
         }
 
-        /** Releases the part of the memory that the answer does not need. */
+        /** Releases the part of the memory that the response does not need. */
         void shrinkTo(long needed) {
             freeBytes.addAndGet(bytes.getAndSet(needed) - needed);
         }
 
-        /** Returns a buffer for records. After {@link #release}, other answers use its memory. */
+        /** Returns a buffer for records. After {@link #release}, other responses use its memory. */
         synchronized ByteBuffer allocate(int sizeBytes) {
             ByteBuf buffer = POOL.directBuffer(sizeBytes);
             buffers.add(buffer);

@@ -36,7 +36,7 @@ final class FetchRequestConverter {
 
     private final FetchRequest request;
     private final IsolationLevel isolation;
-    /** One entry for each requested partition: the request to the log, or an error if the topic does not exist. */
+    /** For each requested partition: the Tidemark fetch request, or an error if the topic does not exist. */
     private final List<ResultOrError<io.tidemark.log.FetchRequest>> reads = new ArrayList<>();
 
     FetchRequestConverter(FetchRequest request, TopicResolver topics) {
@@ -58,7 +58,7 @@ final class FetchRequestConverter {
                 ConsumerRequestFields.leaderEpoch(partition.currentLeaderEpoch()));
     }
 
-    /** Returns a request to the log for each partition whose topic name or id is valid. */
+    /** Returns one Tidemark fetch request for each partition whose topic name or id is valid. */
     List<io.tidemark.log.FetchRequest> reads() {
         List<io.tidemark.log.FetchRequest> existing = new ArrayList<>();
         reads.forEach(read -> read.map(existing::add));

@@ -82,7 +82,7 @@ public final class ListOffsetsApi {
         FoundOffset found = success.value();
         response.setOffset(found.offset().orElse(-1L))
                 .setTimestamp(found.timestampMs().orElse(-1L));
-        // Kafka's classes cannot write the leader epoch into an answer of an older version.
+        // Serializing an older response version fails if the leader epoch is set.
         if (request.version() >= FIRST_VERSION_WITH_LEADER_EPOCH) {
             response.setLeaderEpoch(found.leaderEpoch().orElse(-1));
         }

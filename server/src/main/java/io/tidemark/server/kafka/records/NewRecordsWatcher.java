@@ -32,7 +32,7 @@ final class NewRecordsWatcher {
     private static final long FIRST_SILENCE_MS = 10_000;
     private static final long LONG_SILENCE_MS = 60_000;
 
-    /** A partition is no longer watched if no fetch has asked for it for this time. */
+    /** How long a partition is still watched after its last fetch. */
     private static final long MAX_UNUSED_MS = 5_000;
 
     private final Function<List<TopicPartition>, List<ResultOrError<PartitionStatus>>> reader;
@@ -110,7 +110,7 @@ final class NewRecordsWatcher {
      * Returns a future that completes with true at the next change of one of these partitions.
      *
      * @param seen the offsets that the fetch has read
-     * @param changes the result of {@link #startWatching} before the fetch has read the offsets
+     * @param changes the change count that {@link #startWatching} returned to the fetch
      */
     CompletableFuture<Boolean> nextChange(Map<TopicPartition, PartitionOffsets> seen, long changes) {
         CompletableFuture<Boolean> change = new CompletableFuture<>();

@@ -94,7 +94,10 @@ final class PendingFetch {
         }
     }
 
-    /** Returns the partitions that had no new records a moment ago. These partitions need not be read again. */
+    /**
+     * Returns the partitions in which the consumer is caught up, according to recently cached offsets. The fetch skips
+     * reading them.
+     */
     private Map<TopicPartition, PartitionOffsets> idle() {
         Map<TopicPartition, PartitionOffsets> idle = new HashMap<>();
         for (FetchRequest read : reads) {
@@ -140,7 +143,7 @@ final class PendingFetch {
     private void answer(List<FetchResult> answers, FetchMemoryLimiter.Reserved reserved) {
         try {
             List<FetchRequest> next = readsToPrefetch(answers);
-            // The prefetch starts after the answer was sent, so that it does not slow down the sending.
+            // Prefetch only after the response is sent. Otherwise the prefetch would slow the response down.
             reply.complete(new KafkaReply(Optional.of(topics.response(answers, reserved::allocate)), () -> {
                 reserved.release();
                 next.forEach(read -> tidemark.prefetcher().start(read, workers));
@@ -151,11 +154,10 @@ final class PendingFetch {
         }
     }
 
-    /** Predicts the consumer's next reads, for partitions whose lag is larger than the current answer. */
+    /** Predicts the consumer's next fetch for each partition in which it is more than one fetch behind. */
     private List<FetchRequest> readsToPrefetch(List<FetchResult> answers) {
         List<FetchRequest> next = new ArrayList<>();
-        // Do not prefetch if the partitions' size limits together exceed the request's limit: the size of each next
-        // read cannot be predicted.
+        // If the partition limits add up to more than fetch.max.bytes, the size of the next reads is unpredictable.
         if (reads.stream().mapToLong(FetchRequest::maxSizeBytes).sum() > topics.maxBytes()) {
             return next;
         }

@@ -111,7 +111,7 @@ final class ProduceQueue {
         private final CompletableFuture<List<List<ResultOrError<BatchAppendResult>>>> answers =
                 new CompletableFuture<>();
 
-        /** Completes when the batches are in the queues of their partitions. Then the next group may begin. */
+        /** Completes once this group's batches are queued. The connection's next group waits for this future. */
         private final CompletableFuture<Boolean> queued = new CompletableFuture<>();
 
         private long sizeBytes;

@@ -7,7 +7,11 @@ import io.tidemark.record.KafkaErrorDetails;
 final class FencedErrorConverter {
     private FencedErrorConverter() {}
 
-    /** @param isKnown whether clients that send this version of the request know PRODUCER_FENCED */
+    /**
+     * Returns the error code, with INVALID_PRODUCER_EPOCH instead of PRODUCER_FENCED for old clients.
+     *
+     * @param isKnown whether the request version supports PRODUCER_FENCED
+     */
     static short code(KafkaErrorDetails refusal, boolean isKnown) {
         return refusal.error() == KafkaError.PRODUCER_FENCED && !isKnown
                 ? KafkaError.INVALID_PRODUCER_EPOCH.code()

@@ -12,7 +12,7 @@ final class CoordinatorPartitionTest {
     private final List<String> reported = new ArrayList<>();
 
     @Test
-    void partitionLoadFailsIfANewerLoadHasBegun() {
+    void loadingAPartitionFailsIfANewerLoadHasStarted() {
         int first = partition.markUnloaded();
         partition.led(first, "first");
         int second = partition.markUnloaded();

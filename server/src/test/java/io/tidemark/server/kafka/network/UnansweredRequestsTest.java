@@ -34,7 +34,7 @@ final class UnansweredRequestsTest {
     private static final KafkaReply PRODUCED = KafkaReply.of(new ProduceResponse(new ProduceResponseData()));
     private static final KafkaReply METADATA = KafkaReply.of(new MetadataResponse(new MetadataResponseData(), VERSION));
 
-    /** The answers of the started requests, in the order of their start. Tests complete these answers. */
+    /** One response future per started request, oldest first. The tests complete the futures. */
     private final List<CompletableFuture<KafkaReply>> started = new ArrayList<>();
 
     private int releasedRequests;
@@ -120,7 +120,7 @@ final class UnansweredRequestsTest {
     }
 
     @Test
-    void produceRequestsStartAtOnceAndAreAnsweredInOrder() throws IOException {
+    void concurrentProduceRequestsAreAnsweredInOrder() throws IOException {
         receiveProduce();
         receiveProduce();
         receiveProduce();
@@ -198,7 +198,7 @@ final class UnansweredRequestsTest {
     }
 
     @Test
-    void memoryOfAnAnswerIsReleasedAfterItIsSentOrTheConnectionIsClosed() throws IOException {
+    void sendingOrDiscardingAResponseReleasesItsMemory() throws IOException {
         List<String> released = new ArrayList<>();
         receiveProduce();
         receiveProduce();
@@ -218,7 +218,7 @@ final class UnansweredRequestsTest {
     }
 
     @Test
-    void requestsOfClosedConnectionStillRunInOrderAndFreeTheirMemory() {
+    void queuedRequestsStillRunInOrderAfterDisconnect() {
         receiveProduce();
         receiveMetadata();
         receiveMetadata();

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.platform.engine.DiscoverySelector;
 
-/** Short tests of clients and tools. A few of them run in each build, and all of them in CI. */
+/** Runs Apache Kafka's own short client and tool tests against Tidemark: a few in each build, all in CI. */
 final class ApacheKafkaClientTestsIT extends ApacheKafkaTestRunner {
     static Stream<List<DiscoverySelector>> tests() {
         Stream<List<DiscoverySelector>> always = classes(

@@ -35,7 +35,8 @@ final class ApacheKafkaExactlyOnceTestsIT extends ApacheKafkaTestRunner {
     }
 
     /**
-     * Selects at most one variant of a test for each group protocol. Skips variants that differ only in client threads.
+     * Selects at most one invocation of a parameterized test per group protocol. The other invocations differ only in
+     * their threading.
      */
     private static DiscoverySelector variants(Method test) {
         DiscoverySelector all = selectMethod(EosIntegrationTest.class, test);

@@ -38,16 +38,10 @@ abstract class ApacheKafkaTestRunner {
     private static final String BROKER_DEFAULT =
             "writes records of the far future to topics of Kafka Streams; a broker allows it for all topics at once";
 
-    /**
-     * Reason to skip a flaky test. If metadata arrives at the wrong moment, the consumer sends no request until the
-     * timeout of poll(). The test's variant for the classic consumer is not skipped.
-     */
+    /** Skip reason for a race in Kafka's consumer: a metadata update can delay its Fetch until poll() times out. */
     private static final String CLIENT_WAITS = "fails at times, because the client does not send a fetch request";
 
-    /**
-     * Reason to skip a flaky test. After an interrupt, the consumer can stop its network thread before this thread has
-     * sent the request to leave. The server then removes the member after the session timeout.
-     */
+    /** Skip reason for a race in Kafka's consumer: after an interrupt, it can close without leaving its group. */
     private static final String CLIENT_STAYS = "fails at times, because the client does not ask to leave its group";
 
     /** The tests that are left out, with the reason. */

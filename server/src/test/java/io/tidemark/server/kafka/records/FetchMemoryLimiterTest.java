@@ -10,9 +10,9 @@ final class FetchMemoryLimiterTest {
 
     private final FetchMemoryLimiter memory = new FetchMemoryLimiter(2L * ANSWER_BYTES);
 
-    /** Allocates 10,000 answers of 8 MiB. They would need 80 GB if released buffers were not reused. */
+    /** Allocates 10,000 buffers of 8 MiB. Without reuse, they would need 80 GB. */
     @Test
-    void reuseOfReleasedBuffersDoesNotOverwriteUnsentAnswer() {
+    void bufferIsNotReusedBeforeItIsReleased() {
         FetchMemoryLimiter.Reserved unsent = memory.reserve(ANSWER_BYTES).orElseThrow();
         ByteBuffer records = unsent.allocate(ANSWER_BYTES / 4).putInt(0, -1);
 

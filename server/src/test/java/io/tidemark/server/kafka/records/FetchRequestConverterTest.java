@@ -37,8 +37,8 @@ final class FetchRequestConverterTest {
     }
 
     /**
-     * Returns the records in the answer to a fetch at {@code offset}, if all records below {@code nextOffset} were
-     * deleted.
+     * Simulates a fetch at {@code offset} that finds no batch below {@code nextOffset}. Returns the records of the
+     * response.
      */
     private static MemoryRecords records(long offset, long nextOffset) {
         FetchTopic topic = new FetchTopic()

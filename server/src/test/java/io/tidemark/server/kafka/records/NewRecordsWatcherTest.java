@@ -139,7 +139,7 @@ final class NewRecordsWatcherTest {
     }
 
     @Test
-    void pollingAllPartitionsAfterTransactionEndWakesWaitingFetch() {
+    void pollingWakesFetchIfLastStableOffsetAdvanced() {
         ends.put(ORDERS, 5L);
         long changes = watcher.startWatching(List.of(ORDERS));
         PartitionOffsets withOpenTransaction = new PartitionOffsets(0, 3, 5);
