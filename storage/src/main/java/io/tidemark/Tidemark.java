@@ -4,22 +4,22 @@ import io.tidemark.admin.TopicAdmin;
 import io.tidemark.cluster.InternalTopicWriter;
 import io.tidemark.cluster.ServerRegistry;
 import io.tidemark.delivery.SubscriptionService;
-import io.tidemark.log.DeleteRecords;
 import io.tidemark.log.DeleteRecordsRequest;
-import io.tidemark.log.DescribePartitions;
-import io.tidemark.log.DescribePartitions.ActiveProducer;
-import io.tidemark.log.Fetch;
+import io.tidemark.log.DeleteRecordsService;
 import io.tidemark.log.FetchPrefetcher;
 import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchResult;
 import io.tidemark.log.FoundOffset;
-import io.tidemark.log.ListOffsets;
 import io.tidemark.log.ListOffsetsRequest;
-import io.tidemark.log.MultiPartitionFetch;
+import io.tidemark.log.ListOffsetsService;
+import io.tidemark.log.MultiPartitionFetcher;
+import io.tidemark.log.PartitionFetcher;
 import io.tidemark.log.PartitionStatus;
-import io.tidemark.maintenance.Maintenance;
+import io.tidemark.log.PartitionStatusReader;
+import io.tidemark.log.PartitionStatusReader.ActiveProducer;
 import io.tidemark.maintenance.MaintenanceReport;
 import io.tidemark.maintenance.MaintenanceRequest;
+import io.tidemark.maintenance.MaintenanceRunner;
 import io.tidemark.partition.PartitionFinder;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.PartitionReader;
@@ -27,19 +27,19 @@ import io.tidemark.partition.RecentObjectCache;
 import io.tidemark.partition.SizeRoutingObjectStore;
 import io.tidemark.partition.TailWriter;
 import io.tidemark.partition.TopicCache;
-import io.tidemark.produce.Append;
-import io.tidemark.produce.AppendRecords;
 import io.tidemark.produce.BatchAppendResult;
+import io.tidemark.produce.BatchProduceService;
 import io.tidemark.produce.ProduceRecordsRequest;
 import io.tidemark.produce.ProduceRequest;
 import io.tidemark.produce.RecordAppendResult;
+import io.tidemark.produce.RecordProduceService;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.topic.TopicPartition;
-import io.tidemark.transaction.AddPartitionsToTransaction;
+import io.tidemark.transaction.AddPartitionsToTxnService;
 import io.tidemark.transaction.EndTransactionRequest;
 import io.tidemark.transaction.EndTransactionResult;
 import io.tidemark.transaction.InitProducerRequest;
@@ -67,19 +67,19 @@ public final class Tidemark {
     private final TopicAdmin topics;
     private final TailWriter tails;
     private final TransactionCoordinator transactions;
-    private final AddPartitionsToTransaction addPartitions;
-    private final Append append;
-    private final AppendRecords appendRecords;
-    private final ListOffsets listOffsets;
-    private final Fetch fetch;
+    private final AddPartitionsToTxnService addPartitions;
+    private final BatchProduceService append;
+    private final RecordProduceService appendRecords;
+    private final ListOffsetsService listOffsets;
+    private final PartitionFetcher fetch;
     private final FetchPrefetcher prefetcher;
-    private final MultiPartitionFetch multiPartitionFetch;
-    private final DescribePartitions descriptions;
-    private final DeleteRecords deleteRecords;
+    private final MultiPartitionFetcher multiPartitionFetch;
+    private final PartitionStatusReader descriptions;
+    private final DeleteRecordsService deleteRecords;
     private final InternalTopicWriter internalTopicWriter;
     private final ServerRegistry servers;
     private final SubscriptionService subscriptions;
-    private final Maintenance maintenance;
+    private final MaintenanceRunner maintenance;
     private volatile Consumer<TopicPartition> appendListener = partition -> {};
 
     public Tidemark(ObjectStore objects, ItemStore items, RuntimeEnvironment environment) {
@@ -101,15 +101,15 @@ public final class Tidemark {
                 new TransactionMarkerWriter(topicCache, tails, environment),
                 environment,
                 settings.maxTransactionTimeout());
-        this.addPartitions = new AddPartitionsToTransaction(partitions, transactions);
-        this.append = new Append(cached, partitions, tails, transactions::addPartitions, environment);
-        this.appendRecords = new AppendRecords(append, partitions, partitionReader, environment);
-        this.listOffsets = new ListOffsets(partitions, partitionReader, environment.executor());
-        this.fetch = new Fetch(partitions, partitionReader, environment);
-        this.descriptions = new DescribePartitions(partitions, heads, environment.clock());
+        this.addPartitions = new AddPartitionsToTxnService(partitions, transactions);
+        this.append = new BatchProduceService(cached, partitions, tails, transactions::addPartitions, environment);
+        this.appendRecords = new RecordProduceService(append, partitions, partitionReader, environment);
+        this.listOffsets = new ListOffsetsService(partitions, partitionReader, environment.executor());
+        this.fetch = new PartitionFetcher(partitions, partitionReader, environment);
+        this.descriptions = new PartitionStatusReader(partitions, heads, environment.clock());
         this.prefetcher = new FetchPrefetcher(fetch, partitions, heads, environment, objects.isLocal());
-        this.multiPartitionFetch = new MultiPartitionFetch(prefetcher, descriptions, environment.executor());
-        this.deleteRecords = new DeleteRecords(partitions, tails, environment.executor());
+        this.multiPartitionFetch = new MultiPartitionFetcher(prefetcher, descriptions, environment.executor());
+        this.deleteRecords = new DeleteRecordsService(partitions, tails, environment.executor());
         this.servers = new ServerRegistry(items);
         this.internalTopicWriter = new InternalTopicWriter(partitions, heads, append, transactions::addPartitions);
         this.subscriptions = new SubscriptionService(
@@ -117,7 +117,7 @@ public final class Tidemark {
                 new SubscriptionService.LogAccess(
                         topics, partitions, heads, partitionReader, fetch, listOffsets, this::produce),
                 environment);
-        this.maintenance = new Maintenance(objects, items, environment, settings.maintenance());
+        this.maintenance = new MaintenanceRunner(objects, items, environment, settings.maintenance());
     }
 
     /** Returns the object that creates, deletes, describes, lists and configures topics. */

@@ -41,7 +41,7 @@ public final class MaintenanceCostReport {
 
     private static void maintenanceRuns() {
         for (int partitions : List.of(DUE, 1_000, 10_000)) {
-            RequestCountingLog log = new RequestCountingLog(EmbeddedStore.inMemory(), partitions);
+            MeteredBenchmarkLog log = new MeteredBenchmarkLog(EmbeddedStore.inMemory(), partitions);
             log.maintain();
             for (int i = 0; i < DUE; i++) {
                 log.append(i, 1_000, KIB);
@@ -61,7 +61,7 @@ public final class MaintenanceCostReport {
     private static void merges() {
         for (int sizeKib : List.of(1, 16, 256)) {
             int batches = sizeKib == 256 ? SEGMENT_BATCHES : BATCHES / 4;
-            RequestCountingLog log = new RequestCountingLog(EmbeddedStore.inMemory(), 1);
+            MeteredBenchmarkLog log = new MeteredBenchmarkLog(EmbeddedStore.inMemory(), 1);
             fill(log, batches, sizeKib * KIB - HEADER_SIZE_BYTES);
             log.advanceClock(DAY_AND_HOUR);
             StoreUsage reading = log.during(log::maintain);
@@ -71,7 +71,7 @@ public final class MaintenanceCostReport {
     }
 
     private static void readsBeforeAndAfterMerge() {
-        RequestCountingLog log = new RequestCountingLog(EmbeddedStore.inMemory(), 1);
+        MeteredBenchmarkLog log = new MeteredBenchmarkLog(EmbeddedStore.inMemory(), 1);
         fill(log, BATCHES, KIB - HEADER_SIZE_BYTES);
         reads(log, "before a merge");
         log.advanceClock(DAY_AND_HOUR);
@@ -79,7 +79,7 @@ public final class MaintenanceCostReport {
         reads(log, "after it");
     }
 
-    private static void reads(RequestCountingLog log, String when) {
+    private static void reads(MeteredBenchmarkLog log, String when) {
         SplittableRandom random = new SplittableRandom(1);
         print(
                 "lookup of a time " + when,
@@ -101,7 +101,7 @@ public final class MaintenanceCostReport {
 
     private static void memoryOfMerge(Path directory) {
         try (EmbeddedStore store = EmbeddedStore.open(directory)) {
-            RequestCountingLog log = new RequestCountingLog(store, 1);
+            MeteredBenchmarkLog log = new MeteredBenchmarkLog(store, 1);
             fill(log, SEGMENT_BATCHES, 256 * KIB - HEADER_SIZE_BYTES);
             log.advanceClock(DAY_AND_HOUR);
             System.gc();
@@ -123,7 +123,7 @@ public final class MaintenanceCostReport {
     }
 
     /** Appends {@code batches} batches to partition 0. Each timestamp is one second later than the one before. */
-    private static void fill(RequestCountingLog log, int batches, int sizeBytes) {
+    private static void fill(MeteredBenchmarkLog log, int batches, int sizeBytes) {
         for (int i = 0; i < batches; i++) {
             log.append(0, 1_000L * i, sizeBytes);
         }

@@ -43,7 +43,7 @@ public final class FetchHandler implements RequestHandler<APIGatewayV2HTTPEvent,
             "string", Optional.of(RecordDataFormat.STRING));
 
     private static final Map<String, Long> NAMED_OFFSETS =
-            Map.of("earliest", LookupHandler.EARLIEST, "latest", LookupHandler.LATEST);
+            Map.of("earliest", OffsetLookupHandler.EARLIEST, "latest", OffsetLookupHandler.LATEST);
 
     private final HandlerDependencies service;
     private final HttpEventDispatcher dispatcher;
@@ -122,7 +122,7 @@ public final class FetchHandler implements RequestHandler<APIGatewayV2HTTPEvent,
     }
 
     private long end(TopicPartition partition, IsolationLevel isolation) {
-        return service.lookUp(partition, LookupHandler.LATEST, isolation, false)
+        return service.lookUp(partition, OffsetLookupHandler.LATEST, isolation, false)
                 .offset()
                 .orElseThrow();
     }

@@ -1,7 +1,7 @@
 package io.tidemark.functions;
 
 import io.tidemark.Tidemark;
-import io.tidemark.functions.delivery.DeliveryAccess;
+import io.tidemark.functions.delivery.SubscriberInvocationConfig;
 import io.tidemark.functions.http.ApiRequest;
 import io.tidemark.functions.http.HttpErrorConverter;
 import io.tidemark.functions.http.HttpEventDispatcher;
@@ -35,7 +35,7 @@ public record HandlerDependencies(
         Clock clock,
         InvocationRunner invocations,
         Duration maintenanceMargin,
-        DeliveryAccess delivery) {
+        SubscriberInvocationConfig delivery) {
     static final Pattern CLUSTER_ID_PATTERN = Pattern.compile("[A-Za-z0-9_-]{1,64}");
     static final String CLUSTER_ID_RULE = "1 to 64 letters, digits, '-' or '_'";
 
@@ -66,11 +66,11 @@ public record HandlerDependencies(
             Clock clock,
             InvocationRunner invocations,
             Duration maintenanceMargin) {
-        this(tidemark, clusterId, clock, invocations, maintenanceMargin, DeliveryAccess.NONE);
+        this(tidemark, clusterId, clock, invocations, maintenanceMargin, SubscriberInvocationConfig.NONE);
     }
 
     /** Returns a copy of these dependencies that uses {@code access} to invoke subscribed functions. */
-    public HandlerDependencies with(DeliveryAccess access) {
+    public HandlerDependencies with(SubscriberInvocationConfig access) {
         return new HandlerDependencies(tidemark, clusterId, clock, invocations, maintenanceMargin, access);
     }
 
@@ -81,7 +81,7 @@ public record HandlerDependencies(
     /**
      * Finds the first offset at or after a time in a partition, or a special offset such as the latest one.
      *
-     * @param target epoch milliseconds, or one of Kafka's special numbers in {@link LookupHandler}
+     * @param target epoch milliseconds, or one of Kafka's special numbers in {@link OffsetLookupHandler}
      * @throws io.tidemark.functions.http.HttpErrorException if the partition does not exist
      */
     FoundOffset lookUp(TopicPartition partition, long target, IsolationLevel isolation, boolean includeTimestamps) {

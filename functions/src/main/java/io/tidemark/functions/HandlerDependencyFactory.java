@@ -3,8 +3,8 @@ package io.tidemark.functions;
 import io.quarkus.runtime.StartupEvent;
 import io.tidemark.Tidemark;
 import io.tidemark.TidemarkSettings;
-import io.tidemark.functions.delivery.DeliveryAccess;
 import io.tidemark.functions.delivery.LambdaSubscriberInvoker;
+import io.tidemark.functions.delivery.SubscriberInvocationConfig;
 import io.tidemark.functions.invocation.InvocationLogger;
 import io.tidemark.functions.invocation.InvocationRunner;
 import io.tidemark.functions.invocation.JsonLogFormatter;
@@ -109,11 +109,11 @@ final class HandlerDependencyFactory {
         return service;
     }
 
-    private static DeliveryAccess delivery(FunctionSettings settings) {
+    private static SubscriberInvocationConfig delivery(FunctionSettings settings) {
         return settings.stores() instanceof FunctionSettings.StoreLocation.Aws
                 ? LambdaSubscriberInvoker.access(
                         settings.delivery(), FunctionSettings.DELIVERY_HANDLERS.contains(settings.handler()))
-                : DeliveryAccess.NONE;
+                : SubscriberInvocationConfig.NONE;
     }
 
     @PreDestroy

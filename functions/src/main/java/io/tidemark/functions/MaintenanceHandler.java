@@ -2,7 +2,7 @@ package io.tidemark.functions;
 
 import com.amazonaws.services.lambda.runtime.Context;
 import com.amazonaws.services.lambda.runtime.RequestHandler;
-import io.tidemark.functions.http.Json;
+import io.tidemark.functions.http.StrictJsonMapper;
 import io.tidemark.functions.invocation.FunctionInvocation;
 import io.tidemark.functions.invocation.InvocationMetric;
 import io.tidemark.maintenance.MaintenanceReport;
@@ -79,7 +79,8 @@ public final class MaintenanceHandler implements RequestHandler<Map<String, Obje
         }
         Map<String, Object> answer = toJson(report);
         if (!report.failed().isEmpty()) {
-            throw new MaintenanceFailedException("maintenance failed for some partitions: " + Json.text(answer));
+            throw new MaintenanceFailedException(
+                    "maintenance failed for some partitions: " + StrictJsonMapper.text(answer));
         }
         return answer;
     }

@@ -10,7 +10,7 @@ import io.tidemark.functions.http.HttpError;
 import io.tidemark.functions.http.HttpErrorConverter;
 import io.tidemark.functions.http.HttpErrorException;
 import io.tidemark.functions.http.HttpEventDispatcher;
-import io.tidemark.functions.http.Json;
+import io.tidemark.functions.http.StrictJsonMapper;
 import io.tidemark.functions.invocation.FunctionInvocation;
 import io.tidemark.functions.invocation.InvocationMetric;
 import io.tidemark.functions.json.ProduceReplyJson;
@@ -126,7 +126,7 @@ public final class ProduceHandler implements RequestHandler<APIGatewayV2HTTPEven
         invocation.add(InvocationMetric.SEAL_LAG, service.tidemark().takeSealLag());
         return ApiReply.json(
                 200,
-                Json.object()
+                StrictJsonMapper.object()
                         .put("partition_id", partition.partition())
                         .put("base_offset", produced.baseOffset())
                         .put("last_offset", produced.lastOffset())

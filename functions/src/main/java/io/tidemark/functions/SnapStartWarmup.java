@@ -66,7 +66,7 @@ public final class SnapStartWarmup {
         for (CompressionCodec codec : CompressionCodec.values()) {
             call(produce, post(partition + "/records", codec));
         }
-        call(new LookupHandler(service), get(partition + "/offset", "offset_type=timestamp&timestamp=0"));
+        call(new OffsetLookupHandler(service), get(partition + "/offset", "offset_type=timestamp&timestamp=0"));
         call(new FetchHandler(service), get(partition + "/records", "offset=0"));
         call(new TransactionsHandler(service), post("/v3/clusters/primed/producers", "{}"));
         tidemark.maintain(MaintenanceRequest.due(Duration.ofSeconds(1)));

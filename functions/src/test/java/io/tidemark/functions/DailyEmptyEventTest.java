@@ -44,7 +44,7 @@ class DailyEmptyEventTest {
     private final List<RequestHandler<APIGatewayV2HTTPEvent, APIGatewayV2HTTPResponse>> handlers = List.of(
             new ProduceHandler(service),
             new FetchHandler(service),
-            new LookupHandler(service),
+            new OffsetLookupHandler(service),
             new AdminHandler(service),
             new TransactionsHandler(service));
 

@@ -9,8 +9,8 @@ import com.amazonaws.services.lambda.runtime.events.APIGatewayV2HTTPResponse;
 import io.tidemark.functions.InMemoryApiClient.HttpAnswer;
 import io.tidemark.functions.http.ApiReply;
 import io.tidemark.functions.http.HttpEventDispatcher;
-import io.tidemark.functions.http.Json;
 import io.tidemark.functions.http.RouteHandler;
+import io.tidemark.functions.http.StrictJsonMapper;
 import io.tidemark.functions.invocation.InvocationObserver;
 import io.tidemark.functions.invocation.InvocationRunner;
 import io.tidemark.functions.route.HttpLambdaFunction;
@@ -174,7 +174,7 @@ class HttpApiTest {
     void corruptStoredBatchReturnsKafkasErrorCorruptMessage() {
         APIGatewayV2HTTPResponse response = failing(new CorruptBatchException(KafkaError.CORRUPT_MESSAGE, "CRC at 5"));
         assertThat(response.getStatusCode()).isEqualTo(503);
-        assertThat(Json.read(response.getBody()).path("kafka_error").textValue())
+        assertThat(StrictJsonMapper.read(response.getBody()).path("kafka_error").textValue())
                 .isEqualTo("CORRUPT_MESSAGE");
     }
 

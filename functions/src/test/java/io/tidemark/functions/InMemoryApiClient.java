@@ -7,7 +7,7 @@ import com.amazonaws.services.lambda.runtime.events.APIGatewayV2HTTPEvent;
 import com.amazonaws.services.lambda.runtime.events.APIGatewayV2HTTPResponse;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.Tidemark;
-import io.tidemark.functions.http.Json;
+import io.tidemark.functions.http.StrictJsonMapper;
 import io.tidemark.functions.route.HttpLambdaFunction;
 import io.tidemark.functions.route.MediaType;
 import io.tidemark.functions.route.PathTemplate;
@@ -47,12 +47,12 @@ final class InMemoryApiClient {
     record HttpAnswer(int status, Map<String, String> headers, Bytes body) {
 
         JsonNode json() {
-            return Json.read(text());
+            return StrictJsonMapper.read(text());
         }
 
         /** Returns all JSON values of the body. The body of some answers has several values, one after the other. */
         List<JsonNode> values() {
-            return Json.readSeveral(text(), Integer.MAX_VALUE);
+            return StrictJsonMapper.readSeveral(text(), Integer.MAX_VALUE);
         }
 
         String text() {
@@ -78,7 +78,7 @@ final class InMemoryApiClient {
         handlers = Map.of(
                 HttpLambdaFunction.PRODUCE, new ProduceHandler(service),
                 HttpLambdaFunction.FETCH, new FetchHandler(service),
-                HttpLambdaFunction.LOOKUP, new LookupHandler(service),
+                HttpLambdaFunction.LOOKUP, new OffsetLookupHandler(service),
                 HttpLambdaFunction.ADMIN, new AdminHandler(service),
                 HttpLambdaFunction.TRANSACTIONS, new TransactionsHandler(service));
     }
@@ -175,7 +175,7 @@ final class InMemoryApiClient {
         boolean hasJsonBody = route.get().consumes().contains(MediaType.JSON)
                 && !event.getHeaders().containsKey("content-encoding");
         if (answer.status() < 300 && hasJsonBody) {
-            for (JsonNode value : Json.readSeveral(text(event), Integer.MAX_VALUE)) {
+            for (JsonNode value : StrictJsonMapper.readSeveral(text(event), Integer.MAX_VALUE)) {
                 assertThat(DESCRIPTION.requestErrors(route.get().operationId(), value))
                         .as("%s", value)
                         .isEmpty();

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import com.amazonaws.services.lambda.runtime.events.APIGatewayV2HTTPResponse;
 import io.tidemark.Tidemark;
-import io.tidemark.functions.http.Json;
+import io.tidemark.functions.http.StrictJsonMapper;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.simulation.InterceptedItemStore;
 import io.tidemark.simulation.InterceptedObjectStore;
@@ -137,7 +137,7 @@ class SnapStartHooksTest {
                                 "{}",
                                 false),
                         FixedLambdaContext.with(Duration.ofSeconds(25)));
-        return Json.read(response.getBody()).path("producer_id").longValue();
+        return StrictJsonMapper.read(response.getBody()).path("producer_id").longValue();
     }
 
     private HandlerDependencies service() {

@@ -1,7 +1,7 @@
 package io.tidemark.server;
 
-import io.tidemark.audit.Audit;
 import io.tidemark.audit.AuditReport;
+import io.tidemark.audit.DataIntegrityAudit;
 import io.tidemark.functions.ProductionRuntimeEnvironment;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.embedded.EmbeddedStore;
@@ -65,7 +65,7 @@ public final class AuditCommand {
         }
         RuntimeEnvironment environment = ProductionRuntimeEnvironment.create();
         try (ItemAndObjectStores stores = ItemAndObjectStores.open(options.location(), environment)) {
-            return new Audit(stores.objects(), stores.items(), environment.clock()).run(options.scope());
+            return new DataIntegrityAudit(stores.objects(), stores.items(), environment.clock()).run(options.scope());
         }
     }
 

@@ -7,12 +7,12 @@ import io.tidemark.Tidemark;
 import io.tidemark.functions.AdminHandler;
 import io.tidemark.functions.FetchHandler;
 import io.tidemark.functions.HandlerDependencies;
-import io.tidemark.functions.LookupHandler;
 import io.tidemark.functions.MaintenanceHandler;
+import io.tidemark.functions.OffsetLookupHandler;
 import io.tidemark.functions.ProduceHandler;
 import io.tidemark.functions.TransactionsHandler;
-import io.tidemark.functions.background.WakeHandler;
-import io.tidemark.functions.delivery.DeliveryAccess;
+import io.tidemark.functions.background.DeliveryTriggerHandler;
+import io.tidemark.functions.delivery.SubscriberInvocationConfig;
 import io.tidemark.functions.route.HttpLambdaFunction;
 import io.tidemark.functions.route.RouteTable;
 import io.tidemark.server.lambda.FunctionRouter;
@@ -41,13 +41,13 @@ record LocalFunctions(
     }
 
     /** @param delivery how subscriptions call their functions */
-    static LocalFunctions create(Tidemark tidemark, Clock clock, DeliveryAccess delivery) {
+    static LocalFunctions create(Tidemark tidemark, Clock clock, SubscriberInvocationConfig delivery) {
         HandlerDependencies service = new HandlerDependencies(tidemark, CLUSTER_ID, clock).with(delivery);
         return new LocalFunctions(
                 Arrays.stream(HttpLambdaFunction.values())
                         .collect(Collectors.toMap(Function.identity(), name -> function(name, service))),
                 background(MAINTENANCE, new MaintenanceHandler(service)),
-                background(WakeHandler.NAME, new WakeHandler(service)));
+                background(DeliveryTriggerHandler.NAME, new DeliveryTriggerHandler(service)));
     }
 
     private static LocalLambdaFunction<APIGatewayV2HTTPEvent, APIGatewayV2HTTPResponse> function(
@@ -60,7 +60,7 @@ record LocalFunctions(
         return switch (name) {
             case PRODUCE -> new ProduceHandler(service);
             case FETCH -> new FetchHandler(service);
-            case LOOKUP -> new LookupHandler(service);
+            case LOOKUP -> new OffsetLookupHandler(service);
             case ADMIN -> new AdminHandler(service);
             case TRANSACTIONS -> new TransactionsHandler(service);
         };

@@ -6,12 +6,12 @@ import io.tidemark.functions.ProductionRuntimeEnvironment;
 import io.tidemark.server.groups.GroupEndpoints;
 import io.tidemark.server.http.HttpListener;
 import io.tidemark.server.http.HttpRequestDispatcher;
-import io.tidemark.server.http.LargeCallLimiter;
+import io.tidemark.server.http.LargeInvocationLimiter;
 import io.tidemark.server.kafka.KafkaServer;
 import io.tidemark.server.kafka.admin.BrokerSettings;
-import io.tidemark.server.lambda.FunctionSchedule;
 import io.tidemark.server.lambda.LambdaInvokeApi;
 import io.tidemark.server.lambda.LocalApiGateway;
+import io.tidemark.server.lambda.ScheduledFunctionInvoker;
 import io.tidemark.store.RuntimeEnvironment;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -57,7 +57,7 @@ public final class LocalServer implements AutoCloseable {
     /** The parts of the server that run in the background, beside the listeners for HTTP and Kafka. */
     private record Background(
             Optional<GroupEndpoints> groups,
-            FunctionSchedule maintenance,
+            ScheduledFunctionInvoker maintenance,
             LocalSubscriptionDelivery delivery,
             Executor storeCalls) {}
 
@@ -137,7 +137,7 @@ public final class LocalServer implements AutoCloseable {
 
     private static LocalServer start(ItemAndObjectStores stores, RuntimeEnvironment system, ServerOptions options)
             throws StartupException {
-        LargeCallLimiter largeCalls = new LargeCallLimiter(MAX_LARGE_CALLS);
+        LargeInvocationLimiter largeCalls = new LargeInvocationLimiter(MAX_LARGE_CALLS);
         RuntimeEnvironment environment = new RuntimeEnvironment(
                 system.clock(), system.random(), largeCalls.pausing(system.sleeper()), system.executor());
         BrokerSettings settings = options.brokerSettings();
@@ -166,8 +166,8 @@ public final class LocalServer implements AutoCloseable {
                             tidemark,
                             LocalFunctions.CLUSTER_ID,
                             settings));
-            FunctionSchedule maintenance =
-                    new FunctionSchedule(functions.maintenance(), system, options.maintenanceInterval());
+            ScheduledFunctionInvoker maintenance =
+                    new ScheduledFunctionInvoker(functions.maintenance(), system, options.maintenanceInterval());
             Optional<GroupEndpoints> groups = settings.hasGroups()
                     ? Optional.of(new GroupEndpoints(
                             LocalFunctions.CLUSTER_ID, kafka.bootstrapServers(), system.clock(), dispatcher.registry()))

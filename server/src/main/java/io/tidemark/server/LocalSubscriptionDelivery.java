@@ -2,11 +2,11 @@ package io.tidemark.server;
 
 import io.tidemark.delivery.SubscriberInvoker;
 import io.tidemark.delivery.SubscriptionService;
-import io.tidemark.functions.delivery.DeliveryAccess;
 import io.tidemark.functions.delivery.HttpSubscriberInvoker;
-import io.tidemark.record.CommitDeadline;
-import io.tidemark.server.lambda.FunctionSchedule;
+import io.tidemark.functions.delivery.SubscriberInvocationConfig;
+import io.tidemark.record.WriteStartDeadline;
 import io.tidemark.server.lambda.LocalLambdaFunction;
+import io.tidemark.server.lambda.ScheduledFunctionInvoker;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.subscription.ChangeNotifyingItemStore;
@@ -54,7 +54,7 @@ final class LocalSubscriptionDelivery implements AutoCloseable {
     private final Set<PartitionId> changed = ConcurrentHashMap.newKeySet();
 
     private volatile Optional<SubscriptionService> subscriptions = Optional.empty();
-    private volatile Optional<FunctionSchedule> schedule = Optional.empty();
+    private volatile Optional<ScheduledFunctionInvoker> schedule = Optional.empty();
 
     LocalSubscriptionDelivery(DataLocation location) {
         this.isActive = location instanceof DataLocation.Directory || location instanceof DataLocation.Memory;
@@ -65,10 +65,11 @@ final class LocalSubscriptionDelivery implements AutoCloseable {
         return isActive ? new ChangeNotifyingItemStore(items, this::changed) : items;
     }
 
-    DeliveryAccess access() {
+    SubscriberInvocationConfig access() {
         return isActive
-                ? new DeliveryAccess(DeliveryAccess::refuseUnlessUrl, MAX_PARTITIONS, invoker, this::deliver)
-                : DeliveryAccess.NONE;
+                ? new SubscriberInvocationConfig(
+                        SubscriberInvocationConfig::refuseUnlessUrl, MAX_PARTITIONS, invoker, this::deliver)
+                : SubscriberInvocationConfig.NONE;
     }
 
     /**
@@ -79,7 +80,7 @@ final class LocalSubscriptionDelivery implements AutoCloseable {
     void start(SubscriptionService all, LocalLambdaFunction<?, ?> wake, RuntimeEnvironment environment) {
         if (isActive) {
             subscriptions = Optional.of(all);
-            schedule = Optional.of(new FunctionSchedule(wake, environment, Optional.of(SCHEDULE)));
+            schedule = Optional.of(new ScheduledFunctionInvoker(wake, environment, Optional.of(SCHEDULE)));
             run(() -> all.wakeAll(this::deliver));
         }
     }
@@ -94,7 +95,7 @@ final class LocalSubscriptionDelivery implements AutoCloseable {
     }
 
     private void deliver(SubscribedPartition partition) {
-        CommitDeadline deadline = CommitDeadline.whileWanted(() -> !threads.isShutdown());
+        WriteStartDeadline deadline = WriteStartDeadline.whileWanted(() -> !threads.isShutdown());
         run(() -> subscriptions.orElseThrow().deliver(partition, invoker, deadline));
     }
 
@@ -115,7 +116,7 @@ final class LocalSubscriptionDelivery implements AutoCloseable {
     /** Cancels the running calls of functions, and waits until the deliveries have ended. */
     @Override
     public void close() {
-        schedule.ifPresent(FunctionSchedule::close);
+        schedule.ifPresent(ScheduledFunctionInvoker::close);
         threads.shutdown();
         invoker.close();
         try {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Tidemark;
 import io.tidemark.functions.ProductionRuntimeEnvironment;
-import io.tidemark.functions.delivery.DeliveryAccess;
+import io.tidemark.functions.delivery.SubscriberInvocationConfig;
 import io.tidemark.server.lambda.PathAndQuery;
 import io.tidemark.store.embedded.EmbeddedStore;
 import java.time.Clock;
@@ -15,7 +15,7 @@ class LocalFunctionsTest {
     private final LocalFunctions functions = LocalFunctions.create(
             new Tidemark(store.objects(), store.items(), ProductionRuntimeEnvironment.create()),
             Clock.systemUTC(),
-            DeliveryAccess.NONE);
+            SubscriberInvocationConfig.NONE);
 
     @Test
     void requestIsAnsweredByTheFunctionOfItsRoute() {

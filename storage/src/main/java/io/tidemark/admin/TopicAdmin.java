@@ -25,10 +25,10 @@ import java.util.function.Function;
  */
 public final class TopicAdmin {
     private final UncachedTopicReader store;
-    private final TopicCreation creation;
-    private final TopicDeletion deletion;
-    private final TopicConfigAlteration alteration;
-    private final PartitionCountIncrease growth;
+    private final TopicCreator creation;
+    private final TopicDeleter deletion;
+    private final TopicConfigUpdater alteration;
+    private final PartitionCreator growth;
     private final TopicByIdFinder byIdFinder;
     private final TopicCache cache;
 
@@ -38,10 +38,10 @@ public final class TopicAdmin {
      */
     public TopicAdmin(ItemStore items, RuntimeEnvironment environment, TopicCache cache) {
         this.store = new UncachedTopicReader(items, environment.executor());
-        this.creation = new TopicCreation(items, environment);
-        this.deletion = new TopicDeletion(items, environment);
-        this.alteration = new TopicConfigAlteration(items, environment);
-        this.growth = new PartitionCountIncrease(items, environment);
+        this.creation = new TopicCreator(items, environment);
+        this.deletion = new TopicDeleter(items, environment);
+        this.alteration = new TopicConfigUpdater(items, environment);
+        this.growth = new PartitionCreator(items, environment);
         this.byIdFinder = new TopicByIdFinder(store, cache, environment.clock());
         this.cache = cache;
     }

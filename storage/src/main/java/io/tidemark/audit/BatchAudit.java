@@ -17,8 +17,8 @@ import java.util.Optional;
 record BatchAudit(
         ObjectStore objects,
         PartitionUnderAudit partition,
-        TimeIndexCheck index,
-        TransactionCheck transactions,
+        TimeIndexAudit index,
+        TransactionAudit transactions,
         AuditReportBuilder findings) {
     void check(BatchReferenceAtOffset batch) {
         index.check(batch.baseOffset(), batch.baseOffset(), batch.maxTimestampMs());

@@ -25,8 +25,8 @@ record PartitionAudit(
 
     void check() {
         checkHead(partition.head());
-        TimeIndexCheck index = TimeIndexCheck.load(items, partition, findings);
-        TransactionCheck transactions = TransactionCheck.load(items, partition, findings);
+        TimeIndexAudit index = TimeIndexAudit.load(items, partition, findings);
+        TransactionAudit transactions = TransactionAudit.load(items, partition, findings);
         BatchAudit batches = new BatchAudit(objects, partition, index, transactions, findings);
         checkSegments(new SegmentAudit(objects, partition, index, transactions, findings));
         checkPages(batches);

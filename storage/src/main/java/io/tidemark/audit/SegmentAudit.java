@@ -18,8 +18,8 @@ import java.util.Optional;
 record SegmentAudit(
         ObjectStore objects,
         PartitionUnderAudit partition,
-        TimeIndexCheck index,
-        TransactionCheck transactions,
+        TimeIndexAudit index,
+        TransactionAudit transactions,
         AuditReportBuilder findings) {
     /**
      * Checks one segment. Its item must list the blocks in the right order, and its object must have the right length.

@@ -6,16 +6,16 @@ import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.partition.PartitionFinder;
 import io.tidemark.partition.PartitionFinder.Found;
 import io.tidemark.partition.PartitionHeadStore;
-import io.tidemark.produce.Append;
 import io.tidemark.produce.BatchAppendResult;
+import io.tidemark.produce.BatchProduceService;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
 import io.tidemark.produce.TransactionPartitionAdder;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.producer.ProducerTransaction;
-import io.tidemark.record.CommitDeadline;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.record.WriteStartDeadline;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.ItemCondition;
 import io.tidemark.store.ItemUpdate;
@@ -38,13 +38,13 @@ import java.util.stream.IntStream;
 public final class InternalTopicWriter {
     private final PartitionFinder partitions;
     private final PartitionHeadStore heads;
-    private final Append append;
+    private final BatchProduceService append;
     private final TransactionPartitionAdder partitionAdder;
 
     public InternalTopicWriter(
             PartitionFinder partitions,
             PartitionHeadStore heads,
-            Append append,
+            BatchProduceService append,
             TransactionPartitionAdder partitionAdder) {
         this.partitions = partitions;
         this.heads = heads;
@@ -115,7 +115,7 @@ public final class InternalTopicWriter {
     public ResultOrError<BatchAppendResult> append(
             PartitionBatch batch, Optional<String> transactionalId, boolean adds, ProduceRequest.Leader leader) {
         ProduceRequest request =
-                new ProduceRequest(transactionalId, List.of(batch), adds, CommitDeadline.NONE, Optional.of(leader));
+                new ProduceRequest(transactionalId, List.of(batch), adds, WriteStartDeadline.NONE, Optional.of(leader));
         return append.produce(request).get(0);
     }
 }

@@ -1,7 +1,7 @@
 package io.tidemark.cluster;
 
 import io.tidemark.layout.ItemFormatVersion;
-import io.tidemark.layout.ServerItem;
+import io.tidemark.layout.ServerRegistrationItem;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;
@@ -25,10 +25,10 @@ public final class ServerRegistry {
     }
 
     /** Returns all servers, including crashed servers that were not removed yet. */
-    public List<ServerItem> all() {
-        List<ServerItem> servers = new ArrayList<>();
-        new ItemIterator(items, ServerItem.range(PAGE_SIZE))
-                .forEachRemaining(entry -> servers.add(ServerItem.decode(entry.key(), entry.item())));
+    public List<ServerRegistrationItem> all() {
+        List<ServerRegistrationItem> servers = new ArrayList<>();
+        new ItemIterator(items, ServerRegistrationItem.range(PAGE_SIZE))
+                .forEachRemaining(entry -> servers.add(ServerRegistrationItem.decode(entry.key(), entry.item())));
         return servers;
     }
 
@@ -38,22 +38,22 @@ public final class ServerRegistry {
      *
      * @param start identifies this server process; a value that was never used before
      */
-    public ServerItem join(String host, int port, String start) {
+    public ServerRegistrationItem join(String host, int port, String start) {
         for (int i = 0; i < MAX_TRIES; i++) {
-            List<ServerItem> servers = all();
-            Optional<ServerItem> before = servers.stream()
+            List<ServerRegistrationItem> servers = all();
+            Optional<ServerRegistrationItem> before = servers.stream()
                     .filter(server -> server.host().equals(host) && server.port() == port)
                     .findFirst();
-            int nodeId = before.map(ServerItem::nodeId)
+            int nodeId = before.map(ServerRegistrationItem::nodeId)
                     .orElseGet(() -> 1
                             + servers.stream()
-                                    .mapToInt(ServerItem::nodeId)
+                                    .mapToInt(ServerRegistrationItem::nodeId)
                                     .max()
                                     .orElse(0));
-            ServerItem joined = new ServerItem(nodeId, host, port, start, 0);
-            ItemCondition unchanged =
-                    before.map(ServerItem::sameStartCondition).orElseGet(ItemFormatVersion::absentCondition);
-            if (items.put(ServerItem.key(nodeId), joined.encode(), List.of(unchanged))
+            ServerRegistrationItem joined = new ServerRegistrationItem(nodeId, host, port, start, 0);
+            ItemCondition unchanged = before.map(ServerRegistrationItem::sameStartCondition)
+                    .orElseGet(ItemFormatVersion::absentCondition);
+            if (items.put(ServerRegistrationItem.key(nodeId), joined.encode(), List.of(unchanged))
                     instanceof ConditionalWriteResult.Applied<Item>) {
                 return joined;
             }
@@ -62,12 +62,13 @@ public final class ServerRegistry {
     }
 
     /** Stores a heartbeat of the server. Returns false if another process has started at the same address. */
-    public boolean beat(ServerItem server) {
-        return items.update(ServerItem.key(server.nodeId()), server.beat()) instanceof ConditionalWriteResult.Applied;
+    public boolean beat(ServerRegistrationItem server) {
+        return items.update(ServerRegistrationItem.key(server.nodeId()), server.beat())
+                instanceof ConditionalWriteResult.Applied;
     }
 
     /** Removes a server that was stopped, or that has crashed long ago. */
-    public void remove(ServerItem server) {
-        items.delete(ServerItem.key(server.nodeId()), List.of(server.sameStartCondition()));
+    public void remove(ServerRegistrationItem server) {
+        items.delete(ServerRegistrationItem.key(server.nodeId()), List.of(server.sameStartCondition()));
     }
 }

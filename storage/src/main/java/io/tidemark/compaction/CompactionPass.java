@@ -70,7 +70,7 @@ final class CompactionPass {
         CompactionPassOffsets passOffsets = CompactionPassOffsets.of(task, range, cursor);
         Instant mapUntil = passOffsets.mapUntil(environment.clock().instant(), task.end());
         AbortedTransactionLoader aborted = new AbortedTransactionLoader(items, task, passOffsets.mapTo());
-        NewestOffsetByKey keys = new NewestOffsetByKey(range.from(), aborted.end(), mapSizeBytes);
+        KeyOffsetTableBuilder keys = new KeyOffsetTableBuilder(range.from(), aborted.end(), mapSizeBytes);
         try {
             readKeys(keys, range.from(), aborted, mapUntil);
             rewriteSegments(passOffsets, keys, aborted);
@@ -90,7 +90,7 @@ final class CompactionPass {
      * Reads the record keys of the segments that are not compacted yet. Stops when the memory for keys is full or the
      * time is over. Always reads at least one segment, so that every pass makes progress.
      */
-    private void readKeys(NewestOffsetByKey keys, long from, AbortedTransactionLoader aborted, Instant until) {
+    private void readKeys(KeyOffsetTableBuilder keys, long from, AbortedTransactionLoader aborted, Instant until) {
         RemovableTransactionTracker transactions = aborted.newTracker(Set.of());
         LogIterator<LogSegment> dirty = LogIterator.ofSegments(items, task.partition(), from, aborted.end());
         while (dirty.hasNext() && !keys.isFull()) {
@@ -112,7 +112,7 @@ final class CompactionPass {
      * maintenance run. Always handles at least one segment, so that every maintenance run makes progress.
      */
     private void rewriteSegments(
-            CompactionPassOffsets passOffsets, NewestOffsetByKey keys, AbortedTransactionLoader aborted) {
+            CompactionPassOffsets passOffsets, KeyOffsetTableBuilder keys, AbortedTransactionLoader aborted) {
         RemovableTransactionTracker transactions = aborted.newTracker(passOffsets.openProducers());
         OutdatedRecordRemover filter = new OutdatedRecordRemover(
                 keys, transactions, task.now(), task.config().deleteRetention());
@@ -183,7 +183,7 @@ final class CompactionPass {
     }
 
     /** Saves the progress, so that the next maintenance run can resume this compaction. */
-    private void saveCursor(NewestOffsetByKey keys, long next, RemovableTransactionTracker transactions) {
+    private void saveCursor(KeyOffsetTableBuilder keys, long next, RemovableTransactionTracker transactions) {
         CompactionCursor cursor =
                 new CompactionCursor(task.head().offsets().cleaned(), keys.end(), next, transactions.openProducers());
         items.put(CompactionCursor.key(task.partition()), cursor.encode(), List.of());
@@ -198,7 +198,7 @@ final class CompactionPass {
                 segmentsRewritten);
     }
 
-    private CompactionOutcome commit(NewestOffsetByKey keys, boolean more, Optional<CompactionCursor> cursor) {
+    private CompactionOutcome commit(KeyOffsetTableBuilder keys, boolean more, Optional<CompactionCursor> cursor) {
         ItemUpdate update = ItemUpdate.builder()
                 .when(ItemFormatVersion.currentCondition())
                 .when(ItemCondition.equal(

@@ -30,7 +30,10 @@ final class OutdatedRecordRemover {
      *     marker remains for the same time after compaction has removed all records of its transaction.
      */
     OutdatedRecordRemover(
-            NewestOffsetByKey dirty, RemovableTransactionTracker transactions, Instant now, Duration deleteRetention) {
+            KeyOffsetTableBuilder dirty,
+            RemovableTransactionTracker transactions,
+            Instant now,
+            Duration deleteRetention) {
         this.keys = dirty.newestOffsets();
         this.mappedTo = dirty.end();
         this.transactions = transactions;

@@ -1,6 +1,6 @@
 package io.tidemark.delivery;
 
-import io.tidemark.delivery.DeliveryRules.Decision;
+import io.tidemark.delivery.DeliveryRetryPolicy.Decision;
 import io.tidemark.delivery.SubscriberInvoker.Answer;
 import io.tidemark.layout.DeliveryReminder;
 import io.tidemark.layout.Subscription;
@@ -8,16 +8,16 @@ import io.tidemark.layout.SubscriptionCursor;
 import io.tidemark.layout.SubscriptionCursor.Lease;
 import io.tidemark.layout.SubscriptionCursor.State;
 import io.tidemark.layout.SubscriptionCursor.Totals;
-import io.tidemark.log.Fetch;
 import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchResult;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.IsolationLevel;
+import io.tidemark.log.PartitionFetcher;
 import io.tidemark.partition.PartitionFinder;
 import io.tidemark.partition.PartitionFinder.Found;
 import io.tidemark.produce.BatchAppendResult;
-import io.tidemark.record.CommitDeadline;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.record.WriteStartDeadline;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.subscription.SubscriptionStore;
@@ -57,7 +57,7 @@ final class PartitionDelivery {
     private final RuntimeEnvironment environment;
 
     /** Finds partitions and reads their records. */
-    record Reader(PartitionFinder partitions, Fetch fetch) {}
+    record Reader(PartitionFinder partitions, PartitionFetcher fetch) {}
 
     PartitionDelivery(
             SubscriptionStore subscriptions,
@@ -77,7 +77,7 @@ final class PartitionDelivery {
      *
      * @param deadline no invocation of the subscribed function starts after this time
      */
-    void run(SubscribedPartition id, SubscriberInvoker invoker, CommitDeadline deadline) {
+    void run(SubscribedPartition id, SubscriberInvoker invoker, WriteStartDeadline deadline) {
         // Read the cursor before the subscription (they are created in the opposite order). Otherwise we could miss a
         // subscription that is being created, and delete its cursor as an orphan.
         Optional<SubscriptionCursor> cursor = subscriptions.cursor(id);
@@ -120,8 +120,8 @@ final class PartitionDelivery {
         private final Subscription subscription;
         private final Found partition;
         private final SubscriberInvoker invoker;
-        private final CommitDeadline deadline;
-        private final DeliveryRules rules;
+        private final WriteStartDeadline deadline;
+        private final DeliveryRetryPolicy rules;
         private final long holder = environment.random().nextLong();
         private Optional<FetchedBatches> ahead = Optional.empty();
 
@@ -130,13 +130,13 @@ final class PartitionDelivery {
                 Subscription subscription,
                 Found partition,
                 SubscriberInvoker invoker,
-                CommitDeadline deadline) {
+                WriteStartDeadline deadline) {
             this.id = id;
             this.subscription = subscription;
             this.partition = partition;
             this.invoker = invoker;
             this.deadline = deadline;
-            this.rules = new DeliveryRules(subscription);
+            this.rules = new DeliveryRetryPolicy(subscription);
         }
 
         void from(Optional<SubscriptionCursor> first) {

@@ -7,8 +7,8 @@ import io.tidemark.layout.Subscription.Settings;
 import io.tidemark.layout.SubscriptionCursor;
 import io.tidemark.layout.SubscriptionCursor.Attempts;
 import io.tidemark.layout.SubscriptionCursor.State;
-import io.tidemark.log.Fetch;
-import io.tidemark.log.ListOffsets;
+import io.tidemark.log.ListOffsetsService;
+import io.tidemark.log.PartitionFetcher;
 import io.tidemark.partition.LogSpan;
 import io.tidemark.partition.PartitionFinder;
 import io.tidemark.partition.PartitionHeadStore;
@@ -16,9 +16,9 @@ import io.tidemark.partition.PartitionReader;
 import io.tidemark.partition.PartitionSnapshot;
 import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.ProduceRequest;
-import io.tidemark.record.CommitDeadline;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.record.WriteStartDeadline;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.subscription.SubscriptionStore;
@@ -49,7 +49,7 @@ public final class SubscriptionService {
     private final TopicAdmin topics;
     private final SubscriptionStore store;
     private final SubscriptionStartFinder startFinder;
-    private final SubscriptionCreation creation;
+    private final SubscriptionCreator creation;
     private final PartitionDelivery delivery;
     private final DeliveryStarter starter;
     private final PartitionReader reader;
@@ -65,8 +65,8 @@ public final class SubscriptionService {
             PartitionFinder partitions,
             PartitionHeadStore heads,
             PartitionReader reader,
-            Fetch fetch,
-            ListOffsets listOffsets,
+            PartitionFetcher fetch,
+            ListOffsetsService listOffsets,
             Function<ProduceRequest, List<ResultOrError<BatchAppendResult>>> produce) {}
 
     public SubscriptionService(ItemStore items, LogAccess log, RuntimeEnvironment environment) {
@@ -75,7 +75,7 @@ public final class SubscriptionService {
         this.topics = log.topics();
         this.store = new SubscriptionStore(items, environment);
         this.startFinder = new SubscriptionStartFinder(log.listOffsets());
-        this.creation = new SubscriptionCreation(topics, store, startFinder, deadLetters, environment);
+        this.creation = new SubscriptionCreator(topics, store, startFinder, deadLetters, environment);
         this.delivery = new PartitionDelivery(
                 store,
                 reminders,
@@ -259,19 +259,19 @@ public final class SubscriptionService {
     public ResultOrError<Subscription> redrive(TopicName topic, String name) {
         return topics.describe(topic).then(found -> find(found, name)).then(subscription -> {
             if (subscription.deadLetters().isEmpty()) {
-                return SubscriptionCreation.refused("The subscription " + name + " has no dead letters.");
+                return SubscriptionCreator.refused("The subscription " + name + " has no dead letters.");
             }
             return topics.describe(subscription.deadLetters().get()).then(letters -> redrive(subscription, letters));
         });
     }
 
     private ResultOrError<Subscription> redrive(Subscription subscription, Topic letters) {
-        Optional<Subscription> existing = store.find(letters.id(), SubscriptionCreation.REDRIVE);
+        Optional<Subscription> existing = store.find(letters.id(), SubscriptionCreator.REDRIVE);
         Settings own = subscription.settings();
         Subscription wanted = new Subscription(
                 letters.name(),
                 letters.id(),
-                SubscriptionCreation.REDRIVE,
+                SubscriptionCreator.REDRIVE,
                 new Settings(own.function(), Settings.EARLIEST, own.batchSize(), own.tries()),
                 Optional.of(letters.name()),
                 false,
@@ -320,7 +320,7 @@ public final class SubscriptionService {
      *
      * @param deadline after this time, this method does not call the function again
      */
-    public void deliver(SubscribedPartition partition, SubscriberInvoker invoker, CommitDeadline deadline) {
+    public void deliver(SubscribedPartition partition, SubscriberInvoker invoker, WriteStartDeadline deadline) {
         delivery.run(partition, invoker, deadline);
     }
 }

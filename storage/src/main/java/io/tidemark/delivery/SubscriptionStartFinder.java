@@ -3,8 +3,8 @@ package io.tidemark.delivery;
 import io.tidemark.layout.Subscription.Settings;
 import io.tidemark.log.FoundOffset;
 import io.tidemark.log.IsolationLevel;
-import io.tidemark.log.ListOffsets;
 import io.tidemark.log.ListOffsetsRequest;
+import io.tidemark.log.ListOffsetsService;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoreUnavailableException.Effect;
@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Finds the offset at which a subscription begins. */
-record SubscriptionStartFinder(ListOffsets listOffsets) {
+record SubscriptionStartFinder(ListOffsetsService listOffsets) {
 
     /**
      * Returns the offset of the first committed record at or after a time. If there is none, returns the end of the

@@ -5,7 +5,7 @@ import io.tidemark.store.ItemKey;
 import java.time.Instant;
 
 /** An entry in the maintenance queue. It says what maintenance must check, and when. */
-public sealed interface MaintenanceQueueEntry permits DuePartitionEntry, DueTransactionEntry {
+public sealed interface MaintenanceQueueEntry permits PartitionMaintenanceEntry, TransactionMaintenanceEntry {
     ItemKey key();
 
     Instant at();
@@ -18,8 +18,8 @@ public sealed interface MaintenanceQueueEntry permits DuePartitionEntry, DueTran
      * @throws UnreadableItemException if the key contains neither a partition nor a transactional id
      */
     static MaintenanceQueueEntry decode(ItemKey key, Item item) {
-        return DueTransactionEntry.isAt(key)
-                ? DueTransactionEntry.decode(key, item)
-                : DuePartitionEntry.decode(key, item);
+        return TransactionMaintenanceEntry.isAt(key)
+                ? TransactionMaintenanceEntry.decode(key, item)
+                : PartitionMaintenanceEntry.decode(key, item);
     }
 }

@@ -38,7 +38,7 @@ public final class FetchPrefetcher {
 
     private static final Logger LOG = LoggerFactory.getLogger(FetchPrefetcher.class);
 
-    private final Fetch fetch;
+    private final PartitionFetcher fetch;
     private final PartitionFinder partitions;
     private final PartitionHeadStore heads;
     private final RuntimeEnvironment environment;
@@ -56,7 +56,7 @@ public final class FetchPrefetcher {
     private record Prefetched(Found partition, FetchedBatches answer) {}
 
     public FetchPrefetcher(
-            Fetch fetch,
+            PartitionFetcher fetch,
             PartitionFinder partitions,
             PartitionHeadStore heads,
             RuntimeEnvironment environment,
@@ -125,7 +125,7 @@ public final class FetchPrefetcher {
     }
 
     /**
-     * Answers a request like {@link Fetch#fetch(FetchRequest)}. Uses the prefetched batches if they are still valid.
+     * Answers a request like {@link PartitionFetcher#fetch(FetchRequest)}. Uses the prefetched batches if they are still valid.
      */
     FetchResult fetch(FetchRequest request) {
         return PartitionErrorConverter.guard(
@@ -163,7 +163,7 @@ public final class FetchPrefetcher {
     }
 
     private Optional<Found> find(FetchRequest request) {
-        ResultOrError<Found> found = LeaderEpochCheck.check(request.currentLeaderEpoch())
+        ResultOrError<Found> found = LeaderEpochValidator.check(request.currentLeaderEpoch())
                 .then(current -> partitions.find(request.partition()));
         return found instanceof ResultOrError.Success<Found> success ? Optional.of(success.value()) : Optional.empty();
     }

@@ -1,6 +1,6 @@
 package io.tidemark.maintenance;
 
-import io.tidemark.record.CommitDeadline;
+import io.tidemark.record.WriteStartDeadline;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.ForwardingItemStore;
 import io.tidemark.store.Item;
@@ -17,9 +17,9 @@ import java.util.List;
  */
 final class DeadlineEnforcingItemStore extends ForwardingItemStore {
     private final Clock clock;
-    private final CommitDeadline deadline;
+    private final WriteStartDeadline deadline;
 
-    DeadlineEnforcingItemStore(ItemStore items, Clock clock, CommitDeadline deadline) {
+    DeadlineEnforcingItemStore(ItemStore items, Clock clock, WriteStartDeadline deadline) {
         super(items);
         this.clock = clock;
         this.deadline = deadline;

@@ -1,7 +1,7 @@
 package io.tidemark.maintenance;
 
-import io.tidemark.layout.DueTransactionEntry;
-import io.tidemark.transaction.TransactionExpiry;
+import io.tidemark.layout.TransactionMaintenanceEntry;
+import io.tidemark.transaction.ExpiredTransactionCleaner;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -11,9 +11,9 @@ import java.util.Optional;
  */
 final class EndTransactionsStep {
     private final MaintenanceQueue queue;
-    private final TransactionExpiry expiry;
+    private final ExpiredTransactionCleaner expiry;
 
-    EndTransactionsStep(MaintenanceQueue queue, TransactionExpiry expiry) {
+    EndTransactionsStep(MaintenanceQueue queue, ExpiredTransactionCleaner expiry) {
         this.queue = queue;
         this.expiry = expiry;
     }
@@ -22,9 +22,9 @@ final class EndTransactionsStep {
      * Handles one transactional id. If this fails, adds the failure to the report and does not throw it. The
      * transactional id then stays in the maintenance queue, and the next run tries again.
      */
-    void run(DueTransactionEntry entry, Instant now, MaintenanceReportBuilder report) {
+    void run(TransactionMaintenanceEntry entry, Instant now, MaintenanceReportBuilder report) {
         try {
-            Optional<TransactionExpiry.Checked> checked = expiry.check(entry.id(), now);
+            Optional<ExpiredTransactionCleaner.Checked> checked = expiry.check(entry.id(), now);
             if (checked.isEmpty()) {
                 report.skipped(entry.id(), "its transaction was ended or started meanwhile");
                 return;

@@ -1,8 +1,8 @@
 package io.tidemark.maintenance;
 
-import io.tidemark.layout.DuePartitionEntry;
-import io.tidemark.layout.DueTransactionEntry;
 import io.tidemark.layout.MaintenanceQueueEntry;
+import io.tidemark.layout.PartitionMaintenanceEntry;
+import io.tidemark.layout.TransactionMaintenanceEntry;
 import io.tidemark.layout.UnreadableItemException;
 import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemQueryResult;
@@ -44,7 +44,7 @@ final class MaintenanceQueue {
      */
     List<MaintenanceQueueEntry> due(Instant now, MaintenanceReportBuilder report) {
         List<MaintenanceQueueEntry> due = new ArrayList<>();
-        for (int shard = 0; shard < DuePartitionEntry.SHARDS; shard++) {
+        for (int shard = 0; shard < PartitionMaintenanceEntry.SHARDS; shard++) {
             try {
                 due.addAll(readShard(shard, now, report));
             } catch (RuntimeException e) {
@@ -58,11 +58,11 @@ final class MaintenanceQueue {
     private List<MaintenanceQueueEntry> readShard(int shard, Instant now, MaintenanceReportBuilder report) {
         List<MaintenanceQueueEntry> due = new ArrayList<>();
         int partitions = 0;
-        ItemIterator stored = new ItemIterator(items, DuePartitionEntry.due(shard, now, ENTRIES_PER_QUERY));
+        ItemIterator stored = new ItemIterator(items, PartitionMaintenanceEntry.due(shard, now, ENTRIES_PER_QUERY));
         for (int read = 0; read < MAX_READ && stored.hasNext(); read++) {
             Optional<MaintenanceQueueEntry> entry = decode(stored.next(), report);
             boolean isPartition =
-                    entry.filter(DuePartitionEntry.class::isInstance).isPresent();
+                    entry.filter(PartitionMaintenanceEntry.class::isInstance).isPresent();
             if (!isPartition || partitions < MAX_PARTITIONS) {
                 entry.ifPresent(due::add);
             }
@@ -82,21 +82,21 @@ final class MaintenanceQueue {
     }
 
     /** Reschedules the partition for {@code next}, or deletes its queue entry if {@code next} is empty. */
-    void replace(DuePartitionEntry entry, Optional<Instant> next) {
-        replaceBy(entry, next.map(time -> DuePartitionEntry.notBefore(entry.topic(), entry.partition(), time)));
+    void replace(PartitionMaintenanceEntry entry, Optional<Instant> next) {
+        replaceBy(entry, next.map(time -> PartitionMaintenanceEntry.notBefore(entry.topic(), entry.partition(), time)));
     }
 
     /** Reschedules the transactional id for {@code next}, or deletes its queue entry if {@code next} is empty. */
-    void replace(DueTransactionEntry entry, Optional<Instant> next) {
-        replaceBy(entry, next.map(time -> new DueTransactionEntry(entry.id(), time)));
+    void replace(TransactionMaintenanceEntry entry, Optional<Instant> next) {
+        replaceBy(entry, next.map(time -> new TransactionMaintenanceEntry(entry.id(), time)));
     }
 
     /**
      * Moves the entry of an unfinished partition behind all other due entries, so that the next maintenance run handles
      * those first.
      */
-    void postpone(DuePartitionEntry entry, Instant now) {
-        DuePartitionEntry later = DuePartitionEntry.notAfter(entry.topic(), entry.partition(), now);
+    void postpone(PartitionMaintenanceEntry entry, Instant now) {
+        PartitionMaintenanceEntry later = PartitionMaintenanceEntry.notAfter(entry.topic(), entry.partition(), now);
         if (later.at().isAfter(entry.at())) {
             replaceBy(entry, Optional.of(later));
         }

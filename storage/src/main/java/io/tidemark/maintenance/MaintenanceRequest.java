@@ -8,7 +8,7 @@ import java.util.Set;
  * Request for a maintenance run.
  *
  * @param budget after this time, the run starts no new work; at most one minute less than
- *     {@link Maintenance#MAX_RUN_TIME}
+ *     {@link MaintenanceRunner#MAX_RUN_TIME}
  * @param steps the steps to run; if empty, all steps run
  * @param topics the run handles all partitions of these topics, even if they are not due; if empty, it handles
  *     everything that is due

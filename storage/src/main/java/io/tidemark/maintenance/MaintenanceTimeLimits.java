@@ -1,6 +1,6 @@
 package io.tidemark.maintenance;
 
-import io.tidemark.record.CommitDeadline;
+import io.tidemark.record.WriteStartDeadline;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -9,9 +9,9 @@ import java.time.Instant;
 final class MaintenanceTimeLimits {
     /**
      * After this time, a maintenance run starts no new work. This is one minute less than
-     * {@link Maintenance#MAX_RUN_TIME}, so that work in progress can still commit.
+     * {@link MaintenanceRunner#MAX_RUN_TIME}, so that work in progress can still commit.
      */
-    private static final Duration MAX_BUDGET = Maintenance.MAX_RUN_TIME.minusMinutes(1);
+    private static final Duration MAX_BUDGET = MaintenanceRunner.MAX_RUN_TIME.minusMinutes(1);
 
     /**
      * Scheduled maintenance reserves 1/5 of its time for {@link TopicAndObjectCleanup}. Otherwise, a backlog of
@@ -43,8 +43,8 @@ final class MaintenanceTimeLimits {
     }
 
     /** Returns the deadline for writes to partitions. A later write could be based on stale reads. */
-    CommitDeadline writeDeadline() {
-        return new CommitDeadline(start.plus(Maintenance.MAX_RUN_TIME));
+    WriteStartDeadline writeDeadline() {
+        return new WriteStartDeadline(start.plus(MaintenanceRunner.MAX_RUN_TIME));
     }
 
     boolean isOverForPartitions() {

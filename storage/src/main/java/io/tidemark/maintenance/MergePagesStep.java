@@ -42,7 +42,7 @@ final class MergePagesStep implements MaintenanceStep {
     private final ObjectStore objects;
     private final PartitionHeadStore heads;
     private final BatchLoader batches;
-    private final TimeIndexMerge indexMerge;
+    private final TimeIndexEntryMerger indexMerge;
     private final RuntimeEnvironment environment;
     private final Duration maxAge;
 
@@ -52,7 +52,7 @@ final class MergePagesStep implements MaintenanceStep {
         this.objects = objects;
         this.heads = new PartitionHeadStore(items);
         this.batches = new BatchLoader(objects);
-        this.indexMerge = new TimeIndexMerge(items);
+        this.indexMerge = new TimeIndexEntryMerger(items);
         this.environment = environment;
         this.maxAge = maxAge;
     }

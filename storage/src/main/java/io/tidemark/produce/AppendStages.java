@@ -36,7 +36,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the I/O stages of an append; {@link Append} lists all stages. Each stage skips the batches that already have a
+ * Runs the I/O stages of an append; {@link BatchProduceService} lists all stages. Each stage skips the batches that already have a
  * result. Thread-safe.
  */
 final class AppendStages {

@@ -1,6 +1,6 @@
 package io.tidemark.produce;
 
-import io.tidemark.concurrent.GroupCommit;
+import io.tidemark.concurrent.ConcurrentWriteBatcher;
 import io.tidemark.concurrent.LruCache;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.partition.PartitionHeadStore;
@@ -51,8 +51,8 @@ final class BatchGroupAppender {
      * The queue of waiting batches for each partition. Evicting a queue is safe, because concurrent appends to one
      * partition are allowed.
      */
-    private final LruCache<PartitionId, GroupCommit<List<PendingBatch>, List<Supplier<Outcome>>>> partitions =
-            new LruCache<>(MAX_CACHED_PARTITIONS);
+    private final LruCache<PartitionId, ConcurrentWriteBatcher<List<PendingBatch>, List<Supplier<Outcome>>>>
+            partitions = new LruCache<>(MAX_CACHED_PARTITIONS);
 
     BatchGroupAppender(TailWriter tails, RuntimeEnvironment environment) {
         this.heads = tails.heads();
@@ -97,8 +97,8 @@ final class BatchGroupAppender {
         return partitions
                 .getOrPut(
                         partition,
-                        () -> new GroupCommit<>(
-                                new GroupCommit.Limits<>(1, List::size, MAX_GROUP),
+                        () -> new ConcurrentWriteBatcher<>(
+                                new ConcurrentWriteBatcher.Limits<>(1, List::size, MAX_GROUP),
                                 environment.sleeper()::await,
                                 callers -> run(partition, callers)))
                 .run(batches);

@@ -1,6 +1,6 @@
 package io.tidemark.produce;
 
-import io.tidemark.concurrent.GroupCommit;
+import io.tidemark.concurrent.ConcurrentWriteBatcher;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.record.Bytes;
@@ -41,7 +41,7 @@ final class BatchObjectWriter {
     private final PartitionHeadStore heads;
     private final RuntimeEnvironment environment;
     private final Consumer<List<PendingBatch>> appendTogether;
-    private final GroupCommit<List<PendingBatch>, Optional<KafkaErrorDetails>> puts;
+    private final ConcurrentWriteBatcher<List<PendingBatch>, Optional<KafkaErrorDetails>> puts;
 
     /**
      * @param appendTogether appends the batches of several requests that share an object, so that each request does not
@@ -56,8 +56,8 @@ final class BatchObjectWriter {
         this.heads = heads;
         this.environment = environment;
         this.appendTogether = appendTogether;
-        this.puts = new GroupCommit<>(
-                new GroupCommit.Limits<>(
+        this.puts = new ConcurrentWriteBatcher<>(
+                new ConcurrentWriteBatcher.Limits<>(
                         objects.isLocal() ? 1 : MAX_PARALLEL, BatchObjectWriter::sizeBytes, MAX_SIZE_BYTES),
                 environment.sleeper()::await,
                 this::put);

@@ -9,10 +9,10 @@ import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.producer.ProducerState;
 import io.tidemark.producer.ProducerTransaction;
 import io.tidemark.producer.TransactionalBatchRules;
-import io.tidemark.record.CommitDeadline;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.record.ValidatedBatch;
+import io.tidemark.record.WriteStartDeadline;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.TopicPartition;
 import java.util.List;
@@ -29,7 +29,7 @@ final class PendingBatch {
     private final Client client;
 
     private long staleUntil;
-    private Optional<ProducerBatchOrder.Place> place = Optional.empty();
+    private Optional<ProducerBatchOrderEnforcer.Place> place = Optional.empty();
     private Optional<BatchReference.InObject> reference = Optional.empty();
     private ParkedState parked = new ParkedState(0, Optional.empty());
     private Optional<ConfirmedTransaction> confirmed = Optional.empty();
@@ -57,7 +57,7 @@ final class PendingBatch {
     record Client(
             Optional<String> transactionalId,
             boolean addsPartitions,
-            CommitDeadline deadline,
+            WriteStartDeadline deadline,
             Optional<ProduceRequest.Leader> leader) {}
 
     /**
@@ -126,7 +126,7 @@ final class PendingBatch {
         return client.addsPartitions();
     }
 
-    CommitDeadline deadline() {
+    WriteStartDeadline deadline() {
         return client.deadline();
     }
 
@@ -145,12 +145,12 @@ final class PendingBatch {
         return staleUntil;
     }
 
-    void arrived(long moment, Optional<ProducerBatchOrder.Place> newPlace) {
+    void arrived(long moment, Optional<ProducerBatchOrderEnforcer.Place> newPlace) {
         staleUntil = moment;
         place = newPlace;
     }
 
-    Optional<ProducerBatchOrder.Place> place() {
+    Optional<ProducerBatchOrderEnforcer.Place> place() {
         return place;
     }
 
@@ -279,7 +279,7 @@ final class PendingBatch {
     /** Returns whether the batch has a producer id, and no earlier batch of this producer is pending. */
     boolean isFirstOfProducer() {
         return content.producer().isPresent()
-                && place.filter(ProducerBatchOrder.Place::isFirst).isPresent();
+                && place.filter(ProducerBatchOrderEnforcer.Place::isFirst).isPresent();
     }
 
     /** Answers with the offsets of the batch in the log. */

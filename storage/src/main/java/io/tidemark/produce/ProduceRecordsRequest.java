@@ -1,8 +1,8 @@
 package io.tidemark.produce;
 
-import io.tidemark.record.CommitDeadline;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.ProducerIdAndSequence;
+import io.tidemark.record.WriteStartDeadline;
 import io.tidemark.topic.TopicName;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +25,7 @@ public record ProduceRecordsRequest(
         Optional<ProducerIdAndSequence> producer,
         Optional<String> transactionalId,
         Optional<String> idempotencyKey,
-        CommitDeadline deadline) {
+        WriteStartDeadline deadline) {
 
     /**
      * A record and its partition.
@@ -51,11 +51,11 @@ public record ProduceRecordsRequest(
             List<Entry> records,
             Optional<ProducerIdAndSequence> producer,
             Optional<String> transactionalId) {
-        this(topic, records, producer, transactionalId, Optional.empty(), CommitDeadline.NONE);
+        this(topic, records, producer, transactionalId, Optional.empty(), WriteStartDeadline.NONE);
     }
 
     /** Returns the same request with this deadline. */
-    public ProduceRecordsRequest within(CommitDeadline other) {
+    public ProduceRecordsRequest within(WriteStartDeadline other) {
         return new ProduceRecordsRequest(topic, records, producer, transactionalId, idempotencyKey, other);
     }
 

@@ -1,7 +1,7 @@
 package io.tidemark.produce;
 
 import io.tidemark.producer.ProducerTransaction;
-import io.tidemark.record.CommitDeadline;
+import io.tidemark.record.WriteStartDeadline;
 import java.util.List;
 import java.util.Optional;
 
@@ -19,7 +19,7 @@ public record ProduceRequest(
         Optional<String> transactionalId,
         List<PartitionBatch> batches,
         boolean addsPartitions,
-        CommitDeadline deadline,
+        WriteStartDeadline deadline,
         Optional<Leader> leader) {
     public ProduceRequest {
         batches = List.copyOf(batches);
@@ -39,17 +39,17 @@ public record ProduceRequest(
             Optional<String> transactionalId,
             List<PartitionBatch> batches,
             boolean addsPartitions,
-            CommitDeadline deadline) {
+            WriteStartDeadline deadline) {
         this(transactionalId, batches, addsPartitions, deadline, Optional.empty());
     }
 
     /** Creates a request that adds its partitions to the transaction. */
-    public ProduceRequest(Optional<String> transactionalId, List<PartitionBatch> batches, CommitDeadline deadline) {
+    public ProduceRequest(Optional<String> transactionalId, List<PartitionBatch> batches, WriteStartDeadline deadline) {
         this(transactionalId, batches, true, deadline);
     }
 
     /** Creates a request without a deadline. */
     public ProduceRequest(Optional<String> transactionalId, List<PartitionBatch> batches) {
-        this(transactionalId, batches, CommitDeadline.NONE);
+        this(transactionalId, batches, WriteStartDeadline.NONE);
     }
 }

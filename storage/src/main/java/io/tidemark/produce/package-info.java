@@ -1,5 +1,5 @@
 /**
- * Appends record batches and single records. {@link io.tidemark.produce.Append} lists the stages of a request.
+ * Appends record batches and single records. {@link io.tidemark.produce.BatchProduceService} lists the stages of a request.
  *
  * <p>Several processes can append to one partition at the same time. Their updates of the partition head are additive,
  * so they do not conflict.

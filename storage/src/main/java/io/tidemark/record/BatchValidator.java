@@ -13,7 +13,7 @@ import org.apache.kafka.common.utils.BufferSupplier;
  * Checks a record batch from a client, and prepares the batch for storage. Thread-safe.
  *
  * <p>Makes the same checks as Kafka, in the same order, with the same errors. A test compares the results with Kafka's
- * {@code LogValidator}. A few checks are stricter than in Kafka: {@link BatchHeaderCheck} and {@link BatchRecordsCheck}
+ * {@code LogValidator}. A few checks are stricter than in Kafka: {@link BatchHeaderValidator} and {@link BatchRecordsValidator}
  * list them. Two errors are also different:
  *
  * <ul>
@@ -60,7 +60,7 @@ public final class BatchValidator {
     public ResultOrError<ValidatedBatch> prepare(Bytes raw, TopicBatchRules rules, Instant now) {
         try {
             return BatchBytes.parseSingle(raw)
-                    .then(batch -> BatchHeaderCheck.check(batch, rules))
+                    .then(batch -> BatchHeaderValidator.check(batch, rules))
                     .then(batch -> prepare(batch, rules, now.toEpochMilli()));
         } catch (CorruptBatchException e) {
             return ResultOrError.failure(e.details());
@@ -69,7 +69,7 @@ public final class BatchValidator {
 
     private ResultOrError<ValidatedBatch> prepare(BatchBytes batch, TopicBatchRules rules, long nowMs) {
         try (BufferSupplier buffers = BufferSupplier.create()) {
-            BatchRecordsCheck checked = checkRecords(batch, rules, nowMs, buffers);
+            BatchRecordsValidator checked = checkRecords(batch, rules, nowMs, buffers);
             Optional<KafkaErrorDetails> refusal = checked.details();
             if (refusal.isPresent()) {
                 return ResultOrError.failure(refusal.get());
@@ -81,10 +81,10 @@ public final class BatchValidator {
         }
     }
 
-    private BatchRecordsCheck checkRecords(
+    private BatchRecordsValidator checkRecords(
             BatchBytes batch, TopicBatchRules rules, long nowMs, BufferSupplier buffers) {
-        BatchRecordsCheck checked =
-                new BatchRecordsCheck(rules, batch, batch.codec().orElseThrow(), nowMs);
+        BatchRecordsValidator checked =
+                new BatchRecordsValidator(rules, batch, batch.codec().orElseThrow(), nowMs);
         try (RecordReader records = RecordReader.open(batch, 0, maxInflatedBytes, buffers)) {
             while (records.hasNext()) {
                 checked.add(records.nextOutline());
@@ -100,7 +100,11 @@ public final class BatchValidator {
      * <p>Kafka's implementation is {@code LogValidator.buildRecordsAndAssignOffsets}.
      */
     private BatchBytes changeCodec(
-            BatchBytes batch, TopicBatchRules rules, BatchRecordsCheck checked, long nowMs, BufferSupplier buffers) {
+            BatchBytes batch,
+            TopicBatchRules rules,
+            BatchRecordsValidator checked,
+            long nowMs,
+            BufferSupplier buffers) {
         CompressionCodec codec = checked.target();
         int expectedSizeBytes = codec == CompressionCodec.UNCOMPRESSED
                 ? checked.uncompressedSizeBytes()
@@ -136,7 +140,7 @@ public final class BatchValidator {
     private static ResultOrError<BatchBytes> checkSize(BatchBytes stored, TopicBatchRules rules) {
         int size = stored.bytes().size();
         if (size > rules.maxBatchSizeBytes()) {
-            return BatchHeaderCheck.tooLarge(size, rules);
+            return BatchHeaderValidator.tooLarge(size, rules);
         }
         if (size > rules.segmentSizeBytes()) {
             return ResultOrError.failure(

@@ -52,7 +52,7 @@ final class RecordReader implements AutoCloseable {
         try {
             CompressionCodec codec = batch.codec().orElseThrow(() -> new IllegalArgumentException("unknown codec"));
             if (codec == CompressionCodec.SNAPPY) {
-                SnappySizeCheck.check(batch.payload(), maxInflatedBytes);
+                SnappySizeValidator.check(batch.payload(), maxInflatedBytes);
             }
             int limit = codec == CompressionCodec.UNCOMPRESSED ? Integer.MAX_VALUE : maxInflatedBytes;
             InputStream inflated = batch.kafka().recordInputStream(buffers);

@@ -1,10 +1,10 @@
 package io.tidemark.sweep;
 
-import io.tidemark.layout.DuePartitionEntry;
-import io.tidemark.layout.DueTransactionEntry;
 import io.tidemark.layout.MaintenanceQueueEntry;
 import io.tidemark.layout.PartitionHead;
+import io.tidemark.layout.PartitionMaintenanceEntry;
 import io.tidemark.layout.TransactionItem;
+import io.tidemark.layout.TransactionMaintenanceEntry;
 import io.tidemark.layout.UnreadableItemException;
 import io.tidemark.partition.ParkedProducerStore;
 import io.tidemark.producer.TransactionalId;
@@ -14,7 +14,7 @@ import io.tidemark.store.ItemRangeQuery;
 import io.tidemark.store.ItemStore;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.TopicConfig;
-import io.tidemark.transaction.TransactionExpiry;
+import io.tidemark.transaction.ExpiredTransactionCleaner;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -61,8 +61,9 @@ final class MaintenanceQueueRepair {
      * that add missing entries.
      */
     void readQueue() {
-        for (int shard = 0; shard < DuePartitionEntry.SHARDS; shard++) {
-            ItemIterator stored = new ItemIterator(items, DuePartitionEntry.due(shard, END_OF_TIME, ENTRIES_PER_QUERY));
+        for (int shard = 0; shard < PartitionMaintenanceEntry.SHARDS; shard++) {
+            ItemIterator stored =
+                    new ItemIterator(items, PartitionMaintenanceEntry.due(shard, END_OF_TIME, ENTRIES_PER_QUERY));
             while (queuedPartitions.size() + queuedTransactions.size() < MAX_QUEUED && stored.hasNext()) {
                 readEntry(stored.next());
             }
@@ -81,9 +82,9 @@ final class MaintenanceQueueRepair {
             LOG.error("cannot read an entry of the maintenance queue, key={}", stored.key(), e);
             return;
         }
-        if (entry instanceof DuePartitionEntry partition) {
+        if (entry instanceof PartitionMaintenanceEntry partition) {
             queuedPartitions.add(partition.partition());
-        } else if (entry instanceof DueTransactionEntry transaction) {
+        } else if (entry instanceof TransactionMaintenanceEntry transaction) {
             queuedTransactions.merge(transaction.id(), transaction.at(), BinaryOperator.minBy(Instant::compareTo));
         }
     }
@@ -96,7 +97,8 @@ final class MaintenanceQueueRepair {
                 || !needsMaintenance(checked)) {
             return;
         }
-        DuePartitionEntry entry = DuePartitionEntry.notBefore(checked.topic().name(), checked.partition(), now);
+        PartitionMaintenanceEntry entry =
+                PartitionMaintenanceEntry.notBefore(checked.topic().name(), checked.partition(), now);
         items.put(entry.key(), entry.encode(), List.of());
         restored++;
     }
@@ -130,12 +132,12 @@ final class MaintenanceQueueRepair {
     private void restoreTransaction(ItemQueryResult.Entry stored) {
         try {
             TransactionItem item = TransactionItem.decode(stored.key(), stored.item());
-            Instant due = TransactionExpiry.nextCheck(item);
+            Instant due = ExpiredTransactionCleaner.nextCheck(item);
             Optional<Instant> queued = Optional.ofNullable(queuedTransactions.get(item.id()));
             if (queued.isPresent() && !queued.get().isAfter(due)) {
                 return;
             }
-            DueTransactionEntry entry = new DueTransactionEntry(item.id(), due);
+            TransactionMaintenanceEntry entry = new TransactionMaintenanceEntry(item.id(), due);
             items.put(entry.key(), entry.encode(), List.of());
             restored++;
         } catch (UnreadableItemException | IllegalArgumentException e) {

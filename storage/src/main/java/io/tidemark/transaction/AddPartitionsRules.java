@@ -26,31 +26,31 @@ final class AddPartitionsRules {
      * Decides whether the producer may add these partitions to its transaction. If no transaction is open, begins a new
      * one.
      */
-    static CoordinatorDecision decide(
+    static TransactionUpdateDecision decide(
             TransactionalId id,
             ProducerEpoch producer,
             Set<PartitionInTransaction> partitions,
             Optional<TransactionItem> stored,
             Instant now) {
-        Optional<CoordinatorDecision> refused = checkProducer(id, producer, stored);
+        Optional<TransactionUpdateDecision> refused = checkProducer(id, producer, stored);
         if (refused.isPresent()) {
             return refused.get();
         }
         TransactionItem item = stored.orElseThrow();
         if (item.state() instanceof TransactionState.Prepare) {
-            return new CoordinatorDecision.FinishFirst(item);
+            return new TransactionUpdateDecision.FinishFirst(item);
         }
         TransactionState.Ongoing extended = ongoing(item.state(), now).with(partitions);
         if (extended.equals(item.state())) {
-            return new CoordinatorDecision.AlreadyDone(item);
+            return new TransactionUpdateDecision.AlreadyDone(item);
         }
         if (extended.partitions().size() > MAX_PARTITIONS) {
-            return CoordinatorDecision.refused(
+            return TransactionUpdateDecision.refused(
                     KafkaError.POLICY_VIOLATION,
                     "A transaction can write to at most " + MAX_PARTITIONS + " partitions.");
         }
         boolean isOpen = item.state() instanceof TransactionState.Ongoing;
-        return new CoordinatorDecision.Write(isOpen ? item.with(item.next(), extended) : item.withNext(extended));
+        return new TransactionUpdateDecision.Write(isOpen ? item.with(item.next(), extended) : item.withNext(extended));
     }
 
     /**
@@ -58,35 +58,35 @@ final class AddPartitionsRules {
      * AddPartitionsToTxn before they write. Without this check, a late batch could begin the next transaction of such a
      * client.
      */
-    static CoordinatorDecision verify(
+    static TransactionUpdateDecision verify(
             TransactionalId id,
             ProducerEpoch producer,
             Set<PartitionInTransaction> partitions,
             Optional<TransactionItem> stored) {
-        Optional<CoordinatorDecision> refused = checkProducer(id, producer, stored);
+        Optional<TransactionUpdateDecision> refused = checkProducer(id, producer, stored);
         if (refused.isPresent()) {
             return refused.get();
         }
         TransactionItem item = stored.orElseThrow();
         if (item.state() instanceof TransactionState.Ongoing open
                 && open.partitions().containsAll(partitions)) {
-            return new CoordinatorDecision.AlreadyDone(item);
+            return new TransactionUpdateDecision.AlreadyDone(item);
         }
-        return CoordinatorDecision.refused(
+        return TransactionUpdateDecision.refused(
                 KafkaError.INVALID_TXN_STATE,
                 "The partition is not in an open transaction of this producer. Add it with AddPartitionsToTxn.");
     }
 
-    private static Optional<CoordinatorDecision> checkProducer(
+    private static Optional<TransactionUpdateDecision> checkProducer(
             TransactionalId id, ProducerEpoch producer, Optional<TransactionItem> stored) {
         if (stored.isEmpty() || stored.get().next().producerId() != producer.producerId()) {
-            return Optional.of(CoordinatorDecision.unknownProducer(id.value(), producer.producerId()));
+            return Optional.of(TransactionUpdateDecision.unknownProducer(id.value(), producer.producerId()));
         }
         ProducerEpoch current = stored.get().next();
         if (current.equals(producer)) {
             return Optional.empty();
         }
-        return Optional.of(CoordinatorDecision.refused(
+        return Optional.of(TransactionUpdateDecision.refused(
                 KafkaError.INVALID_PRODUCER_EPOCH,
                 "Producer " + producer.producerId() + " sent epoch " + producer.epoch() + ", but its epoch is "
                         + current.epoch()

@@ -21,10 +21,10 @@ final class EndTransactionRules {
     private EndTransactionRules() {}
 
     /** @param newProducerId supplies a new producer id, which is needed if the current id has used all its epochs */
-    static CoordinatorDecision decide(
+    static TransactionUpdateDecision decide(
             EndTransactionRequest request, Optional<TransactionItem> stored, LongSupplier newProducerId) {
         if (stored.isEmpty()) {
-            return CoordinatorDecision.unknownProducer(request.transactionalId(), request.producerId());
+            return TransactionUpdateDecision.unknownProducer(request.transactionalId(), request.producerId());
         }
         TransactionItem item = stored.get();
         Optional<Ended> ended = ended(item.state());
@@ -35,10 +35,10 @@ final class EndTransactionRules {
             return decideEnded(request, item, ended.get().committed());
         }
         if (request.producerId() != item.next().producerId()) {
-            return CoordinatorDecision.unknownProducer(request.transactionalId(), request.producerId());
+            return TransactionUpdateDecision.unknownProducer(request.transactionalId(), request.producerId());
         }
         if (!isFrom(request, item.next())) {
-            return CoordinatorDecision.refused(
+            return TransactionUpdateDecision.refused(
                     KafkaError.PRODUCER_FENCED,
                     "Producer " + request.producerId() + " sent epoch " + request.producerEpoch()
                             + ", but its epoch is " + item.next().epoch()
@@ -47,18 +47,19 @@ final class EndTransactionRules {
         }
         if (item.state() instanceof TransactionState.Ongoing open) {
             ProducerEpoch next = request.newEpoch() ? item.next().next(newProducerId) : item.next();
-            return new CoordinatorDecision.Write(end(item, open, request.committed(), next));
+            return new TransactionUpdateDecision.Write(end(item, open, request.committed(), next));
         }
         if (!request.newEpoch() && ended.isPresent()) {
             return decideEnded(request, item, ended.get().committed());
         }
         if (item.state() instanceof TransactionState.Prepare) {
-            return new CoordinatorDecision.FinishFirst(item);
+            return new TransactionUpdateDecision.FinishFirst(item);
         }
         if (request.committed() || !request.newEpoch()) {
-            return CoordinatorDecision.refused(KafkaError.INVALID_TXN_STATE, "There is no open transaction to end.");
+            return TransactionUpdateDecision.refused(
+                    KafkaError.INVALID_TXN_STATE, "There is no open transaction to end.");
         }
-        return new CoordinatorDecision.Write(
+        return new TransactionUpdateDecision.Write(
                 item.with(item.next().next(newProducerId), new TransactionState.Complete(item.next(), false)));
     }
 
@@ -93,16 +94,16 @@ final class EndTransactionRules {
      * Handles EndTxn for a transaction that has already ended: either the request is a retry, or the transaction timed
      * out and was aborted.
      */
-    private static CoordinatorDecision decideEnded(
+    private static TransactionUpdateDecision decideEnded(
             EndTransactionRequest request, TransactionItem item, boolean committed) {
         if (request.committed() == committed) {
-            return new CoordinatorDecision.AlreadyDone(item);
+            return new TransactionUpdateDecision.AlreadyDone(item);
         }
         if (committed) {
-            return CoordinatorDecision.refused(
+            return TransactionUpdateDecision.refused(
                     KafkaError.INVALID_TXN_STATE, "The transaction was already committed and cannot be aborted.");
         }
-        return CoordinatorDecision.refused(
+        return TransactionUpdateDecision.refused(
                 KafkaError.INVALID_TXN_STATE,
                 "The transaction was already aborted, by this producer or after its timeout, and cannot be"
                         + " committed.");

@@ -49,7 +49,7 @@ final class InitProducerRules {
      *
      * @param newProducerId supplies a new producer id if one is needed
      */
-    static CoordinatorDecision decide(
+    static TransactionUpdateDecision decide(
             TransactionalId id,
             InitProducerRequest request,
             Optional<TransactionItem> stored,
@@ -58,11 +58,12 @@ final class InitProducerRules {
         if (stored.isEmpty()) {
             ProducerEpoch first = new ProducerEpoch(newProducerId.getAsLong(), (short) 0);
             TransactionState empty = new TransactionState.Empty(Optional.empty());
-            return new CoordinatorDecision.Write(new TransactionItem(id, first, 0, request.timeout(), empty, now, 0));
+            return new TransactionUpdateDecision.Write(
+                    new TransactionItem(id, first, 0, request.timeout(), empty, now, 0));
         }
         TransactionItem item = stored.get();
         if (item.state() instanceof TransactionState.Prepare) {
-            return new CoordinatorDecision.FinishFirst(item);
+            return new TransactionUpdateDecision.FinishFirst(item);
         }
         Optional<ProducerEpoch> previous = previousEpoch(item.state());
         boolean continues = request.producerId().isPresent();
@@ -70,21 +71,22 @@ final class InitProducerRules {
         boolean sentPrevious =
                 continues && previous.filter(epoch -> isFrom(request, epoch)).isPresent();
         if (continues && !sentCurrent && !sentPrevious) {
-            return CoordinatorDecision.refused(
+            return TransactionUpdateDecision.refused(
                     KafkaError.PRODUCER_FENCED,
                     "A newer producer with the transactional id \"" + id + "\" has started, or the id has expired.");
         }
         if (item.state() instanceof TransactionState.Ongoing open) {
-            return new CoordinatorDecision.Write(
+            return new TransactionUpdateDecision.Write(
                     EndTransactionRules.end(item, open, false, item.next().next(newProducerId)));
         }
         TransactionItem withTimeout = new TransactionItem(
                 id, item.next(), item.number(), request.timeout(), item.state(), item.changedAt(), item.revision());
         if (sentPrevious && !sentCurrent) {
-            return new CoordinatorDecision.Write(withTimeout.with(item.next(), new TransactionState.Empty(previous)));
+            return new TransactionUpdateDecision.Write(
+                    withTimeout.with(item.next(), new TransactionState.Empty(previous)));
         }
         Optional<ProducerEpoch> sent = continues ? Optional.of(item.next()) : Optional.empty();
-        return new CoordinatorDecision.Write(
+        return new TransactionUpdateDecision.Write(
                 withTimeout.with(item.next().next(newProducerId), new TransactionState.Empty(sent)));
     }
 

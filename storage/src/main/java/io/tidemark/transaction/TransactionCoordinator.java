@@ -40,7 +40,7 @@ public final class TransactionCoordinator {
     private final TransactionalIdStore store;
     private final ProducerIdAllocator producerIds;
     private final TransactionalIdUpdater updater;
-    private final TransactionExpiry expiry;
+    private final ExpiredTransactionCleaner expiry;
     private final RuntimeEnvironment environment;
     private final Duration maxTimeout;
 
@@ -53,10 +53,10 @@ public final class TransactionCoordinator {
             ItemStore items, TransactionMarkerWriter markers, RuntimeEnvironment environment, Duration maxTimeout) {
         this.store = new TransactionalIdStore(items, environment);
         this.producerIds = new ProducerIdAllocator(items);
-        TransactionCompletion completion = new TransactionCompletion(store, markers, environment);
+        TransactionFinalizer completion = new TransactionFinalizer(store, markers, environment);
         this.updater =
                 new TransactionalIdUpdater(store, completion, new TransactionTimeoutScheduler(items, environment));
-        this.expiry = new TransactionExpiry(store, completion, producerIds);
+        this.expiry = new ExpiredTransactionCleaner(store, completion, producerIds);
         this.environment = environment;
         this.maxTimeout = maxTimeout;
     }
@@ -178,7 +178,7 @@ public final class TransactionCoordinator {
     }
 
     /** Returns the object that maintenance uses to abort transactions after their timeout. */
-    public TransactionExpiry expiry() {
+    public ExpiredTransactionCleaner expiry() {
         return expiry;
     }
 

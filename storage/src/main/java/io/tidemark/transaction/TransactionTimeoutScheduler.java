@@ -1,7 +1,7 @@
 package io.tidemark.transaction;
 
 import io.tidemark.concurrent.LruCache;
-import io.tidemark.layout.DueTransactionEntry;
+import io.tidemark.layout.TransactionMaintenanceEntry;
 import io.tidemark.producer.TransactionalId;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.RuntimeEnvironment;
@@ -86,7 +86,8 @@ final class TransactionTimeoutScheduler {
     }
 
     private void put(TransactionalId id, Instant time) {
-        DueTransactionEntry entry = new DueTransactionEntry(id, Instant.ofEpochMilli(time.toEpochMilli()));
+        TransactionMaintenanceEntry entry =
+                new TransactionMaintenanceEntry(id, Instant.ofEpochMilli(time.toEpochMilli()));
         items.put(entry.key(), entry.encode(), List.of());
         lastEntries.put(id, entry.at());
     }

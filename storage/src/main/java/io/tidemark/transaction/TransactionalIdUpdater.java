@@ -22,11 +22,11 @@ final class TransactionalIdUpdater {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionalIdUpdater.class);
 
     private final TransactionalIdStore store;
-    private final TransactionCompletion completion;
+    private final TransactionFinalizer completion;
     private final TransactionTimeoutScheduler timeouts;
 
     TransactionalIdUpdater(
-            TransactionalIdStore store, TransactionCompletion completion, TransactionTimeoutScheduler timeouts) {
+            TransactionalIdStore store, TransactionFinalizer completion, TransactionTimeoutScheduler timeouts) {
         this.store = store;
         this.completion = completion;
         this.timeouts = timeouts;
@@ -39,7 +39,7 @@ final class TransactionalIdUpdater {
      * @return the new item, or the error if the request is refused
      */
     ResultOrError<TransactionItem> apply(
-            TransactionalId id, Function<Optional<TransactionItem>, CoordinatorDecision> rule) {
+            TransactionalId id, Function<Optional<TransactionItem>, TransactionUpdateDecision> rule) {
         try {
             return tryToApply(id, rule);
         } catch (StoreUnavailableException e) {
@@ -54,15 +54,15 @@ final class TransactionalIdUpdater {
      * and a decision without a write is made again with a freshly read item.
      */
     private ResultOrError<TransactionItem> tryToApply(
-            TransactionalId id, Function<Optional<TransactionItem>, CoordinatorDecision> rule) {
+            TransactionalId id, Function<Optional<TransactionItem>, TransactionUpdateDecision> rule) {
         Optional<TransactionItem> item = store.cached(id);
         boolean isFresh = item.isEmpty();
         if (isFresh) {
             item = store.read(id);
         }
         for (int tries = 0; tries < MAX_TRIES; tries++) {
-            CoordinatorDecision decision = rule.apply(item);
-            if (decision instanceof CoordinatorDecision.Write write) {
+            TransactionUpdateDecision decision = rule.apply(item);
+            if (decision instanceof TransactionUpdateDecision.Write write) {
                 ConditionalWriteResult<TransactionItem> outcome = write(item, write.item());
                 if (outcome instanceof ConditionalWriteResult.Applied<TransactionItem> applied) {
                     return ResultOrError.of(completed(applied.item()));
@@ -77,12 +77,12 @@ final class TransactionalIdUpdater {
             } else if (!isFresh) {
                 item = store.read(id);
                 isFresh = true;
-            } else if (decision instanceof CoordinatorDecision.Reject refused) {
+            } else if (decision instanceof TransactionUpdateDecision.Reject refused) {
                 return ResultOrError.failure(refused.details());
-            } else if (decision instanceof CoordinatorDecision.AlreadyDone done) {
+            } else if (decision instanceof TransactionUpdateDecision.AlreadyDone done) {
                 return ResultOrError.of(completed(done.item()));
             } else {
-                item = completion.tryToFinish(((CoordinatorDecision.FinishFirst) decision).item());
+                item = completion.tryToFinish(((TransactionUpdateDecision.FinishFirst) decision).item());
                 if (item.isEmpty()) {
                     return concurrent(id);
                 }

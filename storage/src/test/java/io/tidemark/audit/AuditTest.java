@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.layout.BatchReference;
 import io.tidemark.layout.BatchReferencePage;
 import io.tidemark.layout.CompactionCursor;
-import io.tidemark.layout.DuePartitionEntry;
-import io.tidemark.layout.DueTransactionEntry;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.OrphanSweepCursor;
 import io.tidemark.layout.PartitionHead;
+import io.tidemark.layout.PartitionMaintenanceEntry;
 import io.tidemark.layout.PendingTopicPurge;
 import io.tidemark.layout.TimeIndexEntry;
 import io.tidemark.layout.TopicItem;
+import io.tidemark.layout.TransactionMaintenanceEntry;
 import io.tidemark.producer.TransactionalId;
 import io.tidemark.record.Bytes;
 import io.tidemark.simulation.FaultInjector;
@@ -53,7 +53,11 @@ final class AuditTest extends AuditTestLog {
         List<ItemQueryResult.Entry> before = env.itemsOf(partition);
         List<String> keys = env.keys("");
 
-        new Audit(env.objects(watched), env.items(watched), env.environment().clock()).run(DEEP);
+        new DataIntegrityAudit(
+                        env.objects(watched),
+                        env.items(watched),
+                        env.environment().clock())
+                .run(DEEP);
 
         assertThat(watched.count()).isPositive();
         assertThat(env.itemsOf(partition)).isEqualTo(before);
@@ -152,7 +156,7 @@ final class AuditTest extends AuditTestLog {
                 TimeIndexEntry.key(partition, 1, 7_000),
                 CompactionCursor.key(partition),
                 TopicItem.key(new TopicName("broken")),
-                DuePartitionEntry.notBefore(topic.name(), partition, Instant.EPOCH)
+                PartitionMaintenanceEntry.notBefore(topic.name(), partition, Instant.EPOCH)
                         .key(),
                 PendingTopicPurge.key(TopicId.parse("00000000-0000-4000-8000-000000000001")),
                 OrphanSweepCursor.key());
@@ -166,7 +170,8 @@ final class AuditTest extends AuditTestLog {
 
     @Test
     void transactionalIdInMaintenanceQueueIsNotReportedAsError() {
-        DueTransactionEntry due = new DueTransactionEntry(new TransactionalId("payments"), Instant.EPOCH);
+        TransactionMaintenanceEntry due =
+                new TransactionMaintenanceEntry(new TransactionalId("payments"), Instant.EPOCH);
         items.put(due.key(), due.encode(), List.of());
         assertThat(env.audit(QUICK).findings()).isEmpty();
     }
@@ -214,7 +219,7 @@ final class AuditTest extends AuditTestLog {
             }
         });
 
-        AuditReport report = new Audit(
+        AuditReport report = new DataIntegrityAudit(
                         env.objects(watched),
                         env.items(watched),
                         env.environment().clock())
@@ -227,7 +232,7 @@ final class AuditTest extends AuditTestLog {
     @Test
     void auditReportIsTruncatedAtMaxFindings() {
         for (int i = 0; i < AuditReport.MAX_FINDINGS + 5; i++) {
-            ItemKey key = DuePartitionEntry.notBefore(topic.name(), partition, Instant.ofEpochSecond(600L * i))
+            ItemKey key = PartitionMaintenanceEntry.notBefore(topic.name(), partition, Instant.ofEpochSecond(600L * i))
                     .key();
             items.put(key, new Item(Map.of("v", ItemValue.of(9))), List.of());
         }

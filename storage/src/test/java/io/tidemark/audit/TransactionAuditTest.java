@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.layout.AbortedTransaction;
 import io.tidemark.layout.PartitionHead;
-import io.tidemark.maintenance.Maintenance;
 import io.tidemark.maintenance.MaintenanceRequest;
+import io.tidemark.maintenance.MaintenanceRunner;
 import io.tidemark.maintenance.MaintenanceStepName;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.simulation.FaultInjector;
@@ -134,7 +134,7 @@ final class TransactionAuditTest {
             return;
         }
         env.clock().advance(stage == Stage.PAGE ? Duration.ofMinutes(11) : Duration.ofHours(25));
-        new Maintenance(env.objects(), env.items(), env.environment())
+        new MaintenanceRunner(env.objects(), env.items(), env.environment())
                 .run(new MaintenanceRequest(
                         Duration.ofMinutes(1),
                         Set.of(MaintenanceStepName.SEAL, MaintenanceStepName.MERGE),
@@ -154,7 +154,9 @@ final class TransactionAuditTest {
     }
 
     private List<AuditFinding> audit(AuditScope scope) {
-        return new Audit(env.objects(), env.items(), env.clock()).run(scope).findings();
+        return new DataIntegrityAudit(env.objects(), env.items(), env.clock())
+                .run(scope)
+                .findings();
     }
 
     private void assertFound(String detail) {

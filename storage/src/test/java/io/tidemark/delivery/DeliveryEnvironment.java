@@ -8,10 +8,10 @@ import io.tidemark.layout.Subscription.Settings;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
-import io.tidemark.record.CommitDeadline;
 import io.tidemark.record.CompressionCodec;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.StoredRecord;
+import io.tidemark.record.WriteStartDeadline;
 import io.tidemark.simulation.ManualClock;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TopicEnvironment;
@@ -141,7 +141,7 @@ final class DeliveryEnvironment {
     }
 
     void run(SubscribedPartition partition) {
-        process.subscriptions().deliver(partition, this::call, CommitDeadline.NONE);
+        process.subscriptions().deliver(partition, this::call, WriteStartDeadline.NONE);
     }
 
     private Answer call(String name, List<DeliveredRecord> records) {

@@ -205,7 +205,7 @@ final class FetchPrefetcherTest {
     }
 
     private FetchResult fetch(FetchRequest request) {
-        return server.fetch(List.of(request), Fetch.MAX_SIZE_BYTES).get(0);
+        return server.fetch(List.of(request), PartitionFetcher.MAX_SIZE_BYTES).get(0);
     }
 
     private static FetchRequest oneBatch(long offset) {

@@ -166,7 +166,7 @@ final class FetchTest {
         pauses.clear();
         assertThat(((FetchedBatches) fetch(waiting, 0, Duration.ofDays(1))).batches())
                 .isEmpty();
-        assertThat(total(pauses)).isEqualTo(Fetch.MAX_WAIT);
+        assertThat(total(pauses)).isEqualTo(PartitionFetcher.MAX_WAIT);
     }
 
     @Test

@@ -8,8 +8,8 @@ import static io.tidemark.simulation.TopicEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Tidemark;
-import io.tidemark.audit.Audit;
 import io.tidemark.audit.AuditScope;
+import io.tidemark.audit.DataIntegrityAudit;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.TopicEnvironment;
@@ -62,7 +62,7 @@ final class LargestTimestampTest {
         assertThat(process.maintain(MaintenanceRequest.due(Duration.ofMinutes(10)))
                         .failed())
                 .isEmpty();
-        assertThat(new Audit(env.objects(), env.items(), env.clock())
+        assertThat(new DataIntegrityAudit(env.objects(), env.items(), env.clock())
                         .run(AuditScope.everything())
                         .findings())
                 .isEmpty();

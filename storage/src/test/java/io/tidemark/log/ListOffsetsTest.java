@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Tidemark;
 import io.tidemark.log.ListOffsetsRequest.Entry;
-import io.tidemark.maintenance.Maintenance;
 import io.tidemark.maintenance.MaintenanceRequest;
+import io.tidemark.maintenance.MaintenanceRunner;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
@@ -82,7 +82,7 @@ final class ListOffsetsTest {
         }
         for (Duration later : List.of(Duration.ofMinutes(20), Duration.ofHours(25))) {
             env.clock().advance(later);
-            new Maintenance(env.objects(), env.items(), env.environment())
+            new MaintenanceRunner(env.objects(), env.items(), env.environment())
                     .run(new MaintenanceRequest(Duration.ofMinutes(10), Set.of(), Set.of(TopicEnvironment.TOPIC)));
         }
         assertThat(env.head(0).offsets().merged()).isEqualTo(4);
@@ -191,7 +191,7 @@ final class ListOffsetsTest {
     @Test
     void listOffsetsReadsAtMost32PartitionsInParallel() {
         TopicName many = new TopicName("many");
-        int partitions = 2 * ListOffsets.MAX_AT_ONCE + 1;
+        int partitions = 2 * ListOffsetsService.MAX_AT_ONCE + 1;
         env.create(many, partitions);
         List<Runnable> offered = new ArrayList<>();
         List<Integer> seen = new ArrayList<>();
@@ -210,7 +210,7 @@ final class ListOffsetsTest {
                         .toArray(Entry[]::new)));
 
         assertThat(answers).hasSize(partitions).containsOnly(ResultOrError.of(FoundOffset.NO_MATCH));
-        assertThat(seen.get(0)).isEqualTo(ListOffsets.MAX_AT_ONCE - 1);
+        assertThat(seen.get(0)).isEqualTo(ListOffsetsService.MAX_AT_ONCE - 1);
     }
 
     @Test

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.layout.AbortedTransaction;
 import io.tidemark.layout.PartitionHead;
-import io.tidemark.maintenance.Maintenance;
 import io.tidemark.maintenance.MaintenanceRequest;
+import io.tidemark.maintenance.MaintenanceRunner;
 import io.tidemark.maintenance.MaintenanceStepName;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.simulation.FaultInjector;
@@ -192,7 +192,7 @@ final class ReadCommittedDuringMaintenanceTest {
 
     private static void maintain(TopicEnvironment env, Duration later) {
         env.clock().advance(later);
-        new Maintenance(env.objects(), env.items(), env.environment())
+        new MaintenanceRunner(env.objects(), env.items(), env.environment())
                 .run(new MaintenanceRequest(Duration.ofMinutes(10), Set.of(), Set.of(TopicEnvironment.TOPIC)));
     }
 

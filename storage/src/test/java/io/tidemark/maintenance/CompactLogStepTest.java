@@ -291,7 +291,7 @@ final class CompactLogStepTest {
                     compacted.partition,
                     compacted.head(compacted.partition),
                     compacted.now(),
-                    compacted.now().plus(Maintenance.MAX_RUN_TIME)));
+                    compacted.now().plus(MaintenanceRunner.MAX_RUN_TIME)));
         }
 
         int all() {

@@ -11,8 +11,8 @@ import io.tidemark.partition.PartitionFinder;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.TailWriter;
 import io.tidemark.partition.TopicCache;
-import io.tidemark.produce.Append;
 import io.tidemark.produce.BatchAppendResult;
+import io.tidemark.produce.BatchProduceService;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
 import io.tidemark.producer.ProducerEpoch;
@@ -129,7 +129,7 @@ final class CompactedTopicEnvironment extends SweepEnvironment {
                 new ProducerIdAndSequence(transaction.producerId(), transaction.epoch(), offsets.size());
         Bytes batch = BatchWriter.write(records(records), CompressionCodec.UNCOMPRESSED, Optional.of(stamp), true);
         long base = nextOffset;
-        Append append = new Append(
+        BatchProduceService append = new BatchProduceService(
                 objects(),
                 new PartitionFinder(topics()),
                 new TailWriter(new PartitionHeadStore(items()), environment()),

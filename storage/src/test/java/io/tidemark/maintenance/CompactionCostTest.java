@@ -67,7 +67,7 @@ final class CompactionCostTest {
 
     private StoreUsage metered() {
         StoreMeter meter = new StoreMeter();
-        Maintenance maintenance = new Maintenance(
+        MaintenanceRunner maintenance = new MaintenanceRunner(
                 new MeteredObjectStore(compacted.objects(), meter),
                 new MeteredItemStore(compacted.items(), meter),
                 compacted.environment());

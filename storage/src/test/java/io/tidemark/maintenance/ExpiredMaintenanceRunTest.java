@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * the freeze at different points.
  */
 final class ExpiredMaintenanceRunTest {
-    private static final Duration TOO_LONG = Maintenance.MAX_RUN_TIME.plusMillis(1);
+    private static final Duration TOO_LONG = MaintenanceRunner.MAX_RUN_TIME.plusMillis(1);
     private static final Set<MaintenanceStepName> ON_PARTITIONS =
             EnumSet.complementOf(EnumSet.of(MaintenanceStepName.SWEEP, MaintenanceStepName.PURGE));
 
@@ -70,11 +70,11 @@ final class ExpiredMaintenanceRunTest {
 
         MaintenanceReport run() {
             RuntimeEnvironment usual = env.environment();
-            return new Maintenance(
+            return new MaintenanceRunner(
                             env.objects(this),
                             env.items(this),
                             new RuntimeEnvironment(this, usual.random(), usual.sleeper(), usual.executor()))
-                    .run(new MaintenanceRequest(Maintenance.MAX_RUN_TIME, ON_PARTITIONS, Set.of()));
+                    .run(new MaintenanceRequest(MaintenanceRunner.MAX_RUN_TIME, ON_PARTITIONS, Set.of()));
         }
 
         /** Checks that the partitions are still in the maintenance queue, so that later runs complete the work. */

@@ -20,13 +20,13 @@ final class MaintenanceLagsTest {
     private static final Duration HOUR = Duration.ofHours(1);
 
     private final SweepEnvironment env = new SweepEnvironment(41);
-    private final Maintenance maintenance = maintenance(StoreInterceptor.NONE);
+    private final MaintenanceRunner maintenance = maintenance(StoreInterceptor.NONE);
 
-    private Maintenance maintenance(StoreInterceptor faults) {
-        return new Maintenance(env.objects(), env.items(faults), env.environment());
+    private MaintenanceRunner maintenance(StoreInterceptor faults) {
+        return new MaintenanceRunner(env.objects(), env.items(faults), env.environment());
     }
 
-    private static MaintenanceReport.Lags tick(Maintenance maintenance) {
+    private static MaintenanceReport.Lags tick(MaintenanceRunner maintenance) {
         MaintenanceReport report = maintenance.run(MaintenanceRequest.due(MINUTE));
         assertThat(report.failed()).isEmpty();
         return report.lags();
@@ -58,7 +58,7 @@ final class MaintenanceLagsTest {
     @Test
     void startTimeOfMaintenanceIsStoredOnlyEveryTenMinutes() {
         FaultInjector counted = new FaultInjector();
-        Maintenance metered = maintenance(counted);
+        MaintenanceRunner metered = maintenance(counted);
         for (int minute = 0; minute <= 20; minute++) {
             tick(metered);
             env.passes(MINUTE);
@@ -87,7 +87,7 @@ final class MaintenanceLagsTest {
 
     @Test
     void maintenanceContinuesIfStartTimeOfLastRunCannotBeRead() {
-        Maintenance failing = maintenance(new FaultInjector().beforeEach((call, number) -> {
+        MaintenanceRunner failing = maintenance(new FaultInjector().beforeEach((call, number) -> {
             if (call.key().equals("N run")) {
                 throw new StoreUnavailableException(Effect.NONE, "down");
             }

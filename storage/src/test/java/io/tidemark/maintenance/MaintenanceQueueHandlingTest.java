@@ -2,8 +2,8 @@ package io.tidemark.maintenance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.layout.DuePartitionEntry;
 import io.tidemark.layout.PartitionHead;
+import io.tidemark.layout.PartitionMaintenanceEntry;
 import io.tidemark.layout.TopicItem;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreCall;
@@ -50,7 +50,7 @@ final class MaintenanceQueueHandlingTest {
 
     private MaintenanceReport run(StoreInterceptor faults, RuntimeEnvironment environment, int parallel) {
         MaintenanceSettings settings = new MaintenanceSettings(Duration.ofDays(1), Duration.ofHours(1), parallel);
-        return new Maintenance(env.objects(), env.items(faults), environment, settings)
+        return new MaintenanceRunner(env.objects(), env.items(faults), environment, settings)
                 .run(MaintenanceRequest.due(BUDGET));
     }
 
@@ -58,7 +58,7 @@ final class MaintenanceQueueHandlingTest {
     @ValueSource(ints = {1, 100, 101, 250})
     void unreadableQueueEntryDoesNotBlockOtherEntries(int count) {
         appendEverywhere();
-        String shard = DuePartitionEntry.notBefore(topic.name(), topic.partition(0), env.now())
+        String shard = PartitionMaintenanceEntry.notBefore(topic.name(), topic.partition(0), env.now())
                 .key()
                 .partitionKey();
         List<Item> damaged = List.of(
@@ -87,11 +87,11 @@ final class MaintenanceQueueHandlingTest {
     @Test
     void maintenanceContinuesIfOneQueueShardIsUnreadable() {
         appendEverywhere();
-        String shard = DuePartitionEntry.notBefore(topic.name(), topic.partition(0), Instant.EPOCH)
+        String shard = PartitionMaintenanceEntry.notBefore(topic.name(), topic.partition(0), Instant.EPOCH)
                 .key()
                 .partitionKey();
         long inShard = IntStream.range(0, PARTITIONS)
-                .filter(i -> DuePartitionEntry.notBefore(topic.name(), topic.partition(i), Instant.EPOCH)
+                .filter(i -> PartitionMaintenanceEntry.notBefore(topic.name(), topic.partition(i), Instant.EPOCH)
                         .key()
                         .partitionKey()
                         .equals(shard))
@@ -146,14 +146,15 @@ final class MaintenanceQueueHandlingTest {
         appendEverywhere();
         Instant longAgo = env.now().minus(Duration.ofDays(1));
         for (String name : List.of("many", "more")) {
-            Topic damaged = env.create(name, (READ_AT_ONCE + 1) * DuePartitionEntry.SHARDS / 2);
+            Topic damaged = env.create(name, (READ_AT_ONCE + 1) * PartitionMaintenanceEntry.SHARDS / 2);
             for (int i = 0; i < damaged.partitionCount(); i++) {
                 env.items()
                         .put(
                                 PartitionHead.key(damaged.partition(i)),
                                 new Item(Map.of("v", ItemValue.of(9))),
                                 List.of());
-                DuePartitionEntry entry = DuePartitionEntry.notBefore(damaged.name(), damaged.partition(i), longAgo);
+                PartitionMaintenanceEntry entry =
+                        PartitionMaintenanceEntry.notBefore(damaged.name(), damaged.partition(i), longAgo);
                 env.items().put(entry.key(), entry.encode(), List.of());
             }
         }
@@ -175,12 +176,12 @@ final class MaintenanceQueueHandlingTest {
     void slowPartitionDoesNotPreventOrphanSweep() {
         appendEverywhere();
         String slow = PartitionHead.key(topic.partition(0)).partitionKey();
-        DuePartitionEntry own = DuePartitionEntry.notAfter(topic.name(), topic.partition(0), env.now());
+        PartitionMaintenanceEntry own = PartitionMaintenanceEntry.notAfter(topic.name(), topic.partition(0), env.now());
         for (int steps = 0; steps < 3; steps++) {
-            Instant at = own.at().minus(DuePartitionEntry.STEP.multipliedBy(steps));
-            env.items().delete(new DuePartitionEntry(own.topic(), own.partition(), at).key(), List.of());
+            Instant at = own.at().minus(PartitionMaintenanceEntry.STEP.multipliedBy(steps));
+            env.items().delete(new PartitionMaintenanceEntry(own.topic(), own.partition(), at).key(), List.of());
         }
-        DuePartitionEntry oldest = DuePartitionEntry.notBefore(
+        PartitionMaintenanceEntry oldest = PartitionMaintenanceEntry.notBefore(
                 topic.name(), topic.partition(0), env.now().minus(Duration.ofDays(1)));
         env.items().put(oldest.key(), oldest.encode(), List.of());
         StoreInterceptor faults = new FaultInjector().beforeEach((call, number) -> {
@@ -206,7 +207,7 @@ final class MaintenanceQueueHandlingTest {
 
         MaintenanceReport report;
         try (CapturedLogMessages log = new CapturedLogMessages()) {
-            report = new Maintenance(env.objects(), env.items(), env.environment())
+            report = new MaintenanceRunner(env.objects(), env.items(), env.environment())
                     .run(new MaintenanceRequest(BUDGET, Set.of(), Set.of(damaged.name(), topic.name())));
             assertThat(log.lines(Level.SEVERE)).singleElement().asString().contains("topic=damaged");
         }

@@ -2,8 +2,8 @@ package io.tidemark.maintenance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.layout.DuePartitionEntry;
-import io.tidemark.layout.DueTransactionEntry;
+import io.tidemark.layout.PartitionMaintenanceEntry;
+import io.tidemark.layout.TransactionMaintenanceEntry;
 import io.tidemark.producer.TransactionalId;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.embedded.EmbeddedStore;
@@ -19,9 +19,10 @@ final class MaintenanceQueueTest {
 
     private final ItemStore items = EmbeddedStore.inMemory().items();
     private final MaintenanceQueue queue = new MaintenanceQueue(items);
-    private final DuePartitionEntry entry = DuePartitionEntry.notBefore(
+    private final PartitionMaintenanceEntry entry = PartitionMaintenanceEntry.notBefore(
             new TopicName("orders"), new PartitionId(TopicId.parse("0b7e6a5c-9d4f-4c1e-8a2b-3f5d7c9e1b20"), 0), TEN);
-    private final DueTransactionEntry transaction = new DueTransactionEntry(new TransactionalId("t"), TEN);
+    private final TransactionMaintenanceEntry transaction =
+            new TransactionMaintenanceEntry(new TransactionalId("t"), TEN);
 
     /**
      * Maintenance replaces a queue entry by writing a new one and deleting the old one. If both have the same due time,
@@ -46,7 +47,7 @@ final class MaintenanceQueueTest {
         queue.replace(entry, Optional.of(TEN.plusMillis(1)));
 
         assertThat(items.get(entry.key())).isEmpty();
-        assertThat(items.get(DuePartitionEntry.notBefore(entry.topic(), entry.partition(), TEN.plusMillis(1))
+        assertThat(items.get(PartitionMaintenanceEntry.notBefore(entry.topic(), entry.partition(), TEN.plusMillis(1))
                         .key()))
                 .isPresent();
     }

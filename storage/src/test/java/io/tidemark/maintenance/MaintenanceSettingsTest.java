@@ -64,7 +64,7 @@ final class MaintenanceSettingsTest {
     }
 
     private static MaintenanceReport run(SweepEnvironment env, MaintenanceSettings settings, MaintenanceStepName step) {
-        return new Maintenance(env.objects(), env.items(), env.environment(), settings)
+        return new MaintenanceRunner(env.objects(), env.items(), env.environment(), settings)
                 .run(new MaintenanceRequest(BUDGET, Set.of(step), Set.of()));
     }
 }

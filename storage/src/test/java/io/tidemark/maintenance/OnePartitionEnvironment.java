@@ -31,7 +31,8 @@ final class OnePartitionEnvironment extends SweepEnvironment {
      * Runs the maintenance step once. The step gets {@code seen} as the current head, even if the stored head is newer.
      */
     MaintenanceStepResult run(MaintenanceStep step, PartitionHead seen) {
-        return step.run(new MaintenanceStepInput(topic, partition, seen, now(), now().plus(Maintenance.MAX_RUN_TIME)));
+        return step.run(
+                new MaintenanceStepInput(topic, partition, seen, now(), now().plus(MaintenanceRunner.MAX_RUN_TIME)));
     }
 
     /** Repeats the maintenance step until it has nothing left to do, and returns its last outcome. */

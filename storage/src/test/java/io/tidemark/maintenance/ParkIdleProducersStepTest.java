@@ -18,8 +18,8 @@ import io.tidemark.partition.PartitionFinder;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.TailWriter;
 import io.tidemark.partition.TopicCache;
-import io.tidemark.produce.Append;
 import io.tidemark.produce.BatchAppendResult;
+import io.tidemark.produce.BatchProduceService;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
 import io.tidemark.producer.IdempotencyKey;
@@ -218,7 +218,7 @@ final class ParkIdleProducersStepTest {
     }
 
     private ResultOrError<BatchAppendResult> append(AppendLosingItemStore items, Bytes batch) {
-        return new Append(
+        return new BatchProduceService(
                         heads.objects(),
                         new PartitionFinder(
                                 new TopicCache(items, heads.environment().clock())),

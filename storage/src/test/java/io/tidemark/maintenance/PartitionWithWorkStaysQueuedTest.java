@@ -2,9 +2,9 @@ package io.tidemark.maintenance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.layout.DuePartitionEntry;
 import io.tidemark.layout.MaintenanceQueueEntry;
 import io.tidemark.layout.PartitionHead;
+import io.tidemark.layout.PartitionMaintenanceEntry;
 import io.tidemark.log.DeleteRecordsRequest;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreInterceptor;
@@ -53,15 +53,15 @@ final class PartitionWithWorkStaysQueuedTest {
         compacted.merge();
         compacted.swept();
         deleteDueEntries(compacted, compacted.partition);
-        DuePartitionEntry only =
-                DuePartitionEntry.notAfter(compacted.topic.name(), compacted.partition, compacted.now());
+        PartitionMaintenanceEntry only =
+                PartitionMaintenanceEntry.notAfter(compacted.topic.name(), compacted.partition, compacted.now());
         compacted.items().put(only.key(), only.encode(), List.of());
 
         compacted.runDue(StoreInterceptor.NONE);
         assertThat(compacted.offsets().cleaned()).isEqualTo(2);
         Instant over = Instant.ofEpochMilli(young).plus(LAG);
         assertThat(due(compacted, compacted.partition))
-                .containsExactly(DuePartitionEntry.notBefore(compacted.topic.name(), compacted.partition, over)
+                .containsExactly(PartitionMaintenanceEntry.notBefore(compacted.topic.name(), compacted.partition, over)
                         .at());
 
         compacted.passes(LAG);
@@ -78,7 +78,7 @@ final class PartitionWithWorkStaysQueuedTest {
         Topic topic = merged();
 
         deleteBefore(topic, 20);
-        env.passes(DuePartitionEntry.STEP.multipliedBy(2));
+        env.passes(PartitionMaintenanceEntry.STEP.multipliedBy(2));
         MaintenanceReport report = run(new FaultInjector());
 
         assertThat(report.done()).containsEntry(MaintenanceStepName.REMOVE, 1);
@@ -94,7 +94,7 @@ final class PartitionWithWorkStaysQueuedTest {
 
         env.passes(Duration.ofDays(2));
         run(new FaultInjector());
-        env.passes(DuePartitionEntry.STEP);
+        env.passes(PartitionMaintenanceEntry.STEP);
         run(new FaultInjector());
 
         assertThat(segments(topic)).isEqualTo(1);
@@ -113,7 +113,7 @@ final class PartitionWithWorkStaysQueuedTest {
 
         env.passes(Duration.ofDays(2));
         run(new FaultInjector());
-        env.passes(DuePartitionEntry.STEP);
+        env.passes(PartitionMaintenanceEntry.STEP);
         MaintenanceReport report = run(new FaultInjector());
 
         assertThat(report.done()).containsEntry(MaintenanceStepName.REBUILD_INDEX, 1);
@@ -194,18 +194,18 @@ final class PartitionWithWorkStaysQueuedTest {
     }
 
     private static List<Instant> due(SweepEnvironment env, PartitionId partition) {
-        return entries(env, partition).map(DuePartitionEntry::at).toList();
+        return entries(env, partition).map(PartitionMaintenanceEntry::at).toList();
     }
 
-    private static Stream<DuePartitionEntry> entries(SweepEnvironment env, PartitionId partition) {
-        return IntStream.range(0, DuePartitionEntry.SHARDS)
-                .mapToObj(shard -> DuePartitionEntry.due(shard, Instant.ofEpochMilli(Long.MAX_VALUE), 100))
+    private static Stream<PartitionMaintenanceEntry> entries(SweepEnvironment env, PartitionId partition) {
+        return IntStream.range(0, PartitionMaintenanceEntry.SHARDS)
+                .mapToObj(shard -> PartitionMaintenanceEntry.due(shard, Instant.ofEpochMilli(Long.MAX_VALUE), 100))
                 .map(range -> env.items().query(range))
                 .map(ItemQueryResult::entries)
                 .flatMap(List::stream)
                 .map(entry -> MaintenanceQueueEntry.decode(entry.key(), entry.item()))
-                .filter(DuePartitionEntry.class::isInstance)
-                .map(DuePartitionEntry.class::cast)
+                .filter(PartitionMaintenanceEntry.class::isInstance)
+                .map(PartitionMaintenanceEntry.class::cast)
                 .filter(entry -> entry.partition().equals(partition));
     }
 }

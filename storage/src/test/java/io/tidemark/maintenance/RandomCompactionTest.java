@@ -2,9 +2,9 @@ package io.tidemark.maintenance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.layout.DuePartitionEntry;
 import io.tidemark.layout.MaintenanceQueueEntry;
 import io.tidemark.layout.PartitionHead;
+import io.tidemark.layout.PartitionMaintenanceEntry;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.FaultInjector.Stop;
 import io.tidemark.simulation.StoreInterceptor;
@@ -180,13 +180,14 @@ final class RandomCompactionTest {
         }
 
         private Set<ItemKey> queue() {
-            return IntStream.range(0, DuePartitionEntry.SHARDS)
-                    .mapToObj(shard -> DuePartitionEntry.due(shard, Instant.ofEpochMilli(Long.MAX_VALUE), 1_000))
+            return IntStream.range(0, PartitionMaintenanceEntry.SHARDS)
+                    .mapToObj(
+                            shard -> PartitionMaintenanceEntry.due(shard, Instant.ofEpochMilli(Long.MAX_VALUE), 1_000))
                     .map(range -> compacted.items().query(range))
                     .map(ItemQueryResult::entries)
                     .flatMap(List::stream)
-                    .filter(entry ->
-                            MaintenanceQueueEntry.decode(entry.key(), entry.item()) instanceof DuePartitionEntry)
+                    .filter(entry -> MaintenanceQueueEntry.decode(entry.key(), entry.item())
+                            instanceof PartitionMaintenanceEntry)
                     .map(ItemQueryResult.Entry::key)
                     .collect(Collectors.toSet());
         }

@@ -143,7 +143,7 @@ final class RebuildTimeIndexStepTest {
         };
 
         SweepEnvironment env = log.env;
-        new Maintenance(env.objects(), items, env.environment())
+        new MaintenanceRunner(env.objects(), items, env.environment())
                 .run(new MaintenanceRequest(
                         Duration.ofMinutes(1),
                         Set.of(MaintenanceStepName.REBUILD_INDEX, MaintenanceStepName.REMOVE),

@@ -32,7 +32,7 @@ final class TopicAndObjectCleanupTest {
     private static final Duration BUDGET = Duration.ofMinutes(5);
 
     private final SweepEnvironment env = new SweepEnvironment(71);
-    private final Maintenance maintenance = new Maintenance(env.objects(), env.items(), env.environment());
+    private final MaintenanceRunner maintenance = new MaintenanceRunner(env.objects(), env.items(), env.environment());
 
     @Test
     void scheduledMaintenanceRemovesDeletedTopicsAndOrphanObjects() {
@@ -99,8 +99,8 @@ final class TopicAndObjectCleanupTest {
     @Test
     void maintenanceWithoutDueWorkReadsOnlyItsQueue() {
         StoreMeter meter = new StoreMeter();
-        Maintenance metered =
-                new Maintenance(env.objects(), new MeteredItemStore(env.items(), meter), env.environment());
+        MaintenanceRunner metered =
+                new MaintenanceRunner(env.objects(), new MeteredItemStore(env.items(), meter), env.environment());
         metered.run(MaintenanceRequest.due(BUDGET));
         StoreUsage before = meter.reading();
 
@@ -122,7 +122,8 @@ final class TopicAndObjectCleanupTest {
             SweepEnvironment.value(SweepEnvironment.produce(writer, topic, 0, 5));
         });
 
-        MaintenanceReport report = new Maintenance(env.objects(sweep), env.items(sweep), withClockAhead(sweepHours))
+        MaintenanceReport report = new MaintenanceRunner(
+                        env.objects(sweep), env.items(sweep), withClockAhead(sweepHours))
                 .run(new MaintenanceRequest(BUDGET, Set.of(MaintenanceStepName.SWEEP), Set.of()));
 
         assertThat(report.swept()).isPresent();
@@ -145,7 +146,7 @@ final class TopicAndObjectCleanupTest {
         FaultInjector sweep = new FaultInjector()
                 .beforeFirst(
                         call -> call.kind() == Kind.LIST_OBJECTS,
-                        () -> new Maintenance(env.objects(), env.items(), withClockAhead(hours))
+                        () -> new MaintenanceRunner(env.objects(), env.items(), withClockAhead(hours))
                                 .run(new MaintenanceRequest(BUDGET, steps, Set.of(topic.name()))));
 
         env.maintain(sweep, new MaintenanceRequest(BUDGET, Set.of(MaintenanceStepName.SWEEP), Set.of()));
@@ -157,7 +158,7 @@ final class TopicAndObjectCleanupTest {
     @Test
     void purgeWithSkewedClockKeepsTopicThatIsBeingCreated() {
         TopicName name = new TopicName("new");
-        Maintenance ahead = new Maintenance(env.objects(), env.items(), withClockAhead(24));
+        MaintenanceRunner ahead = new MaintenanceRunner(env.objects(), env.items(), withClockAhead(24));
         FaultInjector creation = new FaultInjector()
                 .beforeFirst(
                         call -> call.kind() == Kind.PUT && call.isFor(TopicItem.key(name)),

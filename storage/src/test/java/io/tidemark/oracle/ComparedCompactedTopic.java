@@ -2,9 +2,9 @@ package io.tidemark.oracle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.maintenance.Maintenance;
 import io.tidemark.maintenance.MaintenanceReport;
 import io.tidemark.maintenance.MaintenanceRequest;
+import io.tidemark.maintenance.MaintenanceRunner;
 import io.tidemark.maintenance.MaintenanceStepName;
 import io.tidemark.oracle.ComparedLog.Listed;
 import io.tidemark.record.Bytes;
@@ -89,7 +89,7 @@ final class ComparedCompactedTopic {
 
     private MaintenanceReport maintain(Set<MaintenanceStepName> steps) {
         Clock clock = Clock.offset(Clock.systemUTC(), late);
-        Maintenance maintenance = new Maintenance(
+        MaintenanceRunner maintenance = new MaintenanceRunner(
                 both.stores().objects(),
                 both.stores().items(),
                 new RuntimeEnvironment(clock, new Random(1), duration -> {}, Runnable::run));

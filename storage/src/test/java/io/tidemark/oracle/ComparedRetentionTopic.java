@@ -2,9 +2,9 @@ package io.tidemark.oracle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.maintenance.Maintenance;
 import io.tidemark.maintenance.MaintenanceReport;
 import io.tidemark.maintenance.MaintenanceRequest;
+import io.tidemark.maintenance.MaintenanceRunner;
 import io.tidemark.maintenance.MaintenanceStepName;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
@@ -94,7 +94,7 @@ final class ComparedRetentionTopic {
     }
 
     private void maintain(Duration late, Set<MaintenanceStepName> steps) {
-        Maintenance maintenance = new Maintenance(
+        MaintenanceRunner maintenance = new MaintenanceRunner(
                 both.stores().objects(),
                 both.stores().items(),
                 new RuntimeEnvironment(

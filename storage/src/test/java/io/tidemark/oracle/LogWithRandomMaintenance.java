@@ -2,9 +2,9 @@ package io.tidemark.oracle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.maintenance.Maintenance;
 import io.tidemark.maintenance.MaintenanceReport;
 import io.tidemark.maintenance.MaintenanceRequest;
+import io.tidemark.maintenance.MaintenanceRunner;
 import io.tidemark.maintenance.MaintenanceStepName;
 import io.tidemark.record.Bytes;
 import io.tidemark.simulation.ManualClock;
@@ -37,8 +37,8 @@ final class LogWithRandomMaintenance implements ComparedLog {
             MaintenanceStepName.MERGE);
 
     private final ComparedLog log;
-    private final Maintenance maintenance;
-    private final Maintenance sweeping;
+    private final MaintenanceRunner maintenance;
+    private final MaintenanceRunner sweeping;
     private final RandomGenerator random;
     private int merges;
     private long objectsSwept;
@@ -48,20 +48,20 @@ final class LogWithRandomMaintenance implements ComparedLog {
      * ahead, so that it also handles the new data of the test.
      */
     static LogWithRandomMaintenance over(TestStores stores, ManualClock clock, long seed) {
-        Maintenance late = maintenance(stores, Clock.offset(clock, Duration.ofDays(2)), seed);
-        Maintenance sweeping = maintenance(stores, Clock.offset(clock, OrphanObjectSweep.MIN_GRACE), seed + 1);
+        MaintenanceRunner late = maintenance(stores, Clock.offset(clock, Duration.ofDays(2)), seed);
+        MaintenanceRunner sweeping = maintenance(stores, Clock.offset(clock, OrphanObjectSweep.MIN_GRACE), seed + 1);
         return new LogWithRandomMaintenance(stores.twoTidemarks(clock, seed), late, sweeping, new Random(seed));
     }
 
-    private static Maintenance maintenance(TestStores stores, Clock clock, long seed) {
-        return new Maintenance(
+    private static MaintenanceRunner maintenance(TestStores stores, Clock clock, long seed) {
+        return new MaintenanceRunner(
                 stores.objects(),
                 stores.items(),
                 new RuntimeEnvironment(clock, new Random(seed), duration -> {}, Runnable::run));
     }
 
     private LogWithRandomMaintenance(
-            ComparedLog log, Maintenance maintenance, Maintenance sweeping, RandomGenerator random) {
+            ComparedLog log, MaintenanceRunner maintenance, MaintenanceRunner sweeping, RandomGenerator random) {
         this.log = log;
         this.maintenance = maintenance;
         this.sweeping = sweeping;

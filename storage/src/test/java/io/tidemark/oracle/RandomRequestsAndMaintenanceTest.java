@@ -2,8 +2,8 @@ package io.tidemark.oracle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.audit.Audit;
 import io.tidemark.audit.AuditScope;
+import io.tidemark.audit.DataIntegrityAudit;
 import io.tidemark.store.SeededTestRunner;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,11 +19,11 @@ class RandomRequestsAndMaintenanceTest {
     void maintenanceDoesNotChangeTheAnswersToRandomRequests() throws InterruptedException {
         List<LogWithRandomMaintenance> logs = new ArrayList<>();
         SeededTestRunner.forEach(30, 60, seed -> {
-            List<Audit> audits = new ArrayList<>();
+            List<DataIntegrityAudit> audits = new ArrayList<>();
             new RandomRequestsCheck(seed, TestStores.inMemory(), Optional.empty(), (stores, clock) -> {
                         LogWithRandomMaintenance log = LogWithRandomMaintenance.over(stores, clock, seed);
                         logs.add(log);
-                        audits.add(new Audit(stores.objects(), stores.items(), clock));
+                        audits.add(new DataIntegrityAudit(stores.objects(), stores.items(), clock));
                         return log;
                     })
                     .run();

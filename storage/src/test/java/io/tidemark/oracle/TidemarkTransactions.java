@@ -10,7 +10,7 @@ import io.tidemark.partition.PartitionFinder;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.TailWriter;
 import io.tidemark.partition.TopicCache;
-import io.tidemark.produce.Append;
+import io.tidemark.produce.BatchProduceService;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
 import io.tidemark.producer.ProducerEpoch;
@@ -32,7 +32,7 @@ import java.util.Random;
 final class TidemarkTransactions {
     private final TidemarkLog log;
     private final Optional<KafkaTransactions> overNetwork;
-    private final Append append;
+    private final BatchProduceService append;
     private final TransactionMarkerWriter markers;
     private final TopicCache topics;
 
@@ -44,7 +44,7 @@ final class TidemarkTransactions {
         this.log = both.tidemark();
         this.overNetwork = both.connection().map(KafkaTransactions::new);
         this.topics = new TopicCache(stores.items(), clock);
-        this.append = new Append(
+        this.append = new BatchProduceService(
                 stores.objects(), new PartitionFinder(topics), tails, TransactionWritingProcess.ALLOW_ALL, environment);
         this.markers = new TransactionMarkerWriter(topics, tails, environment);
     }

@@ -9,7 +9,7 @@
  * reason.
  *
  * <p>Two things are not compared. The first is the size limit of a fetch from several partitions, which
- * {@code MultiPartitionFetchTest} tests. The second is a produce request without records: a broker never answers it,
+ * {@code MultiPartitionFetcherTest} tests. The second is a produce request without records: a broker never answers it,
  * and Tidemark's API does not allow it.
  */
 @NullMarked

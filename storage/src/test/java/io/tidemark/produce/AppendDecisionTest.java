@@ -15,10 +15,10 @@ import io.tidemark.producer.ProducerState;
 import io.tidemark.producer.ProducerState.Batch;
 import io.tidemark.producer.ProducerTransaction;
 import io.tidemark.record.Bytes;
-import io.tidemark.record.CommitDeadline;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ProducerIdAndSequence;
 import io.tidemark.record.ValidatedBatch;
+import io.tidemark.record.WriteStartDeadline;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicId;
@@ -230,7 +230,7 @@ final class AppendDecisionTest {
                 new TopicPartition(name, 0),
                 new Found(topic, topic.partition(0)),
                 new ValidatedBatch(Bytes.utf8("content"), 3, 5, Optional.empty(), stamp, transactional),
-                new PendingBatch.Client(Optional.empty(), true, CommitDeadline.NONE, Optional.empty()));
+                new PendingBatch.Client(Optional.empty(), true, WriteStartDeadline.NONE, Optional.empty()));
         batch.arrived(ARRIVED, Optional.empty());
         return batch;
     }

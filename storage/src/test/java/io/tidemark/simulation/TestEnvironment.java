@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Tidemark;
 import io.tidemark.admin.NewTopic;
-import io.tidemark.audit.Audit;
 import io.tidemark.audit.AuditReport;
 import io.tidemark.audit.AuditRule;
 import io.tidemark.audit.AuditScope;
+import io.tidemark.audit.DataIntegrityAudit;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.PartitionItemKeys;
 import io.tidemark.log.DeleteRecordsRequest;
@@ -17,9 +17,9 @@ import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.FoundOffset;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.log.ListOffsetsRequest;
-import io.tidemark.maintenance.Maintenance;
 import io.tidemark.maintenance.MaintenanceReport;
 import io.tidemark.maintenance.MaintenanceRequest;
+import io.tidemark.maintenance.MaintenanceRunner;
 import io.tidemark.partition.SizeRoutingObjectStore;
 import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.PartitionBatch;
@@ -199,7 +199,7 @@ public class TestEnvironment {
     }
 
     public final MaintenanceReport maintain(StoreInterceptor interceptor, MaintenanceRequest request) {
-        return new Maintenance(objects(interceptor), items(interceptor), environment).run(request);
+        return new MaintenanceRunner(objects(interceptor), items(interceptor), environment).run(request);
     }
 
     public final AuditReport audit() {
@@ -207,7 +207,7 @@ public class TestEnvironment {
     }
 
     public final AuditReport audit(AuditScope scope) {
-        return new Audit(objects, items, clock).run(scope);
+        return new DataIntegrityAudit(objects, items, clock).run(scope);
     }
 
     /**

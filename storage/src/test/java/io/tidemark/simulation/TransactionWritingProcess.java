@@ -11,8 +11,8 @@ import io.tidemark.partition.PartitionFinder;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.TailWriter;
 import io.tidemark.partition.TopicCache;
-import io.tidemark.produce.Append;
 import io.tidemark.produce.BatchAppendResult;
+import io.tidemark.produce.BatchProduceService;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
 import io.tidemark.produce.TransactionPartitionAdder;
@@ -37,7 +37,7 @@ public final class TransactionWritingProcess {
     private static final int FETCH_BYTES = 1 << 20;
 
     private final TopicEnvironment env;
-    private final Append append;
+    private final BatchProduceService append;
     private final TransactionMarkerWriter markers;
     private final Tidemark tidemark;
 
@@ -56,7 +56,8 @@ public final class TransactionWritingProcess {
         TopicCache topics = new TopicCache(items, env.clock());
         TailWriter tails = new TailWriter(new PartitionHeadStore(items), env.environment());
         this.env = env;
-        this.append = new Append(objects, new PartitionFinder(topics), tails, partitionAdder, env.environment());
+        this.append =
+                new BatchProduceService(objects, new PartitionFinder(topics), tails, partitionAdder, env.environment());
         this.markers = new TransactionMarkerWriter(topics, tails, env.environment());
         this.tidemark = env.process(faults);
     }

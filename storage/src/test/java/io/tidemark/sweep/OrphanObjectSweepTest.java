@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.Tidemark;
-import io.tidemark.layout.DuePartitionEntry;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.OrphanSweepCursor;
 import io.tidemark.layout.PartitionHead;
+import io.tidemark.layout.PartitionMaintenanceEntry;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.FaultInjector;
@@ -277,15 +277,15 @@ final class OrphanObjectSweepTest {
         Topic topic = env.create("orders", 3, Map.of());
         env.append(topic, 0, 5);
         env.append(topic, 1, 6);
-        DuePartitionEntry lost = onlyEntry(topic, 0);
+        PartitionMaintenanceEntry lost = onlyEntry(topic, 0);
         env.items().delete(lost.key(), List.of());
-        DuePartitionEntry kept = onlyEntry(topic, 1);
+        PartitionMaintenanceEntry kept = onlyEntry(topic, 1);
         env.passes(HOUR);
 
         assertThat(env.swept().dueRestored()).isEqualTo(1);
 
         assertThat(entries(topic, 0))
-                .containsExactly(DuePartitionEntry.notBefore(topic.name(), topic.partition(0), env.now()));
+                .containsExactly(PartitionMaintenanceEntry.notBefore(topic.name(), topic.partition(0), env.now()));
         assertThat(entries(topic, 1)).containsExactly(kept);
         assertThat(entries(topic, 2)).as("nothing was written").isEmpty();
         assertThat(env.swept().dueRestored())
@@ -302,19 +302,19 @@ final class OrphanObjectSweepTest {
         assertThat(env.exists(garbage)).isTrue();
     }
 
-    private DuePartitionEntry onlyEntry(Topic topic, int partition) {
-        List<DuePartitionEntry> entries = entries(topic, partition);
+    private PartitionMaintenanceEntry onlyEntry(Topic topic, int partition) {
+        List<PartitionMaintenanceEntry> entries = entries(topic, partition);
         assertThat(entries).hasSize(1);
         return entries.get(0);
     }
 
-    private List<DuePartitionEntry> entries(Topic topic, int partition) {
-        List<DuePartitionEntry> entries = new ArrayList<>();
-        for (int shard = 0; shard < DuePartitionEntry.SHARDS; shard++) {
+    private List<PartitionMaintenanceEntry> entries(Topic topic, int partition) {
+        List<PartitionMaintenanceEntry> entries = new ArrayList<>();
+        for (int shard = 0; shard < PartitionMaintenanceEntry.SHARDS; shard++) {
             for (ItemQueryResult.Entry entry : env.items()
-                    .query(DuePartitionEntry.due(shard, env.now().plus(DAY), 1_000))
+                    .query(PartitionMaintenanceEntry.due(shard, env.now().plus(DAY), 1_000))
                     .entries()) {
-                Optional.of(DuePartitionEntry.decode(entry.key(), entry.item()))
+                Optional.of(PartitionMaintenanceEntry.decode(entry.key(), entry.item()))
                         .filter(found -> found.partition().equals(topic.partition(partition)))
                         .ifPresent(entries::add);
             }

@@ -2,8 +2,8 @@ package io.tidemark.sweep;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.maintenance.Maintenance;
 import io.tidemark.maintenance.MaintenanceRequest;
+import io.tidemark.maintenance.MaintenanceRunner;
 import io.tidemark.maintenance.MaintenanceSettings;
 import io.tidemark.produce.ProduceRecordsRequest;
 import io.tidemark.record.Bytes;
@@ -21,8 +21,8 @@ final class SingleProcessSweepTest {
     private static final Duration MINUTE = Duration.ofMinutes(1);
 
     private final SweepEnvironment env = new SweepEnvironment(43);
-    private final Maintenance maintenance =
-            new Maintenance(env.objects(), env.items(), env.environment(), MaintenanceSettings.ONLY_PROCESS);
+    private final MaintenanceRunner maintenance =
+            new MaintenanceRunner(env.objects(), env.items(), env.environment(), MaintenanceSettings.ONLY_PROCESS);
 
     @Test
     void objectsOfADeletedTopicAreDeletedByTheNextTwoMaintenanceRuns() {
@@ -77,7 +77,7 @@ final class SingleProcessSweepTest {
 
     @Test
     void batchObjectsAreDeletedSoonAfterBeingCopiedIntoASegment() {
-        Maintenance eager = new Maintenance(
+        MaintenanceRunner eager = new MaintenanceRunner(
                 env.objects(),
                 env.items(),
                 env.environment(),
@@ -102,7 +102,7 @@ final class SingleProcessSweepTest {
         run(maintenance);
     }
 
-    private static void run(Maintenance maintenance) {
+    private static void run(MaintenanceRunner maintenance) {
         assertThat(maintenance.run(MaintenanceRequest.due(MINUTE)).failed()).isEmpty();
     }
 }

@@ -52,7 +52,7 @@ final class AddPartitionsRulesTest {
 
     @Test
     void addingFirstPartitionsOpensATransaction() {
-        CoordinatorDecision decision = AddPartitionsRules.decide(
+        TransactionUpdateDecision decision = AddPartitionsRules.decide(
                 ID,
                 TransactionItemSamples.CURRENT,
                 Set.of(P0, P1),
@@ -87,7 +87,7 @@ final class AddPartitionsRulesTest {
 
     @Test
     void addingPartitionsKeepsTheStartTimeOfTheTransaction() {
-        CoordinatorDecision decision = AddPartitionsRules.decide(
+        TransactionUpdateDecision decision = AddPartitionsRules.decide(
                 ID,
                 TransactionItemSamples.CURRENT,
                 Set.of(P0, P1),

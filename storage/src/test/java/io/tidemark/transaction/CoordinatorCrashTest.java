@@ -2,9 +2,9 @@ package io.tidemark.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.audit.Audit;
 import io.tidemark.audit.AuditRule;
 import io.tidemark.audit.AuditScope;
+import io.tidemark.audit.DataIntegrityAudit;
 import io.tidemark.maintenance.MaintenanceReport;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.record.ResultOrError;
@@ -122,7 +122,7 @@ final class CoordinatorCrashTest {
                     .isEmpty();
             assertThat(env.head(partition).offsets().high()).as(description).isLessThanOrEqualTo(2);
         }
-        assertThat(new Audit(env.objects(), env.items(), env.clock())
+        assertThat(new DataIntegrityAudit(env.objects(), env.items(), env.clock())
                         .run(AuditScope.everything())
                         .findings())
                 .as(description)

@@ -10,8 +10,8 @@ import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
 import io.tidemark.producer.ProducerEpoch;
-import io.tidemark.record.CommitDeadline;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.record.WriteStartDeadline;
 import io.tidemark.simulation.RawBatchBuilder;
 import io.tidemark.simulation.ReadCommittedFilter;
 import io.tidemark.simulation.TopicEnvironment;
@@ -98,7 +98,7 @@ final class OlderTransactionalProducer {
                 RawBatchBuilder.transactional(
                         RawBatchBuilder.stamp(producer.producerId(), producer.epoch(), sequence), text, timestamps));
         ResultOrError<BatchAppendResult> answer = process.produce(
-                        new ProduceRequest(Optional.of(ID), List.of(batch), false, CommitDeadline.NONE))
+                        new ProduceRequest(Optional.of(ID), List.of(batch), false, WriteStartDeadline.NONE))
                 .get(0);
         if (answer instanceof ResultOrError.Success) {
             sequences.put(partition, sequence + timestamps.length);

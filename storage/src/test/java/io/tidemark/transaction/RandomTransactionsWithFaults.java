@@ -2,14 +2,14 @@ package io.tidemark.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.audit.Audit;
 import io.tidemark.audit.AuditRule;
 import io.tidemark.audit.AuditScope;
+import io.tidemark.audit.DataIntegrityAudit;
 import io.tidemark.log.DeleteRecordsRequest;
 import io.tidemark.log.FetchResult;
 import io.tidemark.log.FetchedBatches;
-import io.tidemark.maintenance.Maintenance;
 import io.tidemark.maintenance.MaintenanceRequest;
+import io.tidemark.maintenance.MaintenanceRunner;
 import io.tidemark.maintenance.MaintenanceStepName;
 import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.TransactionPartitionAdder;
@@ -212,7 +212,7 @@ final class RandomTransactionsWithFaults {
         if (random.nextInt(3) == 0) {
             env.clock().advance(Duration.ofHours(25));
         }
-        new Maintenance(env.objects(), env.items(), env.environment())
+        new MaintenanceRunner(env.objects(), env.items(), env.environment())
                 .run(new MaintenanceRequest(Duration.ofMinutes(10), STRUCTURE, Set.of(TopicEnvironment.TOPIC)));
     }
 
@@ -277,7 +277,7 @@ final class RandomTransactionsWithFaults {
     }
 
     private void audit() {
-        assertThat(new Audit(env.objects(), env.items(), env.clock())
+        assertThat(new DataIntegrityAudit(env.objects(), env.items(), env.clock())
                         .run(AuditScope.everything())
                         .findings())
                 .filteredOn(finding -> finding.rule() != AuditRule.ORPHANS_ARE_DELETED)

@@ -97,25 +97,25 @@ final class TransactionItemSamples {
      * Describes what a rule of the transaction coordinator has decided: the error, or the new state with producer id
      * and epoch.
      */
-    static String summary(CoordinatorDecision decision) {
-        if (decision instanceof CoordinatorDecision.Reject refused) {
+    static String summary(TransactionUpdateDecision decision) {
+        if (decision instanceof TransactionUpdateDecision.Reject refused) {
             return refused.details().error().name();
         }
-        if (decision instanceof CoordinatorDecision.FinishFirst) {
+        if (decision instanceof TransactionUpdateDecision.FinishFirst) {
             return "finish first";
         }
-        if (decision instanceof CoordinatorDecision.AlreadyDone done) {
+        if (decision instanceof TransactionUpdateDecision.AlreadyDone done) {
             return "already done " + done.item().next();
         }
-        TransactionItem written = ((CoordinatorDecision.Write) decision).item();
+        TransactionItem written = ((TransactionUpdateDecision.Write) decision).item();
         return written.state().text() + " " + written.next();
     }
 
-    static KafkaError error(CoordinatorDecision decision) {
-        return ((CoordinatorDecision.Reject) decision).details().error();
+    static KafkaError error(TransactionUpdateDecision decision) {
+        return ((TransactionUpdateDecision.Reject) decision).details().error();
     }
 
-    static TransactionItem written(CoordinatorDecision decision) {
-        return ((CoordinatorDecision.Write) decision).item();
+    static TransactionItem written(TransactionUpdateDecision decision) {
+        return ((TransactionUpdateDecision.Write) decision).item();
     }
 }

@@ -2,7 +2,7 @@ package io.tidemark.functions.delivery;
 
 import io.tidemark.delivery.DeliveredRecord;
 import io.tidemark.delivery.SubscriberInvoker;
-import io.tidemark.functions.http.Json;
+import io.tidemark.functions.http.StrictJsonMapper;
 import io.tidemark.topic.SubscribedPartition;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
@@ -45,18 +45,21 @@ public final class LambdaSubscriberInvoker implements SubscriberInvoker, AutoClo
     }
 
     /**
-     * Creates the {@link DeliveryAccess} for a handler on AWS Lambda.
+     * Creates the {@link SubscriberInvocationConfig} for a handler on AWS Lambda.
      *
      * @param calls whether the handler needs a Lambda client. Only {@code wake} and {@code deliver} do.
      */
-    public static DeliveryAccess access(DeliverySettings settings, boolean calls) {
-        Function<String, Optional<String>> refusal = DeliveryAccess.onlyListed(settings.allowed());
+    public static SubscriberInvocationConfig access(DeliverySettings settings, boolean calls) {
+        Function<String, Optional<String>> refusal = SubscriberInvocationConfig.onlyListed(settings.allowed());
         if (!calls) {
-            return new DeliveryAccess(
-                    refusal, settings.maxPartitions(), DeliveryAccess.NONE.invoker(), DeliveryAccess.NONE.start());
+            return new SubscriberInvocationConfig(
+                    refusal,
+                    settings.maxPartitions(),
+                    SubscriberInvocationConfig.NONE.invoker(),
+                    SubscriberInvocationConfig.NONE.start());
         }
         LambdaSubscriberInvoker lambda = new LambdaSubscriberInvoker(settings.clusterId());
-        return new DeliveryAccess(
+        return new SubscriberInvocationConfig(
                 refusal,
                 settings.maxPartitions(),
                 lambda,
@@ -109,7 +112,7 @@ public final class LambdaSubscriberInvoker implements SubscriberInvoker, AutoClo
             lambda.invoke(InvokeRequest.builder()
                     .functionName(deliverFunction)
                     .invocationType(InvocationType.EVENT)
-                    .payload(SdkBytes.fromUtf8String(Json.text(DeliveryEvent.of(partition))))
+                    .payload(SdkBytes.fromUtf8String(StrictJsonMapper.text(StartDeliveryEvent.of(partition))))
                     .build());
         } catch (SdkException e) {
             LOG.warn("a delivery could not be started, it begins in up to two minutes reason={}", e.toString());

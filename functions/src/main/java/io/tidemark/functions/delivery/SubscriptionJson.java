@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.delivery.SubscriptionRequest;
 import io.tidemark.delivery.SubscriptionStatus;
-import io.tidemark.functions.http.Json;
+import io.tidemark.functions.http.StrictJsonMapper;
 import io.tidemark.functions.json.ApiResource;
 import io.tidemark.functions.json.JsonFieldReader;
 import io.tidemark.functions.json.TimestampParser;
@@ -35,7 +35,9 @@ final class SubscriptionJson {
 
     static SubscriptionRequest readPut(TopicName topic, String name, String text) {
         JsonFieldReader body = JsonFieldReader.of(
-                "The body", Json.read(text), List.of("function", "start", "batch_size", "tries", "dead_letters"));
+                "The body",
+                StrictJsonMapper.read(text),
+                List.of("function", "start", "batch_size", "tries", "dead_letters"));
         String function = body.required("function", body.text("function"));
         if (function.length() > MAX_FUNCTION_LENGTH) {
             throw body.invalid("function", "is longer than " + MAX_FUNCTION_LENGTH + " characters");
@@ -62,8 +64,8 @@ final class SubscriptionJson {
     }
 
     static Seek readSeek(String text) {
-        JsonFieldReader body =
-                JsonFieldReader.of("The body", Json.read(text), List.of("timestamp", "partition_id", "offset"));
+        JsonFieldReader body = JsonFieldReader.of(
+                "The body", StrictJsonMapper.read(text), List.of("timestamp", "partition_id", "offset"));
         Optional<Long> timestampMs = body.text("timestamp")
                 .map(time -> TimestampParser.parse(time)
                         .orElseThrow(() -> body.invalid("timestamp", "is not a time: " + TimestampParser.EXPECTED)));

@@ -18,10 +18,10 @@ public final class SubscriptionRoutes {
     private static final int CREATED = 201;
 
     private final SubscriptionService subscriptions;
-    private final DeliveryAccess access;
+    private final SubscriberInvocationConfig access;
     private final SubscriptionJson json;
 
-    public SubscriptionRoutes(SubscriptionService subscriptions, DeliveryAccess access, String clusterId) {
+    public SubscriptionRoutes(SubscriptionService subscriptions, SubscriberInvocationConfig access, String clusterId) {
         this.subscriptions = subscriptions;
         this.access = access;
         this.json = new SubscriptionJson(clusterId);

@@ -20,7 +20,7 @@ public record ApiReply(int status, Map<String, String> headers, MediaType type, 
     }
 
     public static ApiReply json(int status, JsonNode body) {
-        return json(status, Bytes.wrap(Json.bytes(body)));
+        return json(status, Bytes.wrap(StrictJsonMapper.bytes(body)));
     }
 
     public static ApiReply json(int status, Bytes body) {

@@ -2,7 +2,7 @@ package io.tidemark.functions.http;
 
 import io.tidemark.functions.invocation.FunctionInvocation;
 import io.tidemark.functions.route.MediaType;
-import io.tidemark.functions.route.Utf8;
+import io.tidemark.functions.route.StrictUtf8Codec;
 import io.tidemark.record.Bytes;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
@@ -69,7 +69,7 @@ public record ApiRequest(
      * @throws HttpErrorException 400 if the body is not valid UTF-8
      */
     public String text() {
-        return Utf8.decode(body.toByteArray())
+        return StrictUtf8Codec.decode(body.toByteArray())
                 .orElseThrow(() -> HttpErrorException.badRequest("The body is not valid UTF-8."));
     }
 }

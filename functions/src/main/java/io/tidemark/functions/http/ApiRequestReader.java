@@ -7,7 +7,7 @@ import io.tidemark.functions.route.MediaType;
 import io.tidemark.functions.route.PathTemplate;
 import io.tidemark.functions.route.Route;
 import io.tidemark.functions.route.RouteTable;
-import io.tidemark.functions.route.Utf8;
+import io.tidemark.functions.route.StrictUtf8Codec;
 import io.tidemark.record.Bytes;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -166,7 +166,7 @@ final class ApiRequestReader {
 
     private static Bytes content(APIGatewayV2HTTPEvent event) {
         String body = Optional.ofNullable(event.getBody()).orElse("");
-        byte[] carried = Utf8.encode(body)
+        byte[] carried = StrictUtf8Codec.encode(body)
                 .orElseThrow(() -> HttpErrorException.badRequest("The body has an unpaired surrogate."));
         if (carried.length > HttpLimits.MAX_CARRIED_BYTES) {
             throw tooLarge();

@@ -32,7 +32,7 @@ public record HttpError(
      * failed, it is a part of the body.
      */
     public ObjectNode toJson() {
-        ObjectNode json = Json.object().put("error_code", errorCode).put("message", message);
+        ObjectNode json = StrictJsonMapper.object().put("error_code", errorCode).put("message", message);
         refusal.ifPresent(refused -> {
             json.put("kafka_error", refused.error().name());
             json.put("kafka_error_code", refused.error().code());

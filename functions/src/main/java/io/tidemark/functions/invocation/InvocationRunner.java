@@ -1,7 +1,7 @@
 package io.tidemark.functions.invocation;
 
 import com.amazonaws.services.lambda.runtime.Context;
-import io.tidemark.record.CommitDeadline;
+import io.tidemark.record.WriteStartDeadline;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -39,7 +39,7 @@ public final class InvocationRunner {
                 function,
                 context.getAwsRequestId(),
                 cold.getAndSet(false),
-                new CommitDeadline(end.minus(commitMargin)),
+                new WriteStartDeadline(end.minus(commitMargin)),
                 clock);
         observer.started(invocation);
         try {

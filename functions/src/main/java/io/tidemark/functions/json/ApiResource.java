@@ -1,7 +1,7 @@
 package io.tidemark.functions.json;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tidemark.functions.http.Json;
+import io.tidemark.functions.http.StrictJsonMapper;
 import io.tidemark.topic.TopicName;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -46,7 +46,7 @@ public record ApiResource(String path, String name) {
      * all other fields.
      */
     public ObjectNode describe(String kind) {
-        ObjectNode json = Json.object().put("kind", kind);
+        ObjectNode json = StrictJsonMapper.object().put("kind", kind);
         json.putObject("metadata").put("self", path).put("resource_name", name);
         return json;
     }
@@ -66,7 +66,7 @@ public record ApiResource(String path, String name) {
     }
 
     private static ObjectNode listAt(String path, String kind, Optional<String> next, List<ObjectNode> members) {
-        ObjectNode json = Json.object().put("kind", kind);
+        ObjectNode json = StrictJsonMapper.object().put("kind", kind);
         json.putObject("metadata")
                 .put("self", path)
                 .put("next", next.map(query -> path + "?" + query).orElse(null));

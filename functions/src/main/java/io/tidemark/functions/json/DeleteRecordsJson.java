@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.functions.http.HttpLimits;
-import io.tidemark.functions.http.Json;
+import io.tidemark.functions.http.StrictJsonMapper;
 import io.tidemark.log.DeleteRecordsRequest;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.TopicName;
@@ -20,7 +20,7 @@ public final class DeleteRecordsJson {
     private DeleteRecordsJson() {}
 
     public static DeleteRecordsRequest read(TopicName topic, String text) {
-        JsonFieldReader body = JsonFieldReader.of("The body", Json.read(text), List.of("partitions"));
+        JsonFieldReader body = JsonFieldReader.of("The body", StrictJsonMapper.read(text), List.of("partitions"));
         body.required("partitions", body.value("partitions"));
         List<DeleteRecordsRequest.Entry> entries = new ArrayList<>();
         for (JsonNode node : body.list("partitions", HttpLimits.MAX_PARTITIONS)) {
@@ -38,7 +38,7 @@ public final class DeleteRecordsJson {
     }
 
     public static ObjectNode toJson(DeleteRecordsRequest request, List<ResultOrError<Long>> answers) {
-        ObjectNode json = Json.object();
+        ObjectNode json = StrictJsonMapper.object();
         ArrayNode data = json.putArray("data");
         for (int i = 0; i < answers.size(); i++) {
             ObjectNode deleted = data.addObject()

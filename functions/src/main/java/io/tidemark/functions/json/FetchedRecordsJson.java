@@ -6,7 +6,7 @@ import io.tidemark.functions.http.EscapedJsonSize;
 import io.tidemark.functions.http.HttpError;
 import io.tidemark.functions.http.HttpErrorException;
 import io.tidemark.functions.http.HttpLimits;
-import io.tidemark.functions.http.Json;
+import io.tidemark.functions.http.StrictJsonMapper;
 import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.record.Bytes;
@@ -63,7 +63,7 @@ public final class FetchedRecordsJson {
             }
         }
         ByteArrayOutputStream answer = new ByteArrayOutputStream(data.size() + RESERVED_FOR_HEAD_BYTES);
-        byte[] head = Json.bytes(Json.object()
+        byte[] head = StrictJsonMapper.bytes(StrictJsonMapper.object()
                 .put("kind", "KafkaRecordList")
                 .put("high_watermark", fetched.highWatermark())
                 .put("last_stable_offset", fetched.lastStableOffset())
@@ -104,7 +104,7 @@ public final class FetchedRecordsJson {
                 cutAt = Optional.of(record.offset());
                 return false;
             }
-            byte[] json = Json.bytes(toJson(batch, record));
+            byte[] json = StrictJsonMapper.bytes(toJson(batch, record));
             carriedBytes += EscapedJsonSize.sizeOf(json) + 1;
             if (carriedBytes > HttpLimits.MAX_CARRIED_BYTES) {
                 return cut(record.offset());
@@ -135,7 +135,7 @@ public final class FetchedRecordsJson {
     }
 
     private ObjectNode toJson(StoredBatch batch, StoredRecord record) {
-        ObjectNode json = Json.object()
+        ObjectNode json = StrictJsonMapper.object()
                 .put("partition_id", request.partition().partition())
                 .put("offset", record.offset())
                 .put("timestamp", record.timestampMs())

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.functions.http.ErrorTextShortener;
 import io.tidemark.functions.http.HttpErrorException;
-import io.tidemark.functions.route.Utf8;
+import io.tidemark.functions.route.StrictUtf8Codec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -54,7 +54,7 @@ public final class JsonFieldReader {
             if (!value.isTextual()) {
                 throw invalid(name, "is not a string");
             }
-            if (Utf8.encode(value.textValue()).isEmpty()) {
+            if (StrictUtf8Codec.encode(value.textValue()).isEmpty()) {
                 throw invalid(name, "has an unpaired surrogate");
             }
             return value.textValue();

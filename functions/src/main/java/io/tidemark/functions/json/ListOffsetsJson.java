@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.functions.http.HttpLimits;
-import io.tidemark.functions.http.Json;
+import io.tidemark.functions.http.StrictJsonMapper;
 import io.tidemark.log.FoundOffset;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.log.ListOffsetsRequest;
@@ -45,7 +45,9 @@ public final class ListOffsetsJson {
 
     public static ListOffsetsJson read(String text) {
         JsonFieldReader body = JsonFieldReader.of(
-                "The body", Json.read(text), List.of("isolation_level", "include_timestamps", "partitions"));
+                "The body",
+                StrictJsonMapper.read(text),
+                List.of("isolation_level", "include_timestamps", "partitions"));
         body.required("partitions", body.value("partitions"));
         List<Entry> entries = new ArrayList<>();
         for (JsonNode node : body.list("partitions", HttpLimits.MAX_PARTITIONS)) {
@@ -90,7 +92,7 @@ public final class ListOffsetsJson {
      * @param answers the log's answers to the request from {@link #toRequest}, in the same order
      */
     public ObjectNode toJson(List<ResultOrError<FoundOffset>> answers) {
-        ObjectNode json = Json.object();
+        ObjectNode json = StrictJsonMapper.object();
         ArrayNode data = json.putArray("data");
         Iterator<ResultOrError<FoundOffset>> next = answers.iterator();
         for (Entry entry : entries) {

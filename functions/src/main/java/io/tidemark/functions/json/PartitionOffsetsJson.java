@@ -1,7 +1,7 @@
 package io.tidemark.functions.json;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tidemark.functions.http.Json;
+import io.tidemark.functions.http.StrictJsonMapper;
 import io.tidemark.log.FoundOffset;
 import io.tidemark.topic.TopicPartition;
 
@@ -12,7 +12,7 @@ public final class PartitionOffsetsJson {
     private PartitionOffsetsJson() {}
 
     public static ObjectNode partitionOffset(TopicPartition partition, FoundOffset listed) {
-        ObjectNode json = Json.object().put("kind", "KafkaPartitionOffset");
+        ObjectNode json = StrictJsonMapper.object().put("kind", "KafkaPartitionOffset");
         putPartition(json, partition);
         putOffset(json, listed);
         return json;

@@ -3,7 +3,7 @@ package io.tidemark.functions.json;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.functions.http.HttpErrorConverter;
-import io.tidemark.functions.http.Json;
+import io.tidemark.functions.http.StrictJsonMapper;
 import io.tidemark.produce.RecordAppendResult;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.ResultOrError;
@@ -28,14 +28,14 @@ public final class ProduceReplyJson {
     public Bytes stream(List<NewRecordJson> records, List<ResultOrError<RecordAppendResult>> answers) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         for (int i = 0; i < records.size(); i++) {
-            ObjectNode report = Json.object();
+            ObjectNode report = StrictJsonMapper.object();
             if (answers.get(i) instanceof ResultOrError.Success<RecordAppendResult> success) {
                 report.put("error_code", 200);
                 put(report, records.get(i), success.value());
             } else {
                 putProblem(report, answers.get(i));
             }
-            out.writeBytes(Json.bytes(report));
+            out.writeBytes(StrictJsonMapper.bytes(report));
             out.write('\n');
         }
         return Bytes.wrap(out.toByteArray());
@@ -46,7 +46,7 @@ public final class ProduceReplyJson {
      * records.
      */
     public ObjectNode batch(ProduceRequestJson body, List<ResultOrError<RecordAppendResult>> answers) {
-        ObjectNode reports = Json.object();
+        ObjectNode reports = StrictJsonMapper.object();
         ArrayNode successes = reports.putArray("successes");
         ArrayNode failures = reports.putArray("failures");
         for (int i = 0; i < answers.size(); i++) {

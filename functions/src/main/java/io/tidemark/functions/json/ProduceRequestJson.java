@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.functions.http.ApiRequest;
 import io.tidemark.functions.http.HttpErrorException;
 import io.tidemark.functions.http.HttpLimits;
-import io.tidemark.functions.http.Json;
+import io.tidemark.functions.http.StrictJsonMapper;
 import io.tidemark.produce.ProduceRecordsRequest;
 import io.tidemark.topic.TopicName;
 import java.util.ArrayList;
@@ -33,7 +33,7 @@ public record ProduceRequestJson(List<NewRecordJson> records, List<String> ids, 
      * idempotent producer, such as the producer id.
      */
     public static ProduceRequestJson readStream(ApiRequest request, long nowMs) {
-        List<JsonNode> nodes = Json.readSeveral(request.text(), HttpLimits.MAX_RECORDS);
+        List<JsonNode> nodes = StrictJsonMapper.readSeveral(request.text(), HttpLimits.MAX_RECORDS);
         if (nodes.isEmpty()) {
             throw HttpErrorException.badRequest("The body is empty: send one JSON object for each record.");
         }
@@ -51,7 +51,9 @@ public record ProduceRequestJson(List<NewRecordJson> records, List<String> ids, 
     /** Parses a body of the form {@code {"entries": [...]}}. Each entry is a record with a client-chosen id. */
     public static ProduceRequestJson readBatch(ApiRequest request, long nowMs) {
         JsonFieldReader body = JsonFieldReader.of(
-                "The body", Json.read(request.text()), join(List.of("entries"), ProducerRequestFields.FIELDS));
+                "The body",
+                StrictJsonMapper.read(request.text()),
+                join(List.of("entries"), ProducerRequestFields.FIELDS));
         List<JsonNode> entries = body.list("entries", HttpLimits.MAX_BATCH_ENTRIES);
         if (entries.isEmpty()) {
             throw body.invalid("entries", "is missing or empty");

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
 import io.tidemark.functions.http.HttpErrorException;
-import io.tidemark.functions.http.Json;
-import io.tidemark.functions.route.Utf8;
+import io.tidemark.functions.http.StrictJsonMapper;
+import io.tidemark.functions.route.StrictUtf8Codec;
 import io.tidemark.record.Bytes;
 import java.util.Base64;
 import java.util.Optional;
@@ -28,7 +28,7 @@ public enum RecordDataFormat {
      */
     Bytes decode(JsonNode data, String where) {
         if (this == JSON) {
-            return utf8(Json.text(data), where);
+            return utf8(StrictJsonMapper.text(data), where);
         }
         if (!data.isTextual()) {
             throw HttpErrorException.badRequest(where + ": data of type " + this + " is not a string.");
@@ -40,7 +40,7 @@ public enum RecordDataFormat {
     }
 
     private static Bytes utf8(String text, String where) {
-        return Bytes.wrap(Utf8.encode(text)
+        return Bytes.wrap(StrictUtf8Codec.encode(text)
                 .orElseThrow(() -> HttpErrorException.badRequest(where + ": data has an unpaired surrogate.")));
     }
 
@@ -62,8 +62,8 @@ public enum RecordDataFormat {
             return;
         }
         byte[] bytes = payload.get().toByteArray();
-        Optional<String> text = this == BINARY ? Optional.empty() : Utf8.decode(bytes);
-        if (this == JSON && text.filter(Json::isJson).isPresent()) {
+        Optional<String> text = this == BINARY ? Optional.empty() : StrictUtf8Codec.decode(bytes);
+        if (this == JSON && text.filter(StrictJsonMapper::isJson).isPresent()) {
             into.put("type", name()).putRawValue("data", new RawValue(text.get()));
         } else if (this == STRING && text.isPresent()) {
             into.put("type", name()).put("data", text.get());
@@ -76,12 +76,12 @@ public enum RecordDataFormat {
      * Returns the most readable format for the bytes: JSON for objects and arrays, STRING for other text, or BINARY.
      */
     static RecordDataFormat readable(Optional<Bytes> payload) {
-        Optional<String> text = payload.flatMap(bytes -> Utf8.decode(bytes.toByteArray()));
+        Optional<String> text = payload.flatMap(bytes -> StrictUtf8Codec.decode(bytes.toByteArray()));
         if (text.isEmpty()) {
             return BINARY;
         }
         String begin = text.get().stripLeading();
-        if ((begin.startsWith("{") || begin.startsWith("[")) && Json.isJson(text.get())) {
+        if ((begin.startsWith("{") || begin.startsWith("[")) && StrictJsonMapper.isJson(text.get())) {
             return JSON;
         }
         return text.get().chars().anyMatch(RecordDataFormat::isUnreadable) ? BINARY : STRING;

@@ -3,7 +3,7 @@ package io.tidemark.functions.json;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.functions.http.HttpLimits;
-import io.tidemark.functions.http.Json;
+import io.tidemark.functions.http.StrictJsonMapper;
 import io.tidemark.topic.TopicConfigChange;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -28,7 +28,7 @@ public final class TopicRequestJson {
     public static Creation readCreation(String text) {
         JsonFieldReader body = JsonFieldReader.of(
                 "The body",
-                Json.read(text),
+                StrictJsonMapper.read(text),
                 List.of("topic_name", "partitions_count", "replication_factor", "configs", "validate_only"));
         body.number("replication_factor", Short.MIN_VALUE, Short.MAX_VALUE);
         String name = body.required("topic_name", body.text("topic_name"));
@@ -47,7 +47,7 @@ public final class TopicRequestJson {
 
     /** Reads the body of a request that adds partitions, and returns the new number of partitions. */
     public static int readPartitionsCount(String text) {
-        JsonFieldReader body = JsonFieldReader.of("The body", Json.read(text), List.of("partitions_count"));
+        JsonFieldReader body = JsonFieldReader.of("The body", StrictJsonMapper.read(text), List.of("partitions_count"));
         return body.required("partitions_count", partitionsCount(body));
     }
 
@@ -58,12 +58,12 @@ public final class TopicRequestJson {
 
     /** Reads the body of a request that sets one config, and returns the change. */
     public static TopicConfigChange readValue(String name, String text) {
-        JsonFieldReader body = JsonFieldReader.of("The body", Json.read(text), List.of("value"));
+        JsonFieldReader body = JsonFieldReader.of("The body", StrictJsonMapper.read(text), List.of("value"));
         return TopicConfigChange.set(name, body.required("value", body.text("value")));
     }
 
     public static List<TopicConfigChange> readChanges(String text) {
-        JsonFieldReader body = JsonFieldReader.of("The body", Json.read(text), List.of("data"));
+        JsonFieldReader body = JsonFieldReader.of("The body", StrictJsonMapper.read(text), List.of("data"));
         body.required("data", body.value("data"));
         List<TopicConfigChange> changes = new ArrayList<>();
         for (JsonNode node : body.list("data", HttpLimits.MAX_CONFIGS)) {

@@ -2,7 +2,7 @@ package io.tidemark.functions.json;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tidemark.functions.http.Json;
+import io.tidemark.functions.http.StrictJsonMapper;
 import io.tidemark.functions.route.RouteTable;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.transaction.EndTransactionRequest;
@@ -39,7 +39,7 @@ public final class TransactionJson {
     public static InitProducerRequest readInit(String text) {
         JsonFieldReader body = JsonFieldReader.of(
                 "The body",
-                Json.read(text),
+                StrictJsonMapper.read(text),
                 List.of("transactional_id", "transaction_timeout_ms", "producer_id", "producer_epoch"));
         return new InitProducerRequest(
                 body.text("transactional_id"),
@@ -52,8 +52,8 @@ public final class TransactionJson {
     }
 
     public static EndTransactionRequest readEnd(String transactionalId, String text) {
-        JsonFieldReader body =
-                JsonFieldReader.of("The body", Json.read(text), List.of("producer_id", "producer_epoch", "committed"));
+        JsonFieldReader body = JsonFieldReader.of(
+                "The body", StrictJsonMapper.read(text), List.of("producer_id", "producer_epoch", "committed"));
         return new EndTransactionRequest(
                 transactionalId,
                 body.required("producer_id", body.number("producer_id", Long.MIN_VALUE, Long.MAX_VALUE)),
@@ -63,11 +63,11 @@ public final class TransactionJson {
     }
 
     public static ObjectNode producer(ProducerEpoch producer) {
-        return putProducer(Json.object(), producer);
+        return putProducer(StrictJsonMapper.object(), producer);
     }
 
     public static ObjectNode ended(EndTransactionResult ended) {
-        return putProducer(Json.object().put("state", ended.state()), ended.next());
+        return putProducer(StrictJsonMapper.object().put("state", ended.state()), ended.next());
     }
 
     public static ObjectNode list(String clusterId, TransactionDescription.Page page) {

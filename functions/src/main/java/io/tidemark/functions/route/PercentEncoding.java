@@ -33,7 +33,7 @@ public final class PercentEncoding {
             bytes.write(high << 4 | low);
             at = escape + 3;
         }
-        return Utf8.decode(bytes.toByteArray());
+        return StrictUtf8Codec.decode(bytes.toByteArray());
     }
 
     private static int hexDigit(char c) {

@@ -11,7 +11,7 @@ import io.tidemark.delivery.SubscriberInvoker.Answer;
 import io.tidemark.delivery.SubscriptionRequest;
 import io.tidemark.functions.FixedLambdaContext;
 import io.tidemark.functions.HandlerDependencies;
-import io.tidemark.functions.delivery.DeliveryAccess;
+import io.tidemark.functions.delivery.SubscriberInvocationConfig;
 import io.tidemark.functions.http.HttpErrorConverter;
 import io.tidemark.layout.Subscription.Settings;
 import io.tidemark.produce.ProduceRecordsRequest;
@@ -58,7 +58,7 @@ class BackgroundHandlersTest {
     private final List<SubscribedPartition> started = new ArrayList<>();
     private final List<DeliveredRecord> delivered = new ArrayList<>();
     private final HandlerDependencies service = new HandlerDependencies(tidemark, "test", clock)
-            .with(new DeliveryAccess(
+            .with(new SubscriberInvocationConfig(
                     function -> Optional.empty(),
                     10,
                     (function, records) -> {
@@ -66,8 +66,8 @@ class BackgroundHandlersTest {
                         return new Answer.Handled();
                     },
                     started::add));
-    private final WakeHandler wake = new WakeHandler(service);
-    private final DeliverHandler deliver = new DeliverHandler(service);
+    private final DeliveryTriggerHandler wake = new DeliveryTriggerHandler(service);
+    private final SubscriptionDeliveryHandler deliver = new SubscriptionDeliveryHandler(service);
     private final Topic topic = subscribedTopicWithOneRecord();
 
     private Topic subscribedTopicWithOneRecord() {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.functions.FixedLambdaContext;
-import io.tidemark.functions.http.Json;
+import io.tidemark.functions.http.StrictJsonMapper;
 import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.partition.ParallelCalls;
 import io.tidemark.record.Bytes;
@@ -72,7 +72,8 @@ class InvocationLoggerTest {
     void eachMetricIsSentOnceIfNoExtraDimensionsAreSet() {
         invocations(Map.of()).run("fetch", FixedLambdaContext.with(Duration.ofSeconds(25)), call -> "");
 
-        assertThat(last().at("/_aws/CloudWatchMetrics/0/Dimensions")).isEqualTo(Json.read("[[\"FunctionName\"]]"));
+        assertThat(last().at("/_aws/CloudWatchMetrics/0/Dimensions"))
+                .isEqualTo(StrictJsonMapper.read("[[\"FunctionName\"]]"));
     }
 
     @Test
@@ -178,6 +179,6 @@ class InvocationLoggerTest {
     }
 
     private JsonNode last() {
-        return Json.read(output.get(output.size() - 1));
+        return StrictJsonMapper.read(output.get(output.size() - 1));
     }
 }

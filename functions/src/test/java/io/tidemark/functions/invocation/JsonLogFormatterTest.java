@@ -3,8 +3,8 @@ package io.tidemark.functions.invocation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tidemark.functions.http.Json;
-import io.tidemark.record.CommitDeadline;
+import io.tidemark.functions.http.StrictJsonMapper;
+import io.tidemark.record.WriteStartDeadline;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Optional;
@@ -64,7 +64,7 @@ class JsonLogFormatterTest {
     void longStackTraceIsShortenedInTheLogLine() {
         ExtLogRecord logged = logged(Level.SEVERE, "failed");
         logged.setThrown(new IllegalStateException("x".repeat(100_000)));
-        JsonNode line = Json.read(lines.format(logged));
+        JsonNode line = StrictJsonMapper.read(lines.format(logged));
         assertThat(line.path("level").textValue()).isEqualTo("ERROR");
         assertThat(line.path("error").textValue())
                 .startsWith("java.lang.IllegalStateException: xxx")
@@ -74,7 +74,7 @@ class JsonLogFormatterTest {
     @ParameterizedTest
     @CsvSource({"SEVERE,ERROR", "WARNING,WARN", "INFO,INFO", "CONFIG,DEBUG", "FINE,DEBUG", "FINER,TRACE"})
     void logLevelsHaveTheNamesThatLambdaUses(String level, String expected) {
-        assertThat(Json.read(lines.format(logged(Level.parse(level), "x")))
+        assertThat(StrictJsonMapper.read(lines.format(logged(Level.parse(level), "x")))
                         .path("level")
                         .textValue())
                 .isEqualTo(expected);
@@ -92,7 +92,7 @@ class JsonLogFormatterTest {
     }
 
     private JsonNode line(String message) {
-        return Json.read(lines.format(logged(Level.INFO, message)));
+        return StrictJsonMapper.read(lines.format(logged(Level.INFO, message)));
     }
 
     private static ExtLogRecord logged(Level level, String message) {
@@ -102,6 +102,6 @@ class JsonLogFormatterTest {
     }
 
     private static FunctionInvocation invocation() {
-        return new FunctionInvocation("produce", "request-7", true, CommitDeadline.NONE, Clock.systemUTC());
+        return new FunctionInvocation("produce", "request-7", true, WriteStartDeadline.NONE, Clock.systemUTC());
     }
 }

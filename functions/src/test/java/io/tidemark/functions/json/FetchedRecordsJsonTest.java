@@ -2,7 +2,7 @@ package io.tidemark.functions.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.functions.http.Json;
+import io.tidemark.functions.http.StrictJsonMapper;
 import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.FetchedBatches.AbortedRecords;
@@ -78,7 +78,7 @@ class FetchedRecordsJsonTest {
                 new TopicPartition(new TopicName("t"), 0), 0, 1_000, isolation, Duration.ZERO, Optional.empty());
         FetchedBatches fetched = new FetchedBatches(9, 9, 0, 9, batches, aborted);
         List<Long> offsets = new ArrayList<>();
-        Json.read(FetchedRecordsJson.encode(request, fetched, BINARY, Long.MAX_VALUE)
+        StrictJsonMapper.read(FetchedRecordsJson.encode(request, fetched, BINARY, Long.MAX_VALUE)
                         .utf8())
                 .path("data")
                 .forEach(record -> offsets.add(record.path("offset").longValue()));

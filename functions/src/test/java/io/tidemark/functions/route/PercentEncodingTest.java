@@ -22,13 +22,15 @@ class PercentEncodingTest {
 
     @Test
     void textWithUnpairedSurrogateCannotBeEncodedAsUtf8() {
-        assertThat(Utf8.encode("a\ud800")).isEmpty();
-        assertThat(Utf8.encode("\ud83d\ude00")).map(bytes -> bytes.length).contains(4);
+        assertThat(StrictUtf8Codec.encode("a\ud800")).isEmpty();
+        assertThat(StrictUtf8Codec.encode("\ud83d\ude00"))
+                .map(bytes -> bytes.length)
+                .contains(4);
     }
 
     @Test
     void invalidUtf8CannotBeDecoded() {
-        assertThat(Utf8.decode(new byte[] {(byte) 0xff})).isEmpty();
-        assertThat(Utf8.decode(new byte[] {'o', 'k'})).contains("ok");
+        assertThat(StrictUtf8Codec.decode(new byte[] {(byte) 0xff})).isEmpty();
+        assertThat(StrictUtf8Codec.decode(new byte[] {'o', 'k'})).contains("ok");
     }
 }

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.IntNode;
 import com.fasterxml.jackson.databind.node.TextNode;
-import io.tidemark.functions.http.Json;
+import io.tidemark.functions.http.StrictJsonMapper;
 import io.tidemark.functions.shipped.LambdaRuntimeApi.Answer;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
@@ -154,7 +154,7 @@ class DeploymentPackageIT {
 
         Answer late = function("produce").invoke(event.toString(), Duration.ofSeconds(20));
 
-        JsonNode response = Json.read(late.body());
+        JsonNode response = StrictJsonMapper.read(late.body());
         assertThat(response.path("statusCode").intValue()).isEqualTo(503);
         assertThat(body(response).path("kafka_error").textValue()).isEqualTo("REQUEST_TIMED_OUT");
         JsonNode latest = get(TOPICS + "/late/partitions/0/offset?offset_type=latest", JSON);
@@ -222,7 +222,9 @@ class DeploymentPackageIT {
     @Test
     void functionStillWorksAfterInvalidEvents() {
         for (String event : List.of("{\"version\":\"2.0\"}", "null")) {
-            assertThat(call("admin", Json.read(event), 400).path("body").textValue())
+            assertThat(call("admin", StrictJsonMapper.read(event), 400)
+                            .path("body")
+                            .textValue())
                     .contains("payload format 2.0");
         }
         assertThat(function("admin")
@@ -248,7 +250,7 @@ class DeploymentPackageIT {
                 "{}")) {
             Answer answer = function("maintenance").invoke(event, Duration.ofMinutes(10));
             assertThat(answer.succeeded()).as(answer.body()).isTrue();
-            assertThat(Json.read(answer.body()).path("failed")).isEmpty();
+            assertThat(StrictJsonMapper.read(answer.body()).path("failed")).isEmpty();
         }
     }
 
@@ -314,7 +316,7 @@ class DeploymentPackageIT {
     private static JsonNode call(String handler, JsonNode event, int status) {
         Answer answer = function(handler).invoke(event);
         assertThat(answer.succeeded()).as(answer.body()).isTrue();
-        JsonNode response = Json.read(answer.body());
+        JsonNode response = StrictJsonMapper.read(answer.body());
         assertThat(response.path("statusCode")).as(answer.body()).isEqualTo(IntNode.valueOf(status));
         assertThat(response.path("body").isTextual()).as(answer.body()).isTrue();
         return response;
@@ -326,7 +328,7 @@ class DeploymentPackageIT {
                 .lines(line -> line.contains("\"_aws\"") && line.contains("\"topic\":\"" + topic + "\""), calls)
                 .stream()
                 .filter(line -> !line.startsWith("WARNING: ")) // the JVM prints warnings, which are not JSON
-                .map(Json::read)
+                .map(StrictJsonMapper::read)
                 .filter(line -> line.path("topic").asText().equals(topic))
                 .toList();
     }
@@ -338,7 +340,8 @@ class DeploymentPackageIT {
     }
 
     private static JsonNode body(JsonNode response) {
-        return Json.readSeveral(response.path("body").textValue(), 100).get(0);
+        return StrictJsonMapper.readSeveral(response.path("body").textValue(), 100)
+                .get(0);
     }
 
     private static PackagedFunction function(String handler) {

@@ -14,14 +14,14 @@ import io.tidemark.functions.AdminHandler;
 import io.tidemark.functions.FetchHandler;
 import io.tidemark.functions.FixedLambdaContext;
 import io.tidemark.functions.HandlerDependencies;
-import io.tidemark.functions.LookupHandler;
 import io.tidemark.functions.MaintenanceHandler;
+import io.tidemark.functions.OffsetLookupHandler;
 import io.tidemark.functions.ProduceHandler;
 import io.tidemark.functions.TransactionsHandler;
-import io.tidemark.functions.background.DeliverHandler;
-import io.tidemark.functions.background.WakeHandler;
-import io.tidemark.functions.delivery.DeliveryAccess;
-import io.tidemark.functions.http.Json;
+import io.tidemark.functions.background.DeliveryTriggerHandler;
+import io.tidemark.functions.background.SubscriptionDeliveryHandler;
+import io.tidemark.functions.delivery.SubscriberInvocationConfig;
+import io.tidemark.functions.http.StrictJsonMapper;
 import io.tidemark.functions.route.HttpLambdaFunction;
 import io.tidemark.functions.route.PathTemplate;
 import io.tidemark.functions.route.Route;
@@ -235,15 +235,16 @@ final class IamActionCollector {
 
     private void wake(Map<String, Object> event) {
         started.clear();
-        new WakeHandler(service).handleRequest(event, FixedLambdaContext.with(Duration.ofMinutes(1)));
-        recordActions(WakeHandler.NAME);
+        new DeliveryTriggerHandler(service).handleRequest(event, FixedLambdaContext.with(Duration.ofMinutes(1)));
+        recordActions(DeliveryTriggerHandler.NAME);
         for (SubscribedPartition partition : started) {
             Map<String, Object> start = Map.of(
                     "topic_id", partition.partition().topic().toString(),
                     "partition_id", partition.partition().partition(),
                     "subscription", partition.subscription().value());
-            new DeliverHandler(service).handleRequest(start, FixedLambdaContext.with(Duration.ofMinutes(15)));
-            recordActions(DeliverHandler.NAME);
+            new SubscriptionDeliveryHandler(service)
+                    .handleRequest(start, FixedLambdaContext.with(Duration.ofMinutes(15)));
+            recordActions(SubscriptionDeliveryHandler.NAME);
         }
     }
 
@@ -291,14 +292,14 @@ final class IamActionCollector {
         recordActions(route.function().handlerName());
         return response.getBody().isEmpty()
                 ? MAPPER.nullNode()
-                : Json.readSeveral(response.getBody(), 1).get(0);
+                : StrictJsonMapper.readSeveral(response.getBody(), 1).get(0);
     }
 
     private RequestHandler<APIGatewayV2HTTPEvent, APIGatewayV2HTTPResponse> handler(HttpLambdaFunction function) {
         return switch (function) {
             case PRODUCE -> new ProduceHandler(service);
             case FETCH -> new FetchHandler(service);
-            case LOOKUP -> new LookupHandler(service);
+            case LOOKUP -> new OffsetLookupHandler(service);
             case ADMIN -> new AdminHandler(service);
             case TRANSACTIONS -> new TransactionsHandler(service);
         };
@@ -333,6 +334,7 @@ final class IamActionCollector {
             }
         };
         return new HandlerDependencies(new Tidemark(stores.objects(), items, environment), "roles", clock)
-                .with(new DeliveryAccess(function -> Optional.empty(), 100, IamActionCollector::answer, started::add));
+                .with(new SubscriberInvocationConfig(
+                        function -> Optional.empty(), 100, IamActionCollector::answer, started::add));
     }
 }

@@ -2,7 +2,7 @@ package io.tidemark.functions.shipped;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.functions.http.Json;
+import io.tidemark.functions.http.StrictJsonMapper;
 import io.tidemark.functions.shipped.IamActionInterceptor.Action;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -11,7 +11,7 @@ class IamRolePolicyTest {
     private static final Action GET_ITEM = new Action("dynamodb:GetItem", "table/log");
     private static final Action GET_OBJECT = new Action("s3:GetObject", "log/data/1/a");
 
-    private final IamRolePolicy policy = IamRolePolicy.read(Json.read("""
+    private final IamRolePolicy policy = IamRolePolicy.read(StrictJsonMapper.read("""
         {"Statement":[
           {"Effect":"Allow","Action":["dynamodb:GetItem"],"Resource":["arn:aws:dynamodb:eu-central-1:1:table/log"]},
           {"Effect":"Allow","Action":["s3:GetObject"],"Resource":["arn:aws:s3:::log/data/*"]}]}

@@ -10,7 +10,7 @@ import io.tidemark.admin.NewTopic;
 import io.tidemark.delivery.SubscriptionRequest;
 import io.tidemark.functions.ProductionRuntimeEnvironment;
 import io.tidemark.functions.http.HttpErrorConverter;
-import io.tidemark.functions.http.Json;
+import io.tidemark.functions.http.StrictJsonMapper;
 import io.tidemark.functions.shipped.LambdaRuntimeApi.Answer;
 import io.tidemark.layout.Subscription.Settings;
 import io.tidemark.produce.ProduceRecordsRequest;
@@ -62,7 +62,7 @@ class PackagedDeliveryIT {
                 PackagedFunction deliver = start(shipped, "deliver", stores, endpoint)) {
             Topic topic = subscribedTopicWithOneRecord(stores);
 
-            Answer woken = wake.invoke(Json.read("""
+            Answer woken = wake.invoke(StrictJsonMapper.read("""
                 {"Records": [{"eventName": "MODIFY", "eventSource": "aws:dynamodb", "dynamodb": {
                   "Keys": {"pk": {"S": "P#%s#0"}, "sk": {"S": "H"}}, "StreamViewType": "NEW_IMAGE"}}]}
                 """.formatted(topic.id())));
@@ -70,7 +70,7 @@ class PackagedDeliveryIT {
             Answer delivered = deliver.invoke(event(DELIVER), Duration.ofMinutes(15));
             assertThat(delivered.body()).isEqualTo("{\"records\":1}");
 
-            JsonNode record = Json.read(event(BILLING)).at("/records/orders-0/0");
+            JsonNode record = StrictJsonMapper.read(event(BILLING)).at("/records/orders-0/0");
             assertThat(record.path("value").textValue()).isEqualTo("dGVh");
         } finally {
             lambda.stop(0);

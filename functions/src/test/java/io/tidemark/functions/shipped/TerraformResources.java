@@ -1,7 +1,7 @@
 package io.tidemark.functions.shipped;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tidemark.functions.http.Json;
+import io.tidemark.functions.http.StrictJsonMapper;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +27,7 @@ record TerraformResources(Map<String, Function> functions, Map<String, String> r
         Map<String, IamRolePolicy> roles = values(resources, "aws_iam_role_policy").stream()
                 .collect(Collectors.toMap(
                         policy -> text(policy, "role"),
-                        policy -> IamRolePolicy.read(Json.read(text(policy, "policy")))));
+                        policy -> IamRolePolicy.read(StrictJsonMapper.read(text(policy, "policy")))));
         Map<String, Function> functions = new TreeMap<>();
         for (JsonNode function : values(resources, "aws_lambda_function")) {
             functions.put(text(function, "function_name"), function(function, roles));

@@ -3,7 +3,7 @@ package io.tidemark.server.groups;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.functions.http.HttpError;
 import io.tidemark.functions.http.HttpErrorException;
-import io.tidemark.functions.http.Json;
+import io.tidemark.functions.http.StrictJsonMapper;
 import io.tidemark.functions.json.ApiResource;
 import io.tidemark.functions.route.PercentEncoding;
 import io.tidemark.record.Bytes;
@@ -57,7 +57,7 @@ public final class ConsumerGroupHttpApi {
             PercentEncoding.decode(part).filter(text -> !text.isEmpty()).ifPresent(parts::add);
         }
         try {
-            return Optional.of(HttpReply.json(200, Bytes.wrap(Json.bytes(answer(request, parts)))));
+            return Optional.of(HttpReply.json(200, Bytes.wrap(StrictJsonMapper.bytes(answer(request, parts)))));
         } catch (HttpErrorException e) {
             return Optional.of(error(e.problem()));
         } catch (ExecutionException e) {
@@ -89,7 +89,8 @@ public final class ConsumerGroupHttpApi {
         }
         String id = parts.get(0);
         if (resets) {
-            return offsets(id, OffsetReset.read(request.body().utf8()).apply(admin, id));
+            return offsets(
+                    id, GroupOffsetResetRequest.read(request.body().utf8()).apply(admin, id));
         }
         ConsumerGroupDescription group =
                 Optional.ofNullable(groups.describe(List.of(id)).get(id)).orElseThrow();
@@ -184,7 +185,7 @@ public final class ConsumerGroupHttpApi {
         List<ObjectNode> all = new ArrayList<>();
         offsets.entrySet().stream()
                 .sorted(Comparator.comparing(entry -> entry.getKey().partition()))
-                .forEach(entry -> all.add(Json.object()
+                .forEach(entry -> all.add(StrictJsonMapper.object()
                         .put("topic_name", entry.getKey().topic())
                         .put("partition_id", entry.getKey().partition())
                         .put("offset", entry.getValue())));
@@ -192,7 +193,7 @@ public final class ConsumerGroupHttpApi {
     }
 
     private static HttpReply error(HttpError error) {
-        return HttpReply.json(error.status(), Bytes.wrap(Json.bytes(error.toJson())));
+        return HttpReply.json(error.status(), Bytes.wrap(StrictJsonMapper.bytes(error.toJson())));
     }
 
     private static HttpReply error(Throwable failure) {

@@ -66,7 +66,7 @@ final class HttpExchange {
         request.exceptionHandler(lost -> ended.complete(null));
         request.handler(this::receive);
         request.endHandler(end -> received());
-        Optional<HttpReply> rejection = RequestHeadValidator.rejection(request, access);
+        Optional<HttpReply> rejection = RequestHeaderValidator.rejection(request, access);
         if (rejection.isPresent()) {
             reject(rejection.get());
         } else if ("100-continue".equalsIgnoreCase(request.getHeader(HttpHeaders.EXPECT))) {

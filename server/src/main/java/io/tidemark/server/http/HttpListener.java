@@ -34,7 +34,7 @@ public final class HttpListener {
 
     /**
      * Hard limit for the size of request headers: above it, the server closes the connection without an answer. Headers
-     * that exceed only the lower limit of {@link RequestHeadValidator} get an error answer.
+     * that exceed only the lower limit of {@link RequestHeaderValidator} get an error answer.
      */
     private static final int MAX_HEADER_BYTES = 64 * 1024;
 

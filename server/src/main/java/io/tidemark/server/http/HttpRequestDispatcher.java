@@ -47,16 +47,16 @@ public final class HttpRequestDispatcher implements AutoCloseable {
     private final ThreadPoolExecutor small = threads("http-small", SMALL_THREADS, new LinkedBlockingQueue<>());
     private final ThreadPoolExecutor large = threads("http-large", LARGE_THREADS, new LinkedBlockingQueue<>());
     private final ThreadPoolExecutor longPolls = threads("http-wait", MAX_LONG_POLLS, new SynchronousQueue<>());
-    private final LargeCallLimiter largeCalls;
+    private final LargeInvocationLimiter largeCalls;
     private final LambdaInvokeApi invoke;
     private final LocalApiGateway gateway;
     private volatile Function<HttpRequest, Optional<HttpReply>> groups = request -> Optional.empty();
     private final RequestMetrics metrics = new RequestMetrics();
-    private final ServerPages pages = new ServerPages(metrics);
+    private final UiAndMonitoringEndpoints pages = new UiAndMonitoringEndpoints(metrics);
     private final AtomicInteger streams = new AtomicInteger();
     private volatile boolean isStopping;
 
-    public HttpRequestDispatcher(LargeCallLimiter largeCalls, LambdaInvokeApi invoke, LocalApiGateway gateway) {
+    public HttpRequestDispatcher(LargeInvocationLimiter largeCalls, LambdaInvokeApi invoke, LocalApiGateway gateway) {
         this.largeCalls = largeCalls;
         this.invoke = invoke;
         this.gateway = gateway;

@@ -1,7 +1,7 @@
 package io.tidemark.server.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tidemark.functions.http.Json;
+import io.tidemark.functions.http.StrictJsonMapper;
 import io.tidemark.record.Bytes;
 import io.tidemark.server.lambda.HttpReply;
 import io.tidemark.server.lambda.HttpRequest;
@@ -101,7 +101,7 @@ final class ServerSentEventStream {
         }
         HttpReply reply = server.api().apply(nextFetch());
         if (reply.status() == 200) {
-            send(Json.read(reply.body().utf8()));
+            send(StrictJsonMapper.read(reply.body().utf8()));
         } else if (!hasBegun) {
             exchange.send(reply);
         } else if (reply.status() == UNAVAILABLE) {
@@ -130,7 +130,7 @@ final class ServerSentEventStream {
         JsonNode records = answer.path("data");
         for (JsonNode sent : records) {
             events.append("id: ").append(sent.path("offset")).append('\n');
-            Json.text(sent)
+            StrictJsonMapper.text(sent)
                     .lines()
                     .forEach(line -> events.append("data: ").append(line).append('\n'));
             events.append('\n');

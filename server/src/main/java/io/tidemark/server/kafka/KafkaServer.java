@@ -3,7 +3,7 @@ package io.tidemark.server.kafka;
 import io.tidemark.Tidemark;
 import io.tidemark.server.kafka.admin.Broker;
 import io.tidemark.server.kafka.admin.BrokerSettings;
-import io.tidemark.server.kafka.admin.LiveServers;
+import io.tidemark.server.kafka.admin.ClusterMembership;
 import io.tidemark.server.kafka.group.EmbeddedGroupCoordinator;
 import io.tidemark.server.kafka.network.NetworkLimits;
 import io.tidemark.server.kafka.network.NetworkThread;
@@ -54,7 +54,7 @@ public final class KafkaServer implements AutoCloseable {
     private static final Duration ACCEPT_PAUSE = Duration.ofMillis(200);
     private static final Duration MAX_STOP = Duration.ofSeconds(5);
 
-    private final LiveServers servers;
+    private final ClusterMembership servers;
     private final ServerSocketChannel socket;
     private final NetworkThread connections;
     private final ThreadPoolExecutor workers;
@@ -66,7 +66,7 @@ public final class KafkaServer implements AutoCloseable {
     private KafkaServer(
             ServerSocketChannel socket,
             Tidemark tidemark,
-            LiveServers servers,
+            ClusterMembership servers,
             BrokerSettings settings,
             NetworkLimits limits) {
         this.socket = socket;
@@ -104,13 +104,14 @@ public final class KafkaServer implements AutoCloseable {
             socket.close();
             throw e;
         }
-        LiveServers servers = servers((InetSocketAddress) socket.getLocalAddress(), tidemark, clusterId, settings);
+        ClusterMembership servers =
+                servers((InetSocketAddress) socket.getLocalAddress(), tidemark, clusterId, settings);
         KafkaServer server = new KafkaServer(socket, tidemark, servers, settings, limits);
         server.threads.forEach(Thread::start);
         return server;
     }
 
-    private static LiveServers servers(
+    private static ClusterMembership servers(
             InetSocketAddress local, Tidemark tidemark, String clusterId, BrokerSettings settings) {
         String start = UUID.randomUUID().toString();
         if (settings.advertised().isEmpty()) {
@@ -118,15 +119,15 @@ public final class KafkaServer implements AutoCloseable {
             InetAddress host =
                     local.getAddress().isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : local.getAddress();
             Broker self = new Broker(clusterId, BROKER_ID, host.getHostAddress(), local.getPort());
-            return LiveServers.alone(self, start);
+            return ClusterMembership.alone(self, start);
         }
         InetSocketAddress advertised = settings.advertised().get();
         int port = advertised.getPort() == 0 ? local.getPort() : advertised.getPort();
         Broker self = new Broker(clusterId, BROKER_ID, advertised.getHostString(), port);
         if (settings.isAlone()) {
-            return LiveServers.alone(self, start);
+            return ClusterMembership.alone(self, start);
         }
-        return LiveServers.join(tidemark.servers(), self, start, () -> KafkaPortHealthCheck.answers(local));
+        return ClusterMembership.join(tidemark.servers(), self, start, () -> KafkaPortHealthCheck.answers(local));
     }
 
     private static Thread daemon(Runnable task, String name) {

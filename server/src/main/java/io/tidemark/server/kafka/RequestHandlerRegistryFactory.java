@@ -5,6 +5,7 @@ import io.tidemark.admin.TopicAdmin;
 import io.tidemark.server.kafka.admin.AlterConfigsApi;
 import io.tidemark.server.kafka.admin.ApiVersionsApi;
 import io.tidemark.server.kafka.admin.BrokerSettings;
+import io.tidemark.server.kafka.admin.ClusterMembership;
 import io.tidemark.server.kafka.admin.CreatePartitionsApi;
 import io.tidemark.server.kafka.admin.CreateTopicsApi;
 import io.tidemark.server.kafka.admin.DeleteTopicsApi;
@@ -13,7 +14,6 @@ import io.tidemark.server.kafka.admin.DescribeConfigsApi;
 import io.tidemark.server.kafka.admin.DescribeLogDirsApi;
 import io.tidemark.server.kafka.admin.DescribeTopicPartitionsApi;
 import io.tidemark.server.kafka.admin.FindCoordinatorApi;
-import io.tidemark.server.kafka.admin.LiveServers;
 import io.tidemark.server.kafka.admin.MetadataApi;
 import io.tidemark.server.kafka.group.EmbeddedGroupCoordinator;
 import io.tidemark.server.kafka.group.GroupRequestForwarder;
@@ -64,7 +64,7 @@ import org.apache.kafka.common.requests.ProduceRequest;
 /** Creates the registry that maps each Kafka request type to its handler. */
 record RequestHandlerRegistryFactory(
         Tidemark tidemark,
-        LiveServers servers,
+        ClusterMembership servers,
         BrokerSettings settings,
         EmbeddedGroupCoordinator groups,
         Executor workers) {

@@ -138,9 +138,10 @@ class HttpListenerIT {
         // Size of the request's path and headers, without the value of X-Long. These bytes also count toward the limit.
         int others = "/aHostlocalhostConnectioncloseX-Long".length();
 
-        assertThat(longHeader(RequestHeadValidator.MAX_HEAD_BYTES - others).status())
+        assertThat(longHeader(RequestHeaderValidator.MAX_HEAD_BYTES - others).status())
                 .hasValue(200);
-        assertThat(longHeader(RequestHeadValidator.MAX_HEAD_BYTES - others + 1).status())
+        assertThat(longHeader(RequestHeaderValidator.MAX_HEAD_BYTES - others + 1)
+                        .status())
                 .hasValue(431);
         assertRejected(longHeader(100_000));
         assertRejected(request("GET", "/a", "X-Many: 1\r\n".repeat(2000)));

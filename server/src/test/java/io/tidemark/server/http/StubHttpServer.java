@@ -17,7 +17,7 @@ import java.util.List;
 
 /** An HTTP server for tests. It sends all requests to one function. */
 final class StubHttpServer implements AutoCloseable {
-    private final LargeCallLimiter largeCalls = new LargeCallLimiter(1);
+    private final LargeInvocationLimiter largeCalls = new LargeInvocationLimiter(1);
     private final HttpListener listener;
 
     StubHttpServer(RequestHandler<APIGatewayV2HTTPEvent, APIGatewayV2HTTPResponse> handler) throws IOException {

@@ -3,7 +3,7 @@ package io.tidemark.server.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.admin.NewTopic;
-import io.tidemark.layout.ServerItem;
+import io.tidemark.layout.ServerRegistrationItem;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.StoreInterceptor;
@@ -48,7 +48,7 @@ final class ExpiredServerHeartbeatIT {
     private static final class NoHeartbeats implements StoreInterceptor {
         @Override
         public <T> T intercept(StoreCall call, Supplier<T> action) {
-            if (call.kind() == StoreCall.Kind.UPDATE && call.isFor(ServerItem.key(1))) {
+            if (call.kind() == StoreCall.Kind.UPDATE && call.isFor(ServerRegistrationItem.key(1))) {
                 throw new StoreUnavailableException(StoreUnavailableException.Effect.NONE, "no heartbeats");
             }
             return action.get();

@@ -49,9 +49,9 @@ final class S3ObjectStore implements ObjectStore {
         return new S3ObjectWriter(bucket, key, creation(key));
     }
 
-    private S3ObjectCreation creation(String key) {
+    private S3PutIfAbsentOperation creation(String key) {
         String id = Long.toHexString(random.nextLong()) + "-" + Long.toHexString(random.nextLong());
-        return new S3ObjectCreation(bucket, ObjectStore.checkKey(key), id);
+        return new S3PutIfAbsentOperation(bucket, ObjectStore.checkKey(key), id);
     }
 
     @Override

@@ -34,13 +34,13 @@ final class S3ObjectWriter implements ObjectWriter {
 
     private final S3Bucket bucket;
     private final String key;
-    private final S3ObjectCreation creation;
+    private final S3PutIfAbsentOperation creation;
     private final List<Bytes> buffer = new ArrayList<>();
     private final List<CompletedPart> parts = new ArrayList<>();
     private int bufferBytes;
     private Optional<String> uploadId = Optional.empty();
 
-    S3ObjectWriter(S3Bucket bucket, String key, S3ObjectCreation creation) {
+    S3ObjectWriter(S3Bucket bucket, String key, S3PutIfAbsentOperation creation) {
         this.bucket = bucket;
         this.key = key;
         this.creation = creation;

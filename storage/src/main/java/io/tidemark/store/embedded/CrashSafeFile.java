@@ -29,7 +29,7 @@ final class CrashSafeFile extends FileBaseDefault {
      * Changes that are only in memory until the next sync writes them to the disk. Use this list only in
      * {@code synchronized} code.
      */
-    private List<ItemFileChange> pending = new ArrayList<>();
+    private List<JournaledFileChange> pending = new ArrayList<>();
 
     private long length;
 
@@ -39,7 +39,7 @@ final class CrashSafeFile extends FileBaseDefault {
     CrashSafeFile(UninterruptibleFile file, Journal journal) throws IOException {
         this.file = file;
         this.journal = journal;
-        journal.readAll(entry -> apply(ItemFileChange.decode(entry)));
+        journal.readAll(entry -> apply(JournaledFileChange.decode(entry)));
         if (!journal.isEmpty()) {
             file.sync();
             journal.clear();
@@ -60,8 +60,8 @@ final class CrashSafeFile extends FileBaseDefault {
         }
         byte[] bytes = new byte[count];
         file.read(position, bytes);
-        for (ItemFileChange change : pending) {
-            if (change instanceof ItemFileChange.Write write) {
+        for (JournaledFileChange change : pending) {
+            if (change instanceof JournaledFileChange.Write write) {
                 write.overlay(position, bytes);
             }
         }
@@ -73,21 +73,21 @@ final class CrashSafeFile extends FileBaseDefault {
     public synchronized int write(ByteBuffer source, long position) {
         Bytes bytes = Bytes.copyOf(source);
         source.position(source.limit());
-        change(new ItemFileChange.Write(position, bytes));
+        change(new JournaledFileChange.Write(position, bytes));
         return bytes.size();
     }
 
     @Override
     protected synchronized void implTruncate(long size) {
         if (size < length) {
-            change(new ItemFileChange.Truncate(size));
+            change(new JournaledFileChange.Truncate(size));
         }
     }
 
     /** Writes the pending changes to disk and fsyncs them. Assumes that no other thread writes meanwhile. */
     @Override
     public void force(boolean metaData) throws IOException {
-        List<ItemFileChange> group;
+        List<JournaledFileChange> group;
         synchronized (this) {
             group = List.copyOf(pending);
         }
@@ -95,7 +95,7 @@ final class CrashSafeFile extends FileBaseDefault {
             return;
         }
         if (group.size() > journaled) {
-            journal.write(ItemFileChange.encode(group));
+            journal.write(JournaledFileChange.encode(group));
             journal.sync();
             journaled = group.size();
         }
@@ -108,8 +108,8 @@ final class CrashSafeFile extends FileBaseDefault {
         }
     }
 
-    private void apply(List<ItemFileChange> changes) throws IOException {
-        for (ItemFileChange change : changes) {
+    private void apply(List<JournaledFileChange> changes) throws IOException {
+        for (JournaledFileChange change : changes) {
             change.applyTo(file);
         }
     }
@@ -131,7 +131,7 @@ final class CrashSafeFile extends FileBaseDefault {
         return new NoLock(this);
     }
 
-    private void change(ItemFileChange change) {
+    private void change(JournaledFileChange change) {
         pending.add(change);
         length = change.lengthAfter(length);
     }

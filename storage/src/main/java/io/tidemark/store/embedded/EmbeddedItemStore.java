@@ -1,6 +1,6 @@
 package io.tidemark.store.embedded;
 
-import io.tidemark.concurrent.GroupCommit;
+import io.tidemark.concurrent.ConcurrentWriteBatcher;
 import io.tidemark.record.Bytes;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.Item;
@@ -16,7 +16,7 @@ import io.tidemark.store.StoreUnavailableException.Effect;
 import io.tidemark.store.StoreUnavailableException.Kind;
 import io.tidemark.store.embedded.MvStoreItemTypes.EncodedItem;
 import io.tidemark.store.embedded.files.UninterruptibleFile;
-import io.tidemark.store.embedded.objects.MemoryLimit;
+import io.tidemark.store.embedded.objects.StoreMemoryLimiter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -61,15 +61,16 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
     private final Optional<Files> files;
 
     /** The memory limit of an in-memory store; empty for a store on disk. */
-    private final Optional<MemoryLimit> memory;
+    private final Optional<StoreMemoryLimiter> memory;
 
-    private final GroupCommit<Write, ConditionalWriteResult<Item>> writes = new GroupCommit<>(this::commit);
+    private final ConcurrentWriteBatcher<Write, ConditionalWriteResult<Item>> writes =
+            new ConcurrentWriteBatcher<>(this::commit);
     private volatile boolean closed;
 
     /** The files of a store on disk, and the callback that syncs new objects before a write is confirmed. */
-    private record Files(ItemDatabaseFileStore database, Journal journal, Runnable syncObjects) {}
+    private record Files(CrashSafeMvStoreFile database, Journal journal, Runnable syncObjects) {}
 
-    private EmbeddedItemStore(MVStore.Builder builder, Optional<Files> files, Optional<MemoryLimit> memory) {
+    private EmbeddedItemStore(MVStore.Builder builder, Optional<Files> files, Optional<StoreMemoryLimiter> memory) {
         this.files = files;
         this.memory = memory;
         this.store = builder.autoCommitDisabled().open();
@@ -99,7 +100,7 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
 
     static EmbeddedItemStore open(String fileName, Journal journal, Runnable syncObjects) {
         try {
-            ItemDatabaseFileStore database = ItemDatabaseFileStore.open(fileName);
+            CrashSafeMvStoreFile database = CrashSafeMvStoreFile.open(fileName);
             EmbeddedItemStore opened = new EmbeddedItemStore(
                     new MVStore.Builder().adoptFileStore(database),
                     Optional.of(new Files(database, journal, syncObjects)),
@@ -111,7 +112,7 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
         }
     }
 
-    public static EmbeddedItemStore inMemory(MemoryLimit memory) {
+    public static EmbeddedItemStore inMemory(StoreMemoryLimiter memory) {
         return new EmbeddedItemStore(new MVStore.Builder(), Optional.empty(), Optional.of(memory));
     }
 

@@ -4,8 +4,8 @@ import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.embedded.files.DirectorySync;
 import io.tidemark.store.embedded.objects.LocalObjectStore;
-import io.tidemark.store.embedded.objects.MemoryLimit;
 import io.tidemark.store.embedded.objects.MemoryObjectStore;
+import io.tidemark.store.embedded.objects.StoreMemoryLimiter;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -77,7 +77,7 @@ public final class EmbeddedStore implements AutoCloseable {
 
     /** Opens in-memory stores. They reject writes once they fill about half of the heap. */
     public static EmbeddedStore inMemory() {
-        MemoryLimit memory = MemoryLimit.ofThisProcess();
+        StoreMemoryLimiter memory = StoreMemoryLimiter.ofThisProcess();
         return new EmbeddedStore(EmbeddedItemStore.inMemory(memory), new MemoryObjectStore(memory), () -> {});
     }
 

@@ -1,6 +1,6 @@
 package io.tidemark.simulation.delivery;
 
-import io.tidemark.record.CommitDeadline;
+import io.tidemark.record.WriteStartDeadline;
 import io.tidemark.simulation.run.SimulatedProcess;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.topic.SubscribedPartition;
@@ -38,7 +38,7 @@ record DeliveryActor(
     private void deliver(SubscribedPartition partition) {
         process.ask(log -> {
             try {
-                log.subscriptions().deliver(partition, function.calledBy(process), CommitDeadline.NONE);
+                log.subscriptions().deliver(partition, function.calledBy(process), WriteStartDeadline.NONE);
                 return true;
             } catch (StoreUnavailableException e) {
                 // No retry here: the periodic check of subscriptions must restart the delivery.

@@ -10,8 +10,8 @@ import io.tidemark.layout.Subscription.Settings;
 import io.tidemark.layout.SubscriptionCursor.State;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.IsolationLevel;
-import io.tidemark.record.CommitDeadline;
 import io.tidemark.record.StoredRecord;
+import io.tidemark.record.WriteStartDeadline;
 import io.tidemark.simulation.ReadCommittedFilter;
 import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.simulation.TopicEnvironment;
@@ -123,7 +123,7 @@ final class DeliverySimulation {
             List<SubscribedPartition> starts = new ArrayList<>();
             process.subscriptions().wakeDue(starts::add);
             starts.forEach(start -> process.subscriptions()
-                    .deliver(start, (name, records) -> function.handle(records), CommitDeadline.NONE));
+                    .deliver(start, (name, records) -> function.handle(records), WriteStartDeadline.NONE));
             if (minutes == MAX_MINUTES / 2 && status(process).state() == State.WAITING) {
                 // After ten dead-lettered records in a row, delivery keeps retrying the next record. If that record
                 // always fails too, only a resume request unblocks the subscription.

@@ -1,7 +1,7 @@
 package io.tidemark.simulation.run;
 
 import io.tidemark.Tidemark;
-import io.tidemark.maintenance.Maintenance;
+import io.tidemark.maintenance.MaintenanceRunner;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.store.ItemStore;
@@ -86,7 +86,7 @@ public final class SimulatedProcess {
      * Runs maintenance with a clock that is ahead by this duration, so that new data looks old enough to be processed.
      * Returns an empty result if the process crashed.
      */
-    public <T> Optional<T> maintainAhead(Duration ahead, Function<Maintenance, T> steps) {
+    public <T> Optional<T> maintainAhead(Duration ahead, Function<MaintenanceRunner, T> steps) {
         return run(running -> {
             RuntimeEnvironment environment = running.environment();
             RuntimeEnvironment later = new RuntimeEnvironment(
@@ -95,7 +95,7 @@ public final class SimulatedProcess {
                     environment.sleeper(),
                     environment.executor());
             return steps.apply(
-                    new Maintenance(host.env.objects(running.faults()), host.env.items(running.faults()), later));
+                    new MaintenanceRunner(host.env.objects(running.faults()), host.env.items(running.faults()), later));
         });
     }
 

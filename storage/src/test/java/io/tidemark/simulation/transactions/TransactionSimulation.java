@@ -3,9 +3,9 @@ package io.tidemark.simulation.transactions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Tidemark;
-import io.tidemark.audit.Audit;
 import io.tidemark.audit.AuditReport;
 import io.tidemark.audit.AuditScope;
+import io.tidemark.audit.DataIntegrityAudit;
 import io.tidemark.layout.OpenTransactions;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.maintenance.MaintenanceReport;
@@ -184,7 +184,8 @@ final class TransactionSimulation {
         MaintenanceRequest sweep = new MaintenanceRequest(MINUTE, Set.of(MaintenanceStepName.SWEEP), Set.of());
         assertThat(process.maintain(sweep).failed()).isEmpty();
         assertNothingIsOpen();
-        AuditReport report = new Audit(env.objects(), env.items(), env.clock()).run(AuditScope.everything());
+        AuditReport report =
+                new DataIntegrityAudit(env.objects(), env.items(), env.clock()).run(AuditScope.everything());
         assertThat(report.findings()).isEmpty();
         assertThat(report.orphanObjects()).isZero();
     }

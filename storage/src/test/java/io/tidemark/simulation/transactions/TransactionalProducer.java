@@ -6,9 +6,9 @@ import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
 import io.tidemark.producer.ProducerEpoch;
-import io.tidemark.record.CommitDeadline;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.record.WriteStartDeadline;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.simulation.run.SimulatedProcess;
 import io.tidemark.topic.TopicPartition;
@@ -235,7 +235,7 @@ final class TransactionalProducer implements Runnable {
                 request.add(new PartitionBatch(TopicEnvironment.partition(partition), batch.batch())));
         Optional<List<ResultOrError<BatchAppendResult>>> answers = process()
                 .ask(log -> log.produce(
-                        new ProduceRequest(Optional.of(transactionalId), request, !isOlder, CommitDeadline.NONE)));
+                        new ProduceRequest(Optional.of(transactionalId), request, !isOlder, WriteStartDeadline.NONE)));
         Map<Integer, ResultOrError<BatchAppendResult>> byPartition = new TreeMap<>();
         answers.ifPresent(success -> {
             for (int i = 0; i < success.size(); i++) {

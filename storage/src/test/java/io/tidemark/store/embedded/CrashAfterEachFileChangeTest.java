@@ -137,7 +137,7 @@ class CrashAfterEachFileChangeTest {
             Disk disk = new Disk();
             disk.contents.putAll(contents);
             for (Event.Changed changed : unsynced) {
-                for (ItemFileChange sector : sectors(changed.change())) {
+                for (JournaledFileChange sector : sectors(changed.change())) {
                     if (random.nextBoolean()) {
                         disk.change(new Event.Changed(changed.file(), sector));
                     }
@@ -146,22 +146,22 @@ class CrashAfterEachFileChangeTest {
             return disk;
         }
 
-        private static List<ItemFileChange> sectors(ItemFileChange change) {
-            if (!(change instanceof ItemFileChange.Write write)) {
+        private static List<JournaledFileChange> sectors(JournaledFileChange change) {
+            if (!(change instanceof JournaledFileChange.Write write)) {
                 return List.of(change);
             }
-            List<ItemFileChange> sectors = new ArrayList<>();
+            List<JournaledFileChange> sectors = new ArrayList<>();
             for (int from = 0; from < write.bytes().size(); from += SECTOR) {
                 int size = Math.min(SECTOR, write.bytes().size() - from);
-                sectors.add(new ItemFileChange.Write(
+                sectors.add(new JournaledFileChange.Write(
                         write.position() + from, write.bytes().slice(from, size)));
             }
             return sectors;
         }
 
-        private static byte[] changed(byte[] before, ItemFileChange change) {
+        private static byte[] changed(byte[] before, JournaledFileChange change) {
             byte[] after = Arrays.copyOf(before, (int) change.lengthAfter(before.length));
-            if (change instanceof ItemFileChange.Write write) {
+            if (change instanceof JournaledFileChange.Write write) {
                 write.overlay(0, after);
             }
             return after;

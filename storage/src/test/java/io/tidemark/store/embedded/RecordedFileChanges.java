@@ -46,7 +46,7 @@ public final class RecordedFileChanges extends FilePathWrapper {
 
     /** A file change, an fsync, or the store's acknowledgement of an update. */
     sealed interface Event {
-        record Changed(StoreFile file, ItemFileChange change) implements Event {}
+        record Changed(StoreFile file, JournaledFileChange change) implements Event {}
 
         record Synced(StoreFile file) implements Event {}
 
@@ -109,7 +109,7 @@ public final class RecordedFileChanges extends FilePathWrapper {
 
         @Override
         public synchronized void write(long position, Bytes bytes) throws IOException {
-            Event event = new Event.Changed(file, new ItemFileChange.Write(position, bytes));
+            Event event = new Event.Changed(file, new JournaledFileChange.Write(position, bytes));
             failOn(event);
             super.write(position, bytes);
             EVENTS.add(event);
@@ -118,7 +118,7 @@ public final class RecordedFileChanges extends FilePathWrapper {
         @Override
         public synchronized void setLength(long length) throws IOException {
             super.setLength(length);
-            EVENTS.add(new Event.Changed(file, new ItemFileChange.Truncate(length)));
+            EVENTS.add(new Event.Changed(file, new JournaledFileChange.Truncate(length)));
         }
 
         @Override

@@ -1,8 +1,8 @@
 package io.tidemark.server.kafka.admin;
 
+import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.server.kafka.network.KafkaReply;
 import io.tidemark.server.kafka.network.RequestHandlerRegistry;
-import io.tidemark.server.kafka.network.RequestSource;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -37,7 +37,7 @@ public final class ApiVersionsApi {
         this.served = served;
     }
 
-    public CompletableFuture<KafkaReply> handle(ApiVersionsRequest request, RequestSource source) {
+    public CompletableFuture<KafkaReply> handle(ApiVersionsRequest request, ClientRequestContext source) {
         if (request.hasUnsupportedRequestVersion()) {
             return reply(request.getErrorResponse(0, Errors.UNSUPPORTED_VERSION.exception()));
         }

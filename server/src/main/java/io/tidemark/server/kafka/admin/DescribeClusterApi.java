@@ -11,9 +11,9 @@ import org.apache.kafka.common.requests.DescribeClusterResponse;
 public final class DescribeClusterApi {
     private static final byte BROKERS = 1;
 
-    private final LiveServers servers;
+    private final ClusterMembership servers;
 
-    public DescribeClusterApi(LiveServers servers) {
+    public DescribeClusterApi(ClusterMembership servers) {
         this.servers = servers;
     }
 

@@ -22,9 +22,9 @@ public final class DescribeTopicPartitionsApi {
     private static final int MAX_PARTITIONS = 2_000;
 
     private final TopicAdmin topics;
-    private final LiveServers servers;
+    private final ClusterMembership servers;
 
-    public DescribeTopicPartitionsApi(TopicAdmin topics, LiveServers servers) {
+    public DescribeTopicPartitionsApi(TopicAdmin topics, ClusterMembership servers) {
         this.topics = topics;
         this.servers = servers;
     }

@@ -24,10 +24,10 @@ import org.apache.kafka.common.requests.MetadataResponse;
 /** Answers Metadata requests: which topics and partitions exist, and which server to ask for them. */
 public final class MetadataApi {
     private final TopicAdmin topics;
-    private final LiveServers servers;
+    private final ClusterMembership servers;
     private final BrokerSettings settings;
 
-    public MetadataApi(TopicAdmin topics, LiveServers servers, BrokerSettings settings) {
+    public MetadataApi(TopicAdmin topics, ClusterMembership servers, BrokerSettings settings) {
         this.topics = topics;
         this.servers = servers;
         this.settings = settings;

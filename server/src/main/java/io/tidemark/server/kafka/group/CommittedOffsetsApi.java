@@ -3,7 +3,7 @@ package io.tidemark.server.kafka.group;
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.group.EmbeddedGroupCoordinator.RunningCoordinator;
-import io.tidemark.server.kafka.network.RequestSource;
+import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.server.kafka.records.TopicResolver;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
@@ -55,7 +55,7 @@ final class CommittedOffsetsApi {
     }
 
     CompletableFuture<AbstractResponse> commit(
-            RunningCoordinator coordinator, OffsetCommitRequest request, RequestSource source) {
+            RunningCoordinator coordinator, OffsetCommitRequest request, ClientRequestContext source) {
         OffsetCommitResponse.Builder response =
                 OffsetCommitResponse.newBuilder(OffsetCommitResponse.useTopicIds(request.version()));
         List<OffsetCommitRequestTopic> existing = new ArrayList<>();
@@ -100,7 +100,7 @@ final class CommittedOffsetsApi {
     }
 
     private CompletableFuture<OffsetCommitResponseData> commit(
-            RunningCoordinator coordinator, OffsetCommitRequestData data, RequestSource source) {
+            RunningCoordinator coordinator, OffsetCommitRequestData data, ClientRequestContext source) {
         return coordinator
                 .service()
                 .commitOffsets(source.context(), data, BufferSupplier.NO_CACHING)
@@ -124,7 +124,7 @@ final class CommittedOffsetsApi {
     }
 
     CompletableFuture<AbstractResponse> fetch(
-            RunningCoordinator coordinator, OffsetFetchRequest request, RequestSource source) {
+            RunningCoordinator coordinator, OffsetFetchRequest request, ClientRequestContext source) {
         List<CompletableFuture<OffsetFetchResponseGroup>> answers = new ArrayList<>();
         for (OffsetFetchRequestGroup group : request.groups()) {
             answers.add(fetch(coordinator, request, group, source)
@@ -141,7 +141,7 @@ final class CommittedOffsetsApi {
             RunningCoordinator coordinator,
             OffsetFetchRequest request,
             OffsetFetchRequestGroup group,
-            RequestSource source) {
+            ClientRequestContext source) {
         boolean hasIds = request.version() >= FIRST_VERSION_WITH_TOPIC_IDS;
         List<OffsetFetchResponseTopics> unknown = new ArrayList<>();
         OffsetFetchRequestGroup known = group.duplicate();
@@ -205,7 +205,7 @@ final class CommittedOffsetsApi {
     }
 
     CompletableFuture<AbstractResponse> delete(
-            RunningCoordinator coordinator, OffsetDeleteRequest request, RequestSource source) {
+            RunningCoordinator coordinator, OffsetDeleteRequest request, ClientRequestContext source) {
         OffsetDeleteResponse.Builder response = new OffsetDeleteResponse.Builder();
         OffsetDeleteRequestTopicCollection existing = new OffsetDeleteRequestTopicCollection();
         for (OffsetDeleteRequestTopic asked : request.data().topics()) {

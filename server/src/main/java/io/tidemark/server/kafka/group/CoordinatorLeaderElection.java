@@ -3,7 +3,7 @@ package io.tidemark.server.kafka.group;
 import io.tidemark.Tidemark;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.admin.Broker;
-import io.tidemark.server.kafka.admin.LiveServers;
+import io.tidemark.server.kafka.admin.ClusterMembership;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicPartition;
 import java.time.Duration;
@@ -34,9 +34,9 @@ final class CoordinatorLeaderElection {
     private static final Logger LOG = LoggerFactory.getLogger(CoordinatorLeaderElection.class);
 
     private final Tidemark tidemark;
-    private final LiveServers servers;
+    private final ClusterMembership servers;
     private final ScheduledExecutorService timer;
-    private final Map<Integer, CoordinatorPartition> partitions = new ConcurrentHashMap<>();
+    private final Map<Integer, OffsetsTopicPartitionState> partitions = new ConcurrentHashMap<>();
     private final Map<Integer, Integer> failures = new ConcurrentHashMap<>();
     private final AtomicInteger epochs = new AtomicInteger();
 
@@ -45,7 +45,7 @@ final class CoordinatorLeaderElection {
 
     private volatile List<Optional<Lead>> leaders = List.of();
     private volatile Optional<GroupCoordinator> coordinator = Optional.empty();
-    private volatile Optional<CoordinatorTopicUpdater> topicUpdater = Optional.empty();
+    private volatile Optional<CoordinatorMetadataUpdater> topicUpdater = Optional.empty();
 
     /**
      * Fencing token of a partition's leader, stored in the partition head.
@@ -65,31 +65,31 @@ final class CoordinatorLeaderElection {
         }
     }
 
-    CoordinatorLeaderElection(Tidemark tidemark, LiveServers servers, ScheduledExecutorService timer) {
+    CoordinatorLeaderElection(Tidemark tidemark, ClusterMembership servers, ScheduledExecutorService timer) {
         this.tidemark = tidemark;
         this.servers = servers;
         this.timer = timer;
     }
 
     /** Sets the coordinator that loads partitions. Must be called before the first election. */
-    void start(GroupCoordinator newCoordinator, CoordinatorTopicUpdater newTopicUpdater) {
+    void start(GroupCoordinator newCoordinator, CoordinatorMetadataUpdater newTopicUpdater) {
         coordinator = Optional.of(newCoordinator);
         topicUpdater = Optional.of(newTopicUpdater);
     }
 
-    CoordinatorPartition partition(int number) {
-        return partitions.computeIfAbsent(number, CoordinatorPartition::new);
+    OffsetsTopicPartitionState partition(int number) {
+        return partitions.computeIfAbsent(number, OffsetsTopicPartitionState::new);
     }
 
     /** Returns the partitions whose groups this server coordinates now. */
-    List<CoordinatorPartition> loaded() {
+    List<OffsetsTopicPartitionState> loaded() {
         return partitions.values().stream()
-                .filter(CoordinatorPartition::isLoaded)
+                .filter(OffsetsTopicPartitionState::isLoaded)
                 .toList();
     }
 
     /** Returns whether this server leads the partition, or is loading it because it was chosen as the leader. */
-    boolean isElected(CoordinatorPartition partition) {
+    boolean isElected(OffsetsTopicPartitionState partition) {
         return elected.contains(partition.number());
     }
 
@@ -146,7 +146,7 @@ final class CoordinatorLeaderElection {
     }
 
     /** Gives up the leadership of a partition. Its groups get the error NOT_COORDINATOR from now on. */
-    void resign(CoordinatorPartition partition) {
+    void resign(OffsetsTopicPartitionState partition) {
         elected.remove(partition.number());
         partition.markUnloaded();
         coordinator.orElseThrow().onResignation(partition.number(), OptionalInt.of(epochs.incrementAndGet()));
@@ -160,7 +160,7 @@ final class CoordinatorLeaderElection {
     }
 
     /** Makes the coordinator load the partition again, because its state in memory may be wrong. */
-    void reload(CoordinatorPartition partition, Throwable reason) {
+    void reload(OffsetsTopicPartitionState partition, Throwable reason) {
         LOG.warn("groups are loaded again, partition={}", partition.number(), reason);
         resign(partition);
         elect(partition.number());
@@ -194,13 +194,13 @@ final class CoordinatorLeaderElection {
      * Called when the coordinator has read all records of a partition. Tells the coordinator which topics exist.
      * Without the topic list, the coordinator would briefly revoke the partitions of group members.
      */
-    void loaded(CoordinatorPartition partition) {
-        topicUpdater.ifPresent(CoordinatorTopicUpdater::refresh);
+    void loaded(OffsetsTopicPartitionState partition) {
+        topicUpdater.ifPresent(CoordinatorMetadataUpdater::refresh);
         failures.remove(partition.number());
     }
 
     /** Called when a partition could not be loaded. Repeats the load after 1 s, 2 s, 4 s, up to about a minute. */
-    void loadFailed(CoordinatorPartition partition, Throwable reason) {
+    void loadFailed(OffsetsTopicPartitionState partition, Throwable reason) {
         int before = failures.merge(partition.number(), 1, Integer::sum) - 1;
         long pauseMs = FIRST_RETRY.toMillis() << Math.min(before, MAX_RETRY_DOUBLINGS);
         LOG.warn("groups could not be loaded, partition={} retryMs={}", partition.number(), pauseMs, reason);

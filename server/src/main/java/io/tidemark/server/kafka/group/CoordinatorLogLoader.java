@@ -31,7 +31,7 @@ final class CoordinatorLogLoader implements CoordinatorLoader<CoordinatorRecord>
     @Override
     public CompletableFuture<LoadSummary> load(TopicPartition tp, CoordinatorPlayback<CoordinatorRecord> coordinator) {
         CompletableFuture<LoadSummary> done = new CompletableFuture<>();
-        CoordinatorPartition partition = leaderElection.partition(tp.partition());
+        OffsetsTopicPartitionState partition = leaderElection.partition(tp.partition());
         int number = partition.markUnloaded();
         try {
             workers.execute(() -> load(partition, number, coordinator, done));
@@ -46,7 +46,7 @@ final class CoordinatorLogLoader implements CoordinatorLoader<CoordinatorRecord>
      * Otherwise the coordinator would use the stale result for the newer load.
      */
     private void load(
-            CoordinatorPartition partition,
+            OffsetsTopicPartitionState partition,
             int number,
             CoordinatorPlayback<CoordinatorRecord> coordinator,
             CompletableFuture<LoadSummary> done) {

@@ -22,14 +22,14 @@ import org.slf4j.LoggerFactory;
 final class CoordinatorLogReplay {
     private static final Logger LOG = LoggerFactory.getLogger(CoordinatorLogReplay.class);
 
-    private final CoordinatorPartition partition;
+    private final OffsetsTopicPartitionState partition;
     private final CoordinatorPlayback<CoordinatorRecord> coordinator;
     private final GroupCoordinatorRecordSerde serde = new GroupCoordinatorRecordSerde();
     private long nextOffset;
     private long records;
     private long bytes;
 
-    CoordinatorLogReplay(CoordinatorPartition partition, CoordinatorPlayback<CoordinatorRecord> coordinator) {
+    CoordinatorLogReplay(OffsetsTopicPartitionState partition, CoordinatorPlayback<CoordinatorRecord> coordinator) {
         this.partition = partition;
         this.coordinator = coordinator;
     }

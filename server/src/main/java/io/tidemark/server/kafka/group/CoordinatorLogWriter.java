@@ -73,7 +73,7 @@ final class CoordinatorLogWriter implements PartitionWriter {
 
     @Override
     public long append(TopicPartition tp, VerificationGuard guard, MemoryRecords records, short transactionVersion) {
-        CoordinatorPartition partition = leaderElection.partition(tp.partition());
+        OffsetsTopicPartitionState partition = leaderElection.partition(tp.partition());
         MutableRecordBatch batch = records.batchIterator().next();
         if (batch.isControlBatch()) {
             // The transaction marker is already in the log, so it is not appended again. See TransactionEndNotifier.
@@ -102,7 +102,7 @@ final class CoordinatorLogWriter implements PartitionWriter {
     }
 
     private ResultOrError<BatchAppendResult> append(
-            CoordinatorPartition partition, Bytes batch, Optional<Transaction> transaction) {
+            OffsetsTopicPartitionState partition, Bytes batch, Optional<Transaction> transaction) {
         return tidemark.internalTopicWriter()
                 .append(
                         new PartitionBatch(partition.name(), batch),
@@ -111,7 +111,7 @@ final class CoordinatorLogWriter implements PartitionWriter {
                         new ProduceRequest.Leader(partition.lead(), transaction.map(Transaction::transaction)));
     }
 
-    private long refused(CoordinatorPartition partition, KafkaErrorDetails refusal, int count) {
+    private long refused(OffsetsTopicPartitionState partition, KafkaErrorDetails refusal, int count) {
         if (refusal.error() == KafkaError.REQUEST_TIMED_OUT) {
             // It is unknown whether the records are in the log. Return a wrong offset on purpose, to make the
             // coordinator reload the partition.

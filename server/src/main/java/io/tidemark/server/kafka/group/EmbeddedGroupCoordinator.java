@@ -7,7 +7,7 @@ import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.admin.Broker;
 import io.tidemark.server.kafka.admin.BrokerSettings;
-import io.tidemark.server.kafka.admin.LiveServers;
+import io.tidemark.server.kafka.admin.ClusterMembership;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicPartition;
 import java.time.Duration;
@@ -55,7 +55,7 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedGroupCoordinator.class);
 
     private final Tidemark tidemark;
-    private final LiveServers servers;
+    private final ClusterMembership servers;
     private final BrokerSettings settings;
     private final GroupCoordinatorConfig config;
     private final Executor workers;
@@ -71,11 +71,11 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
 
     /** The coordinator, and what it needs while it runs. */
     record RunningCoordinator(
-            GroupCoordinator service, TransactionEndNotifier endNotifier, CoordinatorTopicUpdater topicUpdater) {}
+            GroupCoordinator service, TransactionEndNotifier endNotifier, CoordinatorMetadataUpdater topicUpdater) {}
 
     public EmbeddedGroupCoordinator(
             Tidemark tidemark,
-            LiveServers servers,
+            ClusterMembership servers,
             BrokerSettings settings,
             Executor workers,
             ScheduledExecutorService timer) {
@@ -124,7 +124,7 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
      */
     private void lead() {
         if (!hasLooked || servers.hasOthers()) {
-            tidemark.topics().find(CoordinatorPartition.TOPIC, List.of()).map(this::lead);
+            tidemark.topics().find(OffsetsTopicPartitionState.TOPIC, List.of()).map(this::lead);
             hasLooked = true;
         }
     }
@@ -143,12 +143,12 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
                     "This server has no consumer groups. Start it with --advertise to share those of the table.");
         }
         if (running.isEmpty()) {
-            ResultOrError<Topic> topic = tidemark.topics().describe(CoordinatorPartition.TOPIC);
+            ResultOrError<Topic> topic = tidemark.topics().describe(OffsetsTopicPartitionState.TOPIC);
             int partitions = topic instanceof ResultOrError.Success<Topic> success
                     ? success.value().partitionCount()
                     : config.offsetsTopicPartitions();
             GroupCoordinator service = create();
-            CoordinatorTopicUpdater topicUpdater = new CoordinatorTopicUpdater(tidemark.topics(), service);
+            CoordinatorMetadataUpdater topicUpdater = new CoordinatorMetadataUpdater(tidemark.topics(), service);
             leaderElection.start(service, topicUpdater);
             service.startup(() -> partitions);
             running = Optional.of(new RunningCoordinator(
@@ -181,19 +181,20 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
         if (!hasTopic) {
             createTopic();
         }
-        return new TopicPartition(CoordinatorPartition.TOPIC, current.service().partitionFor(groupId));
+        return new TopicPartition(
+                OffsetsTopicPartitionState.TOPIC, current.service().partitionFor(groupId));
     }
 
     private void createTopic() {
         NewTopic wanted = new NewTopic(
-                CoordinatorPartition.TOPIC.value(),
+                OffsetsTopicPartitionState.TOPIC.value(),
                 Optional.of(config.offsetsTopicPartitions()),
                 Map.of("cleanup.policy", "compact", "segment.ms", "3600000"));
         ResultOrError<Topic> created = tidemark.topics().createInternal(wanted);
         boolean isTaken = created instanceof ResultOrError.Failure<Topic> refused
                 && refused.details().error() == KafkaError.TOPIC_ALREADY_EXISTS;
         if (isTaken) {
-            created = tidemark.topics().describe(CoordinatorPartition.TOPIC);
+            created = tidemark.topics().describe(OffsetsTopicPartitionState.TOPIC);
         }
         if (created instanceof ResultOrError.Failure<Topic> refused) {
             throw new CoordinatorNotAvailableException(refused.details().message());
@@ -217,7 +218,7 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
         return writer;
     }
 
-    CoordinatorPartition state(TopicPartition partition) {
+    OffsetsTopicPartitionState state(TopicPartition partition) {
         return leaderElection.partition(partition.partition());
     }
 

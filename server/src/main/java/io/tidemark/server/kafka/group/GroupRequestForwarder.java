@@ -3,9 +3,9 @@ package io.tidemark.server.kafka.group;
 import io.tidemark.Tidemark;
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.server.kafka.group.EmbeddedGroupCoordinator.RunningCoordinator;
+import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.server.kafka.network.KafkaReply;
 import io.tidemark.server.kafka.network.RequestHandlerRegistry;
-import io.tidemark.server.kafka.network.RequestSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.apache.kafka.common.errors.NotCoordinatorException;
@@ -61,7 +61,7 @@ public final class GroupRequestForwarder {
     @FunctionalInterface
     private interface GroupHandler<R extends AbstractRequest> {
         CompletableFuture<? extends AbstractResponse> start(
-                RunningCoordinator coordinator, R request, RequestSource source);
+                RunningCoordinator coordinator, R request, ClientRequestContext source);
     }
 
     private <R extends AbstractRequest> void add(ApiKeys api, Class<R> type, GroupHandler<R> call) {

@@ -5,7 +5,7 @@ import io.tidemark.admin.TopicAdmin;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.group.EmbeddedGroupCoordinator.RunningCoordinator;
-import io.tidemark.server.kafka.network.RequestSource;
+import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.topic.Topic;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -40,7 +40,7 @@ final class StreamsGroupHeartbeatApi {
     }
 
     CompletableFuture<AbstractResponse> answer(
-            RunningCoordinator coordinator, StreamsGroupHeartbeatRequest request, RequestSource source) {
+            RunningCoordinator coordinator, StreamsGroupHeartbeatRequest request, ClientRequestContext source) {
         if (request.data().topology() != null) {
             request.data().topology().subtopologies().stream()
                     .flatMap(StreamsGroupHeartbeatApi::topicNames)

@@ -32,7 +32,7 @@ final class TransactionEndNotifier {
      * Passes new transaction markers from the log to the group coordinator. The coordinator applies them before any
      * later request. No-op if the partition has no transactional offset commits.
      */
-    void run(CoordinatorPartition partition) {
+    void run(OffsetsTopicPartitionState partition) {
         if (!runIfLoaded(partition)) {
             // COORDINATOR_LOAD_IN_PROGRESS makes the client retry here. NOT_COORDINATOR makes it send FindCoordinator.
             throw leaderElection.isElected(partition)
@@ -42,7 +42,7 @@ final class TransactionEndNotifier {
     }
 
     /** Does the same as {@link #run}. Returns false if this server does not coordinate the groups of the partition. */
-    boolean runIfLoaded(CoordinatorPartition partition) {
+    boolean runIfLoaded(OffsetsTopicPartitionState partition) {
         // The lock ensures that markers reach the coordinator in order, and that no reload completes meanwhile.
         synchronized (partition) {
             if (!partition.isLoaded()) {
@@ -61,10 +61,10 @@ final class TransactionEndNotifier {
         }
     }
 
-    private void notifyCoordinator(CoordinatorPartition partition, StoredBatch marker) {
+    private void notifyCoordinator(OffsetsTopicPartitionState partition, StoredBatch marker) {
         int loads = partition.loads();
         CompletableFuture<Void> done = coordinator.completeTransaction(
-                new TopicPartition(CoordinatorPartition.TOPIC.value(), partition.number()),
+                new TopicPartition(OffsetsTopicPartitionState.TOPIC.value(), partition.number()),
                 marker.producerId().orElseThrow(),
                 ANY_EPOCH,
                 0,

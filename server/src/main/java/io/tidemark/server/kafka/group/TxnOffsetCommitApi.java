@@ -7,7 +7,7 @@ import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.group.CoordinatorLogWriter.Transaction;
 import io.tidemark.server.kafka.group.EmbeddedGroupCoordinator.RunningCoordinator;
-import io.tidemark.server.kafka.network.RequestSource;
+import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
@@ -45,7 +45,7 @@ final class TxnOffsetCommitApi {
     }
 
     CompletableFuture<AbstractResponse> commit(
-            RunningCoordinator coordinator, TxnOffsetCommitRequest request, RequestSource source) {
+            RunningCoordinator coordinator, TxnOffsetCommitRequest request, ClientRequestContext source) {
         TxnOffsetCommitResponse.Builder response = new TxnOffsetCommitResponse.Builder();
         TxnOffsetCommitRequestData data =
                 request.data().duplicate().setTopics(existing(coordinator, request, response));

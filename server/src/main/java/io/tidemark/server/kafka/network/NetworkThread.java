@@ -48,7 +48,7 @@ public final class NetworkThread implements Runnable, AutoCloseable {
     private final Metrics metrics = new Metrics();
     private final Selector selector;
     private final ListenerName listener;
-    private final Map<String, UnansweredRequests> connections = new HashMap<>();
+    private final Map<String, ConnectionRequestQueue> connections = new HashMap<>();
     private final Set<String> muted = new HashSet<>();
     private final Queue<SocketChannel> accepted = new ConcurrentLinkedQueue<>();
     private final Queue<String> done = new ConcurrentLinkedQueue<>();
@@ -92,7 +92,7 @@ public final class NetworkThread implements Runnable, AutoCloseable {
                 LOG.error("unexpected failure of the network thread; it goes on", e);
             }
         }
-        connections.values().forEach(UnansweredRequests::closed);
+        connections.values().forEach(ConnectionRequestQueue::closed);
         selector.close();
         metrics.close();
     }
@@ -105,7 +105,7 @@ public final class NetworkThread implements Runnable, AutoCloseable {
         selector.poll(POLL_MS);
         selector.completedReceives().forEach(this::receive);
         for (NetworkSend send : selector.completedSends()) {
-            Optional.ofNullable(connections.get(send.destinationId())).ifPresent(UnansweredRequests::sent);
+            Optional.ofNullable(connections.get(send.destinationId())).ifPresent(ConnectionRequestQueue::sent);
             sendNext(send.destinationId());
         }
         selector.disconnected().keySet().forEach(this::forget);
@@ -121,7 +121,7 @@ public final class NetworkThread implements Runnable, AutoCloseable {
                     done.add(id);
                     selector.wakeup();
                 };
-                connections.put(id, new UnansweredRequests(served, whenDone, time.milliseconds()));
+                connections.put(id, new ConnectionRequestQueue(served, whenDone, time.milliseconds()));
             } catch (IOException | RuntimeException e) {
                 LOG.debug("a connection was closed at once", e);
                 closeQuietly(next);
@@ -140,7 +140,7 @@ public final class NetworkThread implements Runnable, AutoCloseable {
     private void receive(NetworkReceive receive) {
         String id = receive.source();
         Optional<KafkaChannel> channel = channel(id);
-        UnansweredRequests connection = connections.get(id);
+        ConnectionRequestQueue connection = connections.get(id);
         if (channel.isEmpty() || connection == null) {
             return;
         }
@@ -162,7 +162,7 @@ public final class NetworkThread implements Runnable, AutoCloseable {
         return Optional.ofNullable(selector.channel(id)).or(() -> Optional.ofNullable(selector.closingChannel(id)));
     }
 
-    private void muteIfFull(String id, UnansweredRequests connection) {
+    private void muteIfFull(String id, ConnectionRequestQueue connection) {
         if (connection.isFull() && muted.add(id)) {
             selector.mute(id);
         }
@@ -197,7 +197,7 @@ public final class NetworkThread implements Runnable, AutoCloseable {
     }
 
     private void sendNext(String id) {
-        UnansweredRequests connection = connections.get(id);
+        ConnectionRequestQueue connection = connections.get(id);
         if (connection == null || channel(id).isEmpty()) {
             return;
         }
@@ -222,7 +222,7 @@ public final class NetworkThread implements Runnable, AutoCloseable {
         }
         lastCheckMs = nowMs;
         for (KafkaChannel channel : selector.channels()) {
-            UnansweredRequests connection = connections.get(channel.id());
+            ConnectionRequestQueue connection = connections.get(channel.id());
             Optional<NetworkReceive> receiving = Optional.ofNullable(channel.currentReceive());
             if (connection != null
                     && connection.isStalled(receiving, nowMs, limits.maxStall().toMillis())) {
@@ -239,7 +239,7 @@ public final class NetworkThread implements Runnable, AutoCloseable {
 
     private void forget(String id) {
         muted.remove(id);
-        Optional.ofNullable(connections.remove(id)).ifPresent(UnansweredRequests::closed);
+        Optional.ofNullable(connections.remove(id)).ifPresent(ConnectionRequestQueue::closed);
     }
 
     /** Closes all connections, but does not wait until they are closed. */

@@ -16,5 +16,5 @@ public interface RequestHandler<R extends AbstractRequest> {
      *
      * @return the reply. If it completes with an exception, the client gets the Kafka error for this exception.
      */
-    CompletableFuture<KafkaReply> handle(R request, RequestSource source);
+    CompletableFuture<KafkaReply> handle(R request, ClientRequestContext source);
 }

@@ -22,7 +22,7 @@ public final class RequestHandlerRegistry {
     private final Map<ApiKeys, Served<?>> served = new EnumMap<>(ApiKeys.class);
 
     private record Served<R extends AbstractRequest>(ApiVersion versions, Class<R> type, RequestHandler<R> handler) {
-        CompletableFuture<KafkaReply> handle(AbstractRequest request, RequestSource source) {
+        CompletableFuture<KafkaReply> handle(AbstractRequest request, ClientRequestContext source) {
             return handler.handle(type.cast(request), source);
         }
     }
@@ -55,7 +55,7 @@ public final class RequestHandlerRegistry {
 
     /**
      * Like {@link #addBlocking}, but rejects the request if its client has disconnected or this server's heartbeat is
-     * too old. See {@link RequestSource#mayChangeTransaction}.
+     * too old. See {@link ClientRequestContext#mayChangeTransaction}.
      */
     public <R extends AbstractRequest> void addTransactional(
             ApiKeys api, Class<R> type, Function<R, AbstractResponse> handler) {
@@ -91,7 +91,7 @@ public final class RequestHandlerRegistry {
     }
 
     CompletableFuture<KafkaReply> handle(AbstractRequest request, RequestContext context, BooleanSupplier isOpen) {
-        RequestSource source = new RequestSource(context, isOpen, isSilent);
+        ClientRequestContext source = new ClientRequestContext(context, isOpen, isSilent);
         return Optional.ofNullable(served.get(request.apiKey())).orElseThrow().handle(request, source);
     }
 }

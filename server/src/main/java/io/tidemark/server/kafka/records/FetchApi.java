@@ -1,8 +1,8 @@
 package io.tidemark.server.kafka.records;
 
 import io.tidemark.Tidemark;
+import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.server.kafka.network.KafkaReply;
-import io.tidemark.server.kafka.network.RequestSource;
 import java.time.Clock;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -70,7 +70,7 @@ public final class FetchApi {
         workers.execute(() -> guarded(watcher::checkAllPartitions));
     }
 
-    public CompletableFuture<KafkaReply> handle(FetchRequest request, RequestSource source) {
+    public CompletableFuture<KafkaReply> handle(FetchRequest request, ClientRequestContext source) {
         FetchMetadata session = request.metadata();
         if (session.sessionId() != FetchMetadata.INVALID_SESSION_ID && !session.isFull()) {
             FetchResponseData unknown = new FetchResponseData().setErrorCode(Errors.FETCH_SESSION_ID_NOT_FOUND.code());

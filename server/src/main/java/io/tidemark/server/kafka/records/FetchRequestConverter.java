@@ -41,7 +41,7 @@ final class FetchRequestConverter {
 
     FetchRequestConverter(FetchRequest request, TopicResolver topics) {
         this.request = request;
-        this.isolation = ConsumerRequestFields.isolation(request.data().isolationLevel());
+        this.isolation = ConsumerRequestFieldParser.isolation(request.data().isolationLevel());
         for (FetchTopic topic : request.data().topics()) {
             ResultOrError<TopicName> name = topics.name(topic.topic(), topic.topicId());
             topic.partitions().forEach(partition -> reads.add(name.map(found -> read(found, partition))));
@@ -55,7 +55,7 @@ final class FetchRequestConverter {
                 partition.partitionMaxBytes(),
                 isolation,
                 Duration.ZERO,
-                ConsumerRequestFields.leaderEpoch(partition.currentLeaderEpoch()));
+                ConsumerRequestFieldParser.leaderEpoch(partition.currentLeaderEpoch()));
     }
 
     /** Returns one Tidemark fetch request for each partition whose topic name or id is valid. */

@@ -42,7 +42,7 @@ public final class ListOffsetsApi {
                     .forEach(partition -> name.map(found -> entries.add(entry(found, partition))));
         }
         Iterator<ResultOrError<FoundOffset>> listed = tidemark.listOffsets(new io.tidemark.log.ListOffsetsRequest(
-                        ConsumerRequestFields.isolation(request.data().isolationLevel()), false, entries))
+                        ConsumerRequestFieldParser.isolation(request.data().isolationLevel()), false, entries))
                 .iterator();
         ListOffsetsResponseData response = new ListOffsetsResponseData();
         for (ListOffsetsTopic topic : request.topics()) {
@@ -67,7 +67,7 @@ public final class ListOffsetsApi {
         return new Entry(
                 new TopicPartition(topic, partition.partitionIndex()),
                 partition.timestamp(),
-                ConsumerRequestFields.leaderEpoch(partition.currentLeaderEpoch()));
+                ConsumerRequestFieldParser.leaderEpoch(partition.currentLeaderEpoch()));
     }
 
     private static ListOffsetsPartitionResponse partition(

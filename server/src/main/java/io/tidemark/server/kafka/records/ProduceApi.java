@@ -4,13 +4,13 @@ import io.tidemark.Tidemark;
 import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.record.Bytes;
-import io.tidemark.record.CommitDeadline;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.RecordError;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.record.WriteStartDeadline;
+import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.server.kafka.network.KafkaReply;
-import io.tidemark.server.kafka.network.RequestSource;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import java.nio.ByteBuffer;
@@ -49,7 +49,7 @@ public final class ProduceApi {
         this.log = new ProduceQueue(tidemark, workers, ProduceQueue.MAX_WAIT);
     }
 
-    public CompletableFuture<KafkaReply> handle(ProduceRequest request, RequestSource source) {
+    public CompletableFuture<KafkaReply> handle(ProduceRequest request, ClientRequestContext source) {
         if (request.acks() != ACKS_NONE && request.acks() != ACKS_ONE && request.acks() != ACKS_ALL) {
             throw new InvalidRequiredAcksException("acks is " + request.acks() + ", but must be -1, 0 or 1.");
         }
@@ -62,14 +62,14 @@ public final class ProduceApi {
     }
 
     private static io.tidemark.produce.ProduceRequest toLog(
-            ProduceRequest request, List<ResultOrError<PartitionBatch>> checked, RequestSource source) {
+            ProduceRequest request, List<ResultOrError<PartitionBatch>> checked, ClientRequestContext source) {
         List<PartitionBatch> batches = new ArrayList<>();
         checked.forEach(batch -> batch.map(batches::add));
         Optional<String> transactionalId = Optional.ofNullable(request.transactionalId());
         boolean addsPartitions = ProduceRequest.isTransactionV2Requested(request.version());
-        CommitDeadline deadline = transactionalId.isPresent()
-                ? CommitDeadline.whileWanted(source::mayChangeTransaction)
-                : CommitDeadline.NONE;
+        WriteStartDeadline deadline = transactionalId.isPresent()
+                ? WriteStartDeadline.whileWanted(source::mayChangeTransaction)
+                : WriteStartDeadline.NONE;
         return new io.tidemark.produce.ProduceRequest(transactionalId, batches, addsPartitions, deadline);
     }
 

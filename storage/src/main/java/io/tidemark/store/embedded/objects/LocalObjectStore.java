@@ -24,7 +24,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /**
- * Stores objects in a local directory. Small objects share files ({@link PackedObjects}). Large objects, and those that
+ * Stores objects in a local directory. Small objects share files ({@link PackFileStore}). Large objects, and those that
  * are written in parts, have a file each ({@link FileObjectStore}). Thread-safe.
  *
  * <p>New small objects stay in memory until {@link #sync}, so that many of them need only one sync of a file.
@@ -47,7 +47,7 @@ public final class LocalObjectStore implements ObjectStore, Closeable {
 
     private final Path directory;
     private final long reservedBytes;
-    private final PackedObjects packed;
+    private final PackFileStore packed;
     private final FileObjectStore files;
 
     /** New small objects that are not synced yet. Lock this map to move or delete them. */
@@ -61,7 +61,7 @@ public final class LocalObjectStore implements ObjectStore, Closeable {
      */
     private final List<Object> locks = Stream.generate(Object::new).limit(LOCKS).toList();
 
-    private LocalObjectStore(Path directory, long reservedBytes, PackedObjects packed, FileObjectStore files) {
+    private LocalObjectStore(Path directory, long reservedBytes, PackFileStore packed, FileObjectStore files) {
         this.directory = directory;
         this.reservedBytes = reservedBytes;
         this.packed = packed;
@@ -70,14 +70,14 @@ public final class LocalObjectStore implements ObjectStore, Closeable {
 
     /** Opens the store in this directory. */
     public static LocalObjectStore open(Path directory) throws IOException {
-        return open(directory, UninterruptibleFile::new, PackedObjects.Limits.DEFAULT, RESERVED_BYTES);
+        return open(directory, UninterruptibleFile::new, PackFileStore.Limits.DEFAULT, RESERVED_BYTES);
     }
 
     static LocalObjectStore open(
-            Path directory, PackedObjects.FileOpener opener, PackedObjects.Limits limits, long reservedBytes)
+            Path directory, PackFileStore.FileOpener opener, PackFileStore.Limits limits, long reservedBytes)
             throws IOException {
         FileObjectStore files = FileObjectStore.open(directory.resolve(FILES), directory.resolve(TEMPORARY_FILES));
-        PackedObjects packed = PackedObjects.open(directory.resolve(PACKED), opener, limits);
+        PackFileStore packed = PackFileStore.open(directory.resolve(PACKED), opener, limits);
         return new LocalObjectStore(directory, reservedBytes, packed, files);
     }
 

@@ -22,9 +22,9 @@ public final class MemoryObjectStore implements ObjectStore {
     private static final int PIECE_BYTES = 256 << 10;
 
     private final ConcurrentNavigableMap<String, Content> objects = new ConcurrentSkipListMap<>();
-    private final MemoryLimit memory;
+    private final StoreMemoryLimiter memory;
 
-    public MemoryObjectStore(MemoryLimit memory) {
+    public MemoryObjectStore(StoreMemoryLimiter memory) {
         this.memory = memory;
     }
 

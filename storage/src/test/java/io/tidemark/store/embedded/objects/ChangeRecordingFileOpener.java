@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /** Opens files that record all their changes, and that can fail like a full or broken disk. For one thread. */
-final class ChangeRecordingFileOpener implements PackedObjects.FileOpener {
+final class ChangeRecordingFileOpener implements PackFileStore.FileOpener {
     private static final int SECTOR = 512;
 
     final List<Event> events = new ArrayList<>();

@@ -4,7 +4,7 @@ import io.tidemark.store.ObjectStore;
 import io.tidemark.store.ObjectStoreContract;
 
 class MemoryObjectStoreTest extends ObjectStoreContract {
-    private final ObjectStore store = new MemoryObjectStore(MemoryLimit.ofThisProcess());
+    private final ObjectStore store = new MemoryObjectStore(StoreMemoryLimiter.ofThisProcess());
 
     @Override
     protected ObjectStore objects() {

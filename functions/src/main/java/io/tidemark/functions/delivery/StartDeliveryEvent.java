@@ -1,0 +1,39 @@
+package io.tidemark.functions.delivery;
+
+import io.tidemark.topic.PartitionId;
+import io.tidemark.topic.SubscribedPartition;
+import io.tidemark.topic.SubscriptionName;
+import io.tidemark.topic.TopicId;
+import java.util.Map;
+import java.util.Optional;
+
+/** The JSON input that the Lambda function {@code wake} sends to {@code deliver}. It names a subscribed partition. */
+public final class StartDeliveryEvent {
+    private static final String TOPIC_ID = "topic_id";
+    private static final String PARTITION = "partition_id";
+    private static final String SUBSCRIPTION = "subscription";
+
+    private StartDeliveryEvent() {}
+
+    static Map<String, Object> of(SubscribedPartition partition) {
+        return Map.of(
+                TOPIC_ID, partition.partition().topic().toString(),
+                PARTITION, partition.partition().partition(),
+                SUBSCRIPTION, partition.subscription().value());
+    }
+
+    /**
+     * Returns the partition whose records must be delivered; empty if the event has no fields. A schedule sends empty
+     * events so that Lambda does not deactivate the function.
+     */
+    public static Optional<SubscribedPartition> read(Map<String, Object> event) {
+        if (!event.containsKey(TOPIC_ID)) {
+            return Optional.empty();
+        }
+        PartitionId partition = new PartitionId(
+                TopicId.parse(String.valueOf(event.get(TOPIC_ID))),
+                Integer.parseInt(String.valueOf(event.get(PARTITION))));
+        return Optional.of(
+                new SubscribedPartition(partition, new SubscriptionName(String.valueOf(event.get(SUBSCRIPTION)))));
+    }
+}

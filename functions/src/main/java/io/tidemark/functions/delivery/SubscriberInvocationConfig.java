@@ -1,0 +1,63 @@
+package io.tidemark.functions.delivery;
+
+import io.tidemark.delivery.SubscriberInvoker;
+import io.tidemark.delivery.SubscriberInvoker.Answer;
+import io.tidemark.topic.SubscribedPartition;
+import java.net.URI;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Permissions and callbacks for invoking the functions of subscriptions.
+ *
+ * @param refusal maps a function to the reason why it is forbidden; empty if it is allowed
+ * @param maxPartitions maximum number of partitions of all subscriptions together
+ * @param start starts the delivery for a partition asynchronously
+ */
+public record SubscriberInvocationConfig(
+        Function<String, Optional<String>> refusal,
+        int maxPartitions,
+        SubscriberInvoker invoker,
+        Consumer<SubscribedPartition> start) {
+    /** Access for a process that manages subscriptions, but never calls their functions. */
+    public static final SubscriberInvocationConfig NONE = new SubscriberInvocationConfig(
+            function -> function.startsWith("arn:")
+                    ? Optional.empty()
+                    : Optional.of("The function must be the ARN of a Lambda function of the deployment."),
+            DeliverySettings.DEFAULT_MAX_PARTITIONS,
+            (function, records) -> new Answer.Unavailable("this process calls no functions", false),
+            partition -> {});
+
+    /** Returns an error message if {@code function} is not an HTTP URL; empty if it is one. */
+    public static Optional<String> refuseUnlessUrl(String function) {
+        try {
+            URI url = URI.create(function);
+            if (url.getHost() != null && List.of("http", "https").contains(url.getScheme())) {
+                return Optional.empty();
+            }
+        } catch (IllegalArgumentException e) {
+            // The text is not a URL. The code after this block returns the same error as for a URL without a host.
+        }
+        return Optional.of("On this server, the function must be a URL that accepts POST requests, such as"
+                + " http://127.0.0.1:9000/2015-03-31/functions/function/invocations.");
+    }
+
+    /**
+     * Returns a check for {@link #refusal} that allows only the listed Lambda functions.
+     *
+     * @param allowed ARNs without a version or an alias
+     */
+    static Function<String, Optional<String>> onlyListed(List<String> allowed) {
+        return function -> allowed.stream().anyMatch(arn -> function.equals(arn) || function.startsWith(arn + ":"))
+                ? Optional.empty()
+                : Optional.of(
+                        allowed.isEmpty()
+                                ? "This deployment may call no functions. An operator can list them in the Terraform"
+                                        + " variable subscriber_functions."
+                                : "This deployment may not call this function. It may call "
+                                        + String.join(", ", allowed)
+                                        + ". An operator can add it to the Terraform variable subscriber_functions.");
+    }
+}

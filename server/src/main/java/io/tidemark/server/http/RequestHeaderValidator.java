@@ -1,0 +1,102 @@
+package io.tidemark.server.http;
+
+import io.tidemark.server.lambda.HttpReply;
+import io.tidemark.server.lambda.LambdaPayloadLimit;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpVersion;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** Checks the first line and the headers of a request, before its body is received. */
+final class RequestHeaderValidator {
+    /** Maximum size of the request line and all headers together. API Gateway has the same limit. */
+    static final int MAX_HEAD_BYTES = 10_240;
+
+    /**
+     * Values of the Host header that are always allowed: localhost and IP addresses. Other names are a risk: a web site
+     * can let its own host name point to this machine (DNS rebinding), and could then read all data through the browser
+     * of a user.
+     */
+    private static final Pattern SAFE_HOST = Pattern.compile("(localhost|[0-9.]+|\\[[0-9a-fA-F:.]+])(:\\d+)?");
+
+    private static final Set<String> READS = Set.of("GET", "HEAD", "OPTIONS");
+
+    private RequestHeaderValidator() {}
+
+    /** Returns the error for a request that must be rejected; empty if the request is allowed. */
+    static Optional<HttpReply> rejection(HttpServerRequest request, HttpAccessSettings access) {
+        if (request.version() == HttpVersion.HTTP_2) {
+            return rejection(400, "The request line does not end with HTTP/1.1 or HTTP/1.0");
+        }
+        if (!isValid(request.uri())) {
+            return rejection(400, "The path and query are not a valid URL");
+        }
+        if (sizeBytes(request) > MAX_HEAD_BYTES) {
+            return rejection(431, "The request line and headers are larger than " + MAX_HEAD_BYTES + " bytes");
+        }
+        Optional<String> host = Optional.ofNullable(request.getHeader(HttpHeaders.HOST));
+        if (host.filter(name -> !isAllowed(name, access.allowedHosts())).isPresent()) {
+            return rejection(
+                    421,
+                    "The host must be localhost or an IP address, so that web pages cannot read your data. Allow other"
+                            + " names with --allow-host");
+        }
+        if (isChangeByOtherSite(request, access)) {
+            return rejection(403, "Web pages of other sites must not change data. Allow them with --allow-origin");
+        }
+        Optional<String> encoding = Optional.ofNullable(request.getHeader(HttpHeaders.TRANSFER_ENCODING));
+        if (encoding.filter(name -> !name.equalsIgnoreCase("chunked")).isPresent()) {
+            return rejection(501, "Unsupported Transfer-Encoding: only chunked is supported");
+        }
+        Optional<String> length = Optional.ofNullable(request.getHeader(HttpHeaders.CONTENT_LENGTH));
+        if (length.filter(bytes -> Long.parseLong(bytes) > LambdaPayloadLimit.LIMIT_BYTES)
+                .isPresent()) {
+            return rejection(413, LambdaPayloadLimit.TOO_LARGE);
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * Returns whether a web page of another site tries to change data (cross-site request forgery). Browsers send some
+     * of these requests without a CORS preflight, and only hide the answer from the page.
+     */
+    private static boolean isChangeByOtherSite(HttpServerRequest request, HttpAccessSettings access) {
+        boolean isRead = READS.contains(request.method().name());
+        Optional<String> origin = Optional.ofNullable(request.getHeader(HttpHeaders.ORIGIN));
+        String host = request.getHeader(HttpHeaders.HOST);
+        return !isRead
+                && origin.filter(page -> !page.equals("http://" + host)
+                                && !page.equals("https://" + host)
+                                && !access.allowedOrigins().contains(page))
+                        .isPresent();
+    }
+
+    private static Optional<HttpReply> rejection(int status, String message) {
+        return Optional.of(HttpReply.error(status, message));
+    }
+
+    private static boolean isAllowed(String host, Set<String> allowedHosts) {
+        return SAFE_HOST.matcher(host).matches() || allowedHosts.contains(host.replaceFirst(":\\d+$", ""));
+    }
+
+    private static boolean isValid(String target) {
+        try {
+            return target.startsWith("/") ? new URI("http://x" + target).isAbsolute() : new URI(target).isAbsolute();
+        } catch (URISyntaxException e) {
+            return false;
+        }
+    }
+
+    private static long sizeBytes(HttpServerRequest request) {
+        long bytes = request.uri().length();
+        for (Map.Entry<String, String> header : request.headers()) {
+            bytes += header.getKey().length() + header.getValue().length();
+        }
+        return bytes;
+    }
+}

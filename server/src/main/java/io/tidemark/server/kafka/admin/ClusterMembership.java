@@ -1,0 +1,229 @@
+package io.tidemark.server.kafka.admin;
+
+import io.tidemark.cluster.ServerRegistry;
+import io.tidemark.layout.ServerRegistrationItem;
+import io.tidemark.store.StoreUnavailableException;
+import io.tidemark.topic.TopicId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * List of the servers that use the same stores and are alive. Each server sends a heartbeat every few seconds: it
+ * increments a counter in the table. The other servers only check whether the counter has changed, so clocks may
+ * differ. Thread-safe.
+ */
+public final class ClusterMembership implements AutoCloseable {
+    private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(3);
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+
+    /** A server without a new heartbeat for this time counts as dead, and other servers may take over its groups. */
+    private static final Duration DEAD = Duration.ofSeconds(15);
+
+    /**
+     * A server stops coordinating groups when its own last heartbeat is this old. Must be shorter than {@link #DEAD}.
+     * Otherwise, two servers could coordinate the same group.
+     */
+    private static final Duration SILENT = Duration.ofSeconds(10);
+
+    /** The entry of a server that has crashed is removed after this time. */
+    private static final Duration FORGOTTEN = Duration.ofDays(1);
+
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterMembership.class);
+
+    private final Broker self;
+    private final String start;
+    private final Optional<Membership> membership;
+    private volatile List<ServerRegistrationItem> live = List.of();
+    private volatile Runnable whenSilent = () -> {};
+
+    /** @param answers returns whether this server responds on its own port. If it does not, it sends no heartbeat. */
+    private record Membership(
+            ServerRegistry registry,
+            ServerRegistrationItem entry,
+            BooleanSupplier answers,
+            ScheduledExecutorService timer) {}
+
+    /** The last known heartbeat of a server, and the time when this process first saw this heartbeat. */
+    private record Seen(long beats, long sinceNanos) {}
+
+    // Only the thread of the timer uses this map.
+    private final Map<String, Seen> seen = new HashMap<>();
+
+    private volatile long confirmedNanos = System.nanoTime();
+
+    private ClusterMembership(Broker self, String start, Optional<Membership> membership) {
+        this.self = self;
+        this.start = start;
+        this.membership = membership;
+    }
+
+    /** Creates a server list that contains only this server. Used if no other server shares the stores. */
+    public static ClusterMembership alone(Broker self, String start) {
+        return new ClusterMembership(self, start, Optional.empty());
+    }
+
+    /** Adds this server to the list in the table. A server that restarts with the same address keeps its node id. */
+    public static ClusterMembership join(
+            ServerRegistry registry, Broker address, String start, BooleanSupplier answers) {
+        ServerRegistrationItem entry = registry.join(address.host(), address.port(), start);
+        Broker self = new Broker(address.clusterId(), entry.nodeId(), address.host(), address.port());
+        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
+            Thread thread = new Thread(task, "kafka-beat");
+            thread.setDaemon(true);
+            return thread;
+        });
+        ClusterMembership servers =
+                new ClusterMembership(self, start, Optional.of(new Membership(registry, entry, answers, timer)));
+        servers.updateLive();
+        ScheduledFuture<?> beats = timer.scheduleWithFixedDelay(
+                () -> guarded(servers::beat), 0, HEARTBEAT_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+        ScheduledFuture<?> looks = timer.scheduleWithFixedDelay(
+                () -> guarded(servers::updateLive),
+                CHECK_INTERVAL.toMillis(),
+                CHECK_INTERVAL.toMillis(),
+                TimeUnit.MILLISECONDS);
+        LOG.debug("joined the other servers, server={} beats={} looks={}", entry, beats, looks);
+        return servers;
+    }
+
+    private static void guarded(Runnable action) {
+        try {
+            action.run();
+        } catch (StoreUnavailableException e) {
+            LOG.warn("cannot reach the list of servers: {}", e.toString());
+        } catch (RuntimeException e) {
+            LOG.error("the list of servers cannot be used", e);
+        }
+    }
+
+    private void beat() {
+        Membership own = membership.orElseThrow();
+        long begin = System.nanoTime();
+        if (!own.answers().getAsBoolean()) {
+            LOG.warn("the port of this server does not answer, so other servers will take over its groups");
+            return;
+        }
+        if (!own.registry().beat(own.entry())) {
+            LOG.error("another server uses the address {}:{} now", self.host(), self.port());
+            return;
+        }
+        if (isSilent()) {
+            // Other servers may have taken over the groups of this server since its last heartbeat.
+            whenSilent.run();
+        }
+        confirmedNanos = begin;
+    }
+
+    private void updateLive() {
+        Membership own = membership.orElseThrow();
+        long now = System.nanoTime();
+        List<ServerRegistrationItem> alive = new ArrayList<>();
+        for (ServerRegistrationItem server : own.registry().all()) {
+            Seen last = seen.get(server.start());
+            if (last == null || last.beats() != server.beats()) {
+                last = new Seen(server.beats(), now);
+                seen.put(server.start(), last);
+            }
+            Duration age = Duration.ofNanos(now - last.sinceNanos());
+            if (age.compareTo(DEAD) < 0 || server.start().equals(start)) {
+                alive.add(server);
+            } else if (age.compareTo(FORGOTTEN) > 0) {
+                own.registry().remove(server);
+            }
+        }
+        alive.sort(Comparator.comparing(ServerRegistrationItem::nodeId));
+        live = List.copyOf(alive);
+    }
+
+    /**
+     * Returns whether the last heartbeat of this server is too old. If so, this server must not answer requests for
+     * groups, because other servers may have taken over these groups. It must not change transactions either.
+     */
+    public boolean isSilent() {
+        return membership.isPresent() && System.nanoTime() - confirmedNanos > SILENT.toNanos();
+    }
+
+    /**
+     * Sets the action that runs when heartbeats work again after a long gap. It runs before this server may answer
+     * requests for groups again.
+     */
+    public void whenSilent(Runnable action) {
+        whenSilent = action;
+    }
+
+    /** Returns whether other servers can use the same stores. */
+    public boolean hasOthers() {
+        return membership.isPresent();
+    }
+
+    public Broker self() {
+        return self;
+    }
+
+    /** Returns the random id of this server process. It changes with each start. */
+    public String start() {
+        return start;
+    }
+
+    /** Returns whether the server process with this id is alive. See {@link #start}. */
+    public boolean isLive(String otherStart) {
+        return otherStart.equals(start)
+                || live.stream().anyMatch(server -> server.start().equals(otherStart));
+    }
+
+    /** Returns all live servers, ordered by node id. */
+    public List<Broker> all() {
+        List<Broker> all = live.stream()
+                .map(server -> new Broker(self.clusterId(), server.nodeId(), server.host(), server.port()))
+                .toList();
+        return all.isEmpty() ? List.of(self) : all;
+    }
+
+    /**
+     * Returns the node id of the server that clients see as the controller. Any server can handle requests for the
+     * controller.
+     */
+    int controllerId() {
+        return all().get(0).id();
+    }
+
+    /**
+     * Chooses one of the live servers as the leader of a partition. All servers make the same choice. If a server
+     * stops, only the partitions of this server get a new leader.
+     */
+    public Broker leader(TopicId topic, int partition) {
+        int hash = 31 * topic.value().hashCode() + partition;
+        return all().stream()
+                .max(Comparator.comparing(server -> mix(31 * hash + server.id())))
+                .orElse(self);
+    }
+
+    /** Hashes a number, so that similar numbers get very different hashes. This is the last step of murmur3. */
+    private static int mix(int number) {
+        int hash = number;
+        hash = (hash ^ (hash >>> 16)) * 0x85ebca6b;
+        hash = (hash ^ (hash >>> 13)) * 0xc2b2ae35;
+        return hash ^ (hash >>> 16);
+    }
+
+    /** Tells the other servers that this server has stopped, so that they need not wait for its heartbeat to expire. */
+    @Override
+    public void close() {
+        membership.ifPresent(own -> {
+            own.timer().shutdownNow();
+            guarded(() -> own.registry().remove(own.entry()));
+        });
+    }
+}

@@ -1,0 +1,125 @@
+package io.tidemark.server.kafka.group;
+
+import io.tidemark.admin.TopicAdmin;
+import io.tidemark.record.KafkaError;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.server.kafka.records.TopicResolver;
+import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicId;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.common.metadata.PartitionRecord;
+import org.apache.kafka.common.metadata.RemoveTopicRecord;
+import org.apache.kafka.common.metadata.TopicRecord;
+import org.apache.kafka.coordinator.group.GroupCoordinator;
+import org.apache.kafka.image.MetadataDelta;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.MetadataProvenance;
+
+/**
+ * Tells the coordinator which topics exist. The coordinator assigns their partitions to members, and deletes the
+ * offsets of deleted topics. Thread-safe.
+ */
+final class CoordinatorMetadataUpdater {
+    private final TopicAdmin topics;
+    private final GroupCoordinator coordinator;
+    private volatile boolean isUsed;
+
+    private volatile Map<TopicId, Topic> known = Map.of();
+
+    // The lock of this object guards this field.
+    private MetadataImage image = MetadataImage.EMPTY;
+
+    CoordinatorMetadataUpdater(TopicAdmin topics, GroupCoordinator coordinator) {
+        this.topics = topics;
+        this.coordinator = coordinator;
+    }
+
+    /** Records that a client has sent a group request, so the list of topics must be refreshed. */
+    void use() {
+        isUsed = true;
+    }
+
+    /** Calls {@link #refresh} if a group request has arrived since the last call of this method. */
+    void refreshIfUsed() {
+        if (isUsed) {
+            isUsed = false;
+            refresh();
+        }
+    }
+
+    /**
+     * Makes sure that the coordinator knows the topic. If the topic was deleted and recreated, removes the old topic's
+     * committed offsets.
+     *
+     * <p>Call this before reading or committing offsets. Transactional commits carry no topic id, so the offsets of the
+     * old and the new topic could otherwise be mixed up.
+     */
+    void add(Topic topic) {
+        if (!known.containsKey(topic.id())) {
+            refresh();
+        }
+    }
+
+    /** Reads the list of topics, and tells the coordinator what has changed. */
+    synchronized void refresh() {
+        Map<TopicId, Topic> current = all();
+        MetadataDelta delta = new MetadataDelta.Builder().setImage(image).build();
+        boolean isChanged = false;
+        for (Topic topic : known.values()) {
+            if (!current.containsKey(topic.id())) {
+                if (isDeleted(topic)) {
+                    delta.replay(new RemoveTopicRecord().setTopicId(TopicResolver.uuid(topic.id())));
+                    isChanged = true;
+                } else {
+                    current.put(topic.id(), topic);
+                }
+            }
+        }
+        for (Topic topic : current.values()) {
+            int before = Optional.ofNullable(known.get(topic.id()))
+                    .map(Topic::partitionCount)
+                    .orElse(0);
+            isChanged |= before < topic.partitionCount();
+            add(delta, topic, before);
+        }
+        known = Map.copyOf(current);
+        if (isChanged) {
+            image = delta.apply(new MetadataProvenance(image.offset() + 1, 0, 0, true));
+            coordinator.onMetadataUpdate(delta, image);
+        }
+    }
+
+    private Map<TopicId, Topic> all() {
+        Map<TopicId, Topic> all = new HashMap<>();
+        topics.all().forEach(topic -> all.put(topic.id(), topic));
+        return all;
+    }
+
+    /**
+     * Returns whether a topic that is missing in the list was really deleted. The list can miss an existing topic if
+     * topics are created or deleted while the list is read.
+     */
+    private boolean isDeleted(Topic topic) {
+        ResultOrError<Topic> now = topics.describe(topic.name());
+        return now instanceof ResultOrError.Success<Topic> success
+                ? !success.value().id().equals(topic.id())
+                : ((ResultOrError.Failure<Topic>) now).details().error() == KafkaError.UNKNOWN_TOPIC_OR_PARTITION;
+    }
+
+    private static void add(MetadataDelta delta, Topic topic, int partitionsBefore) {
+        if (partitionsBefore == 0) {
+            delta.replay(new TopicRecord().setName(topic.name().value()).setTopicId(TopicResolver.uuid(topic.id())));
+        }
+        for (int partition = partitionsBefore; partition < topic.partitionCount(); partition++) {
+            delta.replay(new PartitionRecord()
+                    .setTopicId(TopicResolver.uuid(topic.id()))
+                    .setPartitionId(partition)
+                    .setReplicas(List.of())
+                    .setIsr(List.of())
+                    .setLeader(-1));
+        }
+    }
+}

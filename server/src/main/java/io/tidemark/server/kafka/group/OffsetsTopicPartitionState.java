@@ -1,0 +1,138 @@
+package io.tidemark.server.kafka.group;
+
+import io.tidemark.topic.TopicName;
+import io.tidemark.topic.TopicPartition;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.coordinator.common.runtime.PartitionWriter.Listener;
+
+/**
+ * What this server knows about one partition of {@code __consumer_offsets}. Thread-safe.
+ *
+ * <p>Kafka's group coordinator assumes that it is the only writer, and predicts the offsets of its records. But
+ * Tidemark can append transaction markers at any time. So this class gives the coordinator virtual offsets, which can
+ * differ from the log's offsets.
+ */
+final class OffsetsTopicPartitionState {
+    static final TopicName TOPIC = new TopicName("__consumer_offsets");
+
+    private final TopicPartition name;
+
+    /** Ids of producers with transactional offset commits whose marker the coordinator has not yet received. */
+    private final Set<Long> openTransactions = ConcurrentHashMap.newKeySet();
+
+    private volatile Optional<Listener> listener = Optional.empty();
+    private volatile String lead = "";
+    private volatile long coordinatorOffset;
+
+    // The lock of this object guards the fields below.
+    private int loads;
+    private boolean isLoaded;
+    private long markersReadTo;
+
+    OffsetsTopicPartitionState(int number) {
+        this.name = new TopicPartition(TOPIC, number);
+    }
+
+    TopicPartition name() {
+        return name;
+    }
+
+    int number() {
+        return name.partition();
+    }
+
+    Set<Long> openTransactions() {
+        return openTransactions;
+    }
+
+    /**
+     * Returns the fencing token that this server has written into the head of the partition. The server's appends are
+     * rejected if another server has replaced this value.
+     */
+    String lead() {
+        return lead;
+    }
+
+    void setListener(Optional<Listener> newListener) {
+        listener = newListener;
+    }
+
+    /**
+     * Marks the partition as not loaded, and cancels any running load. Must be called before each load, and when this
+     * server loses the leadership.
+     *
+     * @return the number for the next load
+     */
+    synchronized int markUnloaded() {
+        isLoaded = false;
+        return ++loads;
+    }
+
+    /** Throws an exception if a newer load of this partition has begun, so that the outdated load stops. */
+    synchronized void checkCurrent(int load) {
+        if (load != loads) {
+            throw new IllegalStateException("another load of partition " + number() + " has begun");
+        }
+    }
+
+    /**
+     * Called when this server has become the leader of the partition, before it reads the records of the partition.
+     *
+     * @param load number of this load; each load of the partition has a higher one
+     * @param newLead identifies this server as the leader in the partition head
+     */
+    synchronized void led(int load, String newLead) {
+        checkCurrent(load);
+        lead = newLead;
+        openTransactions.clear();
+    }
+
+    /**
+     * Marks the partition as loaded, after the group coordinator has replayed all its records.
+     *
+     * @param load the load number from {@link #markUnloaded}
+     * @param logEnd the log was read up to this offset
+     * @param lastOffset the offset that the coordinator expects next
+     * @param whenDone tells the coordinator that the load is complete. Must run before the coordinator receives a
+     *     transaction marker.
+     */
+    synchronized void loaded(int load, long logEnd, long lastOffset, Runnable whenDone) {
+        checkCurrent(load);
+        markersReadTo = logEnd;
+        coordinatorOffset = lastOffset;
+        isLoaded = true;
+        whenDone.run();
+    }
+
+    synchronized boolean isLoaded() {
+        return isLoaded;
+    }
+
+    /** Returns a counter that grows each time the coordinator begins to load this partition or gives it up. */
+    synchronized int loads() {
+        return loads;
+    }
+
+    synchronized long markersReadTo() {
+        return markersReadTo;
+    }
+
+    synchronized void markersReadTo(long offset) {
+        markersReadTo = Math.max(markersReadTo, offset);
+    }
+
+    long coordinatorOffset() {
+        return coordinatorOffset;
+    }
+
+    /** Advances the coordinator's high watermark by {@code records}, and returns the new high watermark. */
+    long written(int records) {
+        long next = coordinatorOffset + records;
+        coordinatorOffset = next;
+        listener.ifPresent(each ->
+                each.onHighWatermarkUpdated(new org.apache.kafka.common.TopicPartition(TOPIC.value(), number()), next));
+        return next;
+    }
+}

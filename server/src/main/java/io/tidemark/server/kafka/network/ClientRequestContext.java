@@ -1,0 +1,35 @@
+package io.tidemark.server.kafka.network;
+
+import java.util.function.BooleanSupplier;
+import org.apache.kafka.common.errors.NotCoordinatorException;
+import org.apache.kafka.common.requests.RequestContext;
+
+/**
+ * The client that has sent a request.
+ *
+ * @param context the header of the request, and what is known about the connection
+ * @param isOpen whether the client still waits for the response. It may change at any time.
+ * @param isServerSilent whether the last heartbeat of this server is too old. It may change at any time.
+ */
+public record ClientRequestContext(RequestContext context, BooleanSupplier isOpen, BooleanSupplier isServerSilent) {
+    public String connectionId() {
+        return context.connectionId;
+    }
+
+    /**
+     * Returns whether the client is known to be still connected. Without this check, a delayed request from a closed
+     * connection could change the client's next transaction.
+     *
+     * <p>Returns false if this server's heartbeat is stale: a paused server may have missed the disconnect.
+     */
+    public boolean mayChangeTransaction() {
+        return !isServerSilent.getAsBoolean() && isOpen.getAsBoolean();
+    }
+
+    /** Throws a retriable error unless {@link #mayChangeTransaction} is true. */
+    public void checkMayChangeTransaction() {
+        if (!mayChangeTransaction()) {
+            throw new NotCoordinatorException("The request may be outdated. Send it again.");
+        }
+    }
+}

@@ -1,0 +1,143 @@
+package io.tidemark.server.kafka.network;
+
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.network.ByteBufferSend;
+import org.apache.kafka.common.network.NetworkReceive;
+import org.apache.kafka.common.network.Send;
+
+/**
+ * The requests of one connection that are not answered yet. Responses go out in the order of the requests. Used only by
+ * the network thread.
+ *
+ * <p>The server works on several Produce requests at once, because clients send the next Produce request before they
+ * have a response. All other requests are handled one by one, as in a Kafka broker. So each request sees the effects of
+ * all requests before it.
+ */
+final class ConnectionRequestQueue {
+    /**
+     * Maximum number of unanswered requests per connection. At this limit, the server stops reading, and cannot detect
+     * a disconnect. Java producers stay below the limit: by default, they have at most 5 requests in flight.
+     */
+    static final int MAX_UNANSWERED = 32;
+
+    private final RequestHandlerRegistry served;
+    private final Runnable whenDone;
+    private final Deque<PendingRequest> started = new ArrayDeque<>();
+    private final Deque<PendingRequest> waiting = new ArrayDeque<>();
+    private Optional<Send> sending = Optional.empty();
+    private long progressMs;
+    private long bytesMoved;
+
+    /**
+     * Creates an empty request queue for a new connection.
+     *
+     * @param whenDone called on any thread when the response to a request is ready
+     */
+    ConnectionRequestQueue(RequestHandlerRegistry served, Runnable whenDone, long nowMs) {
+        this.served = served;
+        this.whenDone = whenDone;
+        this.progressMs = nowMs;
+    }
+
+    /** Takes a new request. Must not be called while {@link #isFull} is true. */
+    void received(PendingRequest exchange) {
+        waiting.add(exchange);
+        startNext();
+    }
+
+    /** Returns whether so many requests are unanswered that the server must not read the next one yet. */
+    boolean isFull() {
+        return started.size() + waiting.size() >= MAX_UNANSWERED;
+    }
+
+    private void startNext() {
+        while (!waiting.isEmpty() && canStart(waiting.getFirst())) {
+            PendingRequest next = waiting.removeFirst();
+            started.add(next);
+            next.start(served, whenDone);
+        }
+    }
+
+    private boolean canStart(PendingRequest next) {
+        // Only Produce requests run in parallel, so it is enough to check the first started request.
+        return started.isEmpty() || (next.isProduce() && started.getFirst().isProduce());
+    }
+
+    /**
+     * Returns the next response to send; empty if it is not ready yet, or if another response is being sent.
+     *
+     * @throws IOException if the response cannot be sent. Then the connection must be closed.
+     */
+    Optional<Send> nextToSend(long nowMs) throws IOException {
+        while (sending.isEmpty() && !started.isEmpty() && started.getFirst().isDone()) {
+            PendingRequest next = started.getFirst();
+            Optional<Send> bytes = next.bytes();
+            if (bytes.isPresent()) {
+                sending = bytes;
+                progressMs = nowMs;
+                bytesMoved = -remaining(bytes.get());
+                return bytes;
+            }
+            finishFirst();
+        }
+        return Optional.empty();
+    }
+
+    /** Called when the whole response was sent. */
+    void sent() {
+        sending = Optional.empty();
+        finishFirst();
+    }
+
+    private void finishFirst() {
+        started.removeFirst().release();
+        startNext();
+    }
+
+    /**
+     * Returns whether the client has stopped in the middle of a request or a response, and so wastes memory.
+     *
+     * @param receiving the request that is being received
+     */
+    boolean isStalled(Optional<NetworkReceive> receiving, long nowMs, long maxMs) {
+        // Ignore a request that has no buffer yet: it is waiting for the server, not for the client.
+        int received = receiving
+                .filter(NetworkReceive::memoryAllocated)
+                .map(NetworkReceive::bytesRead)
+                .orElse(0);
+        long unsent = sending.map(ConnectionRequestQueue::remaining).orElse(0L);
+        boolean isIdle = received == 0 && sending.isEmpty();
+        if (isIdle || received - unsent != bytesMoved) {
+            bytesMoved = received - unsent;
+            progressMs = nowMs;
+        }
+        return nowMs - progressMs > maxMs;
+    }
+
+    private static long remaining(Send answer) {
+        return answer instanceof ByteBufferSend buffers ? buffers.remaining() : 0;
+    }
+
+    /**
+     * Runs the remaining requests of a closed connection in order, and releases their memory. The requests must still
+     * run, because a consumer disconnects right after it has sent the request to leave its group.
+     */
+    void closed() {
+        started.forEach(PendingRequest::release);
+        waiting.forEach(PendingRequest::release);
+        CompletableFuture<Void> previous = CompletableFuture.allOf(
+                started.stream().map(PendingRequest::done).toArray(CompletableFuture[]::new));
+        for (PendingRequest next : waiting) {
+            previous = previous.thenCompose(done -> {
+                next.start(served, () -> {});
+                return next.done();
+            });
+        }
+        started.clear();
+        waiting.clear();
+    }
+}

@@ -1,0 +1,25 @@
+package io.tidemark.server.kafka.records;
+
+import io.tidemark.log.IsolationLevel;
+import java.util.Optional;
+import org.apache.kafka.common.errors.InvalidRequestException;
+
+/** Reads the fields that all requests of consumers have in common. */
+final class ConsumerRequestFieldParser {
+    private static final int NO_LEADER_EPOCH = -1;
+
+    private ConsumerRequestFieldParser() {}
+
+    static IsolationLevel isolation(byte level) {
+        return switch (level) {
+            case 0 -> IsolationLevel.READ_UNCOMMITTED;
+            case 1 -> IsolationLevel.READ_COMMITTED;
+            default -> throw new InvalidRequestException("isolation_level is " + level + ", but must be 0 or 1.");
+        };
+    }
+
+    /** Returns the leader epoch that the client knows; empty if it sends none. */
+    static Optional<Integer> leaderEpoch(int epoch) {
+        return epoch == NO_LEADER_EPOCH ? Optional.empty() : Optional.of(epoch);
+    }
+}

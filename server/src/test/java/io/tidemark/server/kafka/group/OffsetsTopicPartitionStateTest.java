@@ -1,0 +1,31 @@
+package io.tidemark.server.kafka.group;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class OffsetsTopicPartitionStateTest {
+    private final OffsetsTopicPartitionState partition = new OffsetsTopicPartitionState(0);
+    private final List<String> reported = new ArrayList<>();
+
+    @Test
+    void loadingAPartitionFailsIfANewerLoadHasStarted() {
+        int first = partition.markUnloaded();
+        partition.led(first, "first");
+        int second = partition.markUnloaded();
+        partition.led(second, "second");
+
+        assertThatThrownBy(() -> partition.led(first, "late")).hasMessageContaining("another load");
+        assertThatThrownBy(() -> partition.loaded(first, 9, 9, () -> reported.add("first")))
+                .hasMessageContaining("another load");
+        assertThat(partition.isLoaded()).isFalse();
+        assertThat(partition.lead()).isEqualTo("second");
+
+        partition.loaded(second, 9, 9, () -> reported.add("second"));
+        assertThat(partition.isLoaded()).isTrue();
+        assertThat(reported).containsExactly("second");
+    }
+}

@@ -1,0 +1,181 @@
+package io.tidemark.admin;
+
+import io.tidemark.layout.ItemFormatVersion;
+import io.tidemark.layout.PartitionHead;
+import io.tidemark.layout.Subscription;
+import io.tidemark.layout.TopicItem;
+import io.tidemark.record.KafkaError;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.store.ConditionalWriteResult;
+import io.tidemark.store.Item;
+import io.tidemark.store.ItemCondition;
+import io.tidemark.store.ItemKey;
+import io.tidemark.store.ItemStore;
+import io.tidemark.store.ItemUpdate;
+import io.tidemark.store.ItemValue;
+import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.subscription.SubscriptionStore;
+import io.tidemark.topic.PartitionId;
+import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicName;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Adds partitions to a topic. Writes a {@link PartitionHead} for each new partition, and then commits by raising the
+ * topic's partition count. Thread-safe.
+ *
+ * <p>Subscriptions get their cursors before the commit, so that they miss no record of a new partition. For
+ * subscriptions that are created concurrently, see {@link #restart}.
+ *
+ * <p>A crash before the commit leaves unused heads. Write the heads in partition order, without gaps. Otherwise,
+ * {@link TopicDeleter} cannot find the unused heads.
+ */
+final class PartitionCreator {
+    /**
+     * Maximum number of times that one request tries to commit. A try fails if another request changes the topic first.
+     */
+    static final int MAX_TRIES = 10;
+
+    private final ItemStore items;
+    private final RuntimeEnvironment environment;
+    private final UncachedTopicReader topics;
+    private final SubscriptionStore subscriptions;
+
+    PartitionCreator(ItemStore items, RuntimeEnvironment environment) {
+        this.items = items;
+        this.environment = environment;
+        this.topics = new UncachedTopicReader(items, environment.executor());
+        this.subscriptions = new SubscriptionStore(items, environment);
+    }
+
+    /**
+     * Raises the number of partitions of a topic, and returns the changed topic.
+     *
+     * @param validateOnly if true, only checks whether the request is valid
+     */
+    ResultOrError<Topic> grow(TopicName name, int partitionCount, boolean validateOnly) {
+        for (int i = 0; i < MAX_TRIES; i++) {
+            ResultOrError<TopicItem> found = topics.findLive(name).then(item -> checked(item, partitionCount));
+            if (found instanceof ResultOrError.Failure<TopicItem> refused) {
+                return ResultOrError.failure(refused.details());
+            }
+            TopicItem item = ((ResultOrError.Success<TopicItem>) found).value();
+            Topic grown = item.topic().withPartitions(partitionCount);
+            if (validateOnly || grow(item, grown)) {
+                return ResultOrError.of(grown);
+            }
+        }
+        return ResultOrError.failure(
+                KafkaError.REQUEST_TIMED_OUT,
+                "Too many requests are changing the topic " + name + " at once. Try again.");
+    }
+
+    private static ResultOrError<TopicItem> checked(TopicItem item, int partitionCount) {
+        int current = item.topic().partitionCount();
+        if (partitionCount > current && partitionCount <= NewTopic.MAX_PARTITIONS) {
+            return ResultOrError.of(item);
+        }
+        return ResultOrError.failure(
+                KafkaError.INVALID_PARTITIONS,
+                "The topic " + item.topic().name() + " has " + current + " partitions. The new number must be higher,"
+                        + " and at most " + NewTopic.MAX_PARTITIONS + ", but the request has " + partitionCount + ".");
+    }
+
+    /**
+     * Adds the new partitions. Returns false if another request has changed the topic first, or if writing the heads
+     * took too long.
+     */
+    private boolean grow(TopicItem current, Topic grown) {
+        Instant begin = items.now(environment.clock());
+        long floorMs = begin.minus(TopicCreator.FLOOR_MARGIN).toEpochMilli();
+        for (int i = current.topic().partitionCount(); i < grown.partitionCount(); i++) {
+            putHead(grown.partition(i), floorMs);
+        }
+        subscribe(current.topic(), grown);
+        boolean inTime = !items.now(environment.clock()).isAfter(begin.plus(TopicCreator.MAX_TIME));
+        if (inTime && commit(current, grown.partitionCount())) {
+            return true;
+        }
+        deleteHeadsOfDeletedTopic(current.topic(), grown);
+        return false;
+    }
+
+    /**
+     * Creates the head of a new partition, which rejects batches uploaded before {@code floorMs}.
+     *
+     * <p>If a crashed request has left a head, raises its {@link PartitionHead#FLOOR} instead. Otherwise, the partition
+     * could accept a batch whose object the orphan sweep has deleted.
+     */
+    private void putHead(PartitionId partition, long floorMs) {
+        ItemKey key = PartitionHead.key(partition);
+        ConditionalWriteResult<Item> outcome =
+                items.put(key, PartitionHead.empty(floorMs).encode(), List.of(ItemFormatVersion.absentCondition()));
+        if (outcome instanceof ConditionalWriteResult.ConditionFailed<Item>) {
+            items.update(
+                    key,
+                    ItemUpdate.builder()
+                            .when(ItemFormatVersion.currentCondition())
+                            .when(ItemCondition.atMost(PartitionHead.FLOOR, floorMs))
+                            .set(PartitionHead.FLOOR, ItemValue.of(floorMs))
+                            .build());
+        }
+    }
+
+    /**
+     * Creates a cursor for each subscription of the topic in each new partition. The cursor begins at the first record.
+     */
+    private void subscribe(Topic current, Topic grown) {
+        for (Subscription subscription : subscriptions.list(Optional.of(current.id()))) {
+            for (int i = current.partitionCount(); i < grown.partitionCount(); i++) {
+                subscriptions.createCursor(subscription, grown.partition(i), () -> 0);
+                if (!subscription.paused()) {
+                    // the cursor may be left over from an earlier attempt, when the subscription was still paused
+                    subscriptions.resume(subscription, grown.partition(i));
+                }
+                subscriptions.wake(grown.partition(i));
+            }
+        }
+    }
+
+    /**
+     * Makes concurrent CreatePartitions requests retry, by incrementing the topic's revision. The retry sees all
+     * subscriptions that were stored before this call.
+     *
+     * @return the current topic, or UNKNOWN_TOPIC_OR_PARTITION if it was deleted
+     */
+    ResultOrError<Topic> restart(Topic topic) {
+        ItemUpdate.Builder update = ItemUpdate.builder().when(ItemCondition.absent(TopicItem.DELETING));
+        TopicItem.sameTopicConditions(topic.id()).forEach(update::when);
+        ItemKey key = TopicItem.key(topic.name());
+        ConditionalWriteResult<Item> outcome =
+                items.update(key, update.add(TopicItem.REVISION, 1).build());
+        return outcome instanceof ConditionalWriteResult.Applied<Item> applied
+                ? ResultOrError.of(TopicItem.decode(key, applied.item()).topic())
+                : UncachedTopicReader.unknown(topic.name());
+    }
+
+    private boolean commit(TopicItem current, int partitionCount) {
+        ItemUpdate.Builder update = ItemUpdate.builder();
+        current.unchangedConditions().forEach(update::when);
+        update.set(TopicItem.PARTITIONS, ItemValue.of(partitionCount)).add(TopicItem.REVISION, 1);
+        ItemKey key = TopicItem.key(current.topic().name());
+        return items.update(key, update.build()) instanceof ConditionalWriteResult.Applied;
+    }
+
+    /**
+     * Deletes the heads of the new partitions if the topic was deleted concurrently. The topic deletion may have missed
+     * these heads.
+     */
+    private void deleteHeadsOfDeletedTopic(Topic before, Topic grown) {
+        Optional<Topic> now = topics.findByKey(before.name())
+                .map(TopicItem::topic)
+                .filter(topic -> topic.id().equals(before.id()) && !topic.deleting());
+        if (now.isEmpty()) {
+            for (int i = before.partitionCount(); i < grown.partitionCount(); i++) {
+                items.delete(PartitionHead.key(grown.partition(i)), List.of());
+            }
+        }
+    }
+}

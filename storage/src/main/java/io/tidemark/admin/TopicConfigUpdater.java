@@ -1,0 +1,85 @@
+package io.tidemark.admin;
+
+import io.tidemark.layout.PartitionMaintenanceEntry;
+import io.tidemark.layout.TopicItem;
+import io.tidemark.record.KafkaError;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.store.ConditionalWriteResult;
+import io.tidemark.store.ItemKey;
+import io.tidemark.store.ItemStore;
+import io.tidemark.store.ItemUpdate;
+import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicConfig;
+import io.tidemark.topic.TopicConfigChange;
+import io.tidemark.topic.TopicName;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.Function;
+
+/** Changes the configs of a topic. Applies all given changes or none. Thread-safe. */
+final class TopicConfigUpdater {
+    /**
+     * Maximum number of times that one request tries to store its changes. A try fails if another request has changed
+     * the configs of the topic in the meantime.
+     */
+    static final int MAX_TRIES = 10;
+
+    private static final int MAX_PAUSE_MS = 50;
+
+    private final ItemStore items;
+    private final RuntimeEnvironment environment;
+    private final UncachedTopicReader topics;
+
+    TopicConfigUpdater(ItemStore items, RuntimeEnvironment environment) {
+        this.items = items;
+        this.environment = environment;
+        this.topics = new UncachedTopicReader(items, environment.executor());
+    }
+
+    ResultOrError<Topic> alter(TopicName name, Function<Topic, ResultOrError<List<TopicConfigChange>>> changes) {
+        for (int i = 0; i < MAX_TRIES; i++) {
+            ResultOrError<TopicItem> found = topics.findLive(name);
+            ResultOrError<TopicConfig> altered = found.then(
+                    item -> changes.apply(item.topic()).then(item.topic().config()::altered));
+            if (altered instanceof ResultOrError.Failure<TopicConfig> refused) {
+                return ResultOrError.failure(refused.details());
+            }
+            TopicItem item = ((ResultOrError.Success<TopicItem>) found).value();
+            TopicConfig config = ((ResultOrError.Success<TopicConfig>) altered).value();
+            boolean isUnchanged = config.equals(item.topic().config());
+            if (isUnchanged || commit(item, config)) {
+                // Schedule maintenance even if the configs are unchanged: an earlier request may have stored the same
+                // configs, and then crashed before it scheduled maintenance.
+                schedulePartitions(item.topic());
+                return ResultOrError.of(item.topic().withConfig(config));
+            }
+            environment.sleeper().sleep(Duration.ofMillis(environment.random().nextInt(MAX_PAUSE_MS)));
+        }
+        return ResultOrError.failure(
+                KafkaError.REQUEST_TIMED_OUT,
+                "Too many requests are changing the configs of the topic " + name + " at once. Try again.");
+    }
+
+    /**
+     * Adds each partition to the maintenance queue, so that maintenance soon applies the new configs. Otherwise,
+     * maintenance could check an idle partition much later, at a time that was computed from the old configs.
+     */
+    private void schedulePartitions(Topic topic) {
+        Instant now = environment.clock().instant();
+        topics.forEachPartition(topic, partition -> {
+            PartitionMaintenanceEntry entry = PartitionMaintenanceEntry.notBefore(topic.name(), partition, now);
+            items.put(entry.key(), entry.encode(), List.of());
+        });
+    }
+
+    /** Stores the new configs. If the topic was changed since it was read, stores nothing and returns false. */
+    private boolean commit(TopicItem expected, TopicConfig config) {
+        ItemUpdate.Builder update = ItemUpdate.builder();
+        expected.unchangedConditions().forEach(update::when);
+        update.set(TopicItem.CONFIGS, TopicItem.encode(config)).add(TopicItem.REVISION, 1);
+        ItemKey key = TopicItem.key(expected.topic().name());
+        return items.update(key, update.build()) instanceof ConditionalWriteResult.Applied;
+    }
+}

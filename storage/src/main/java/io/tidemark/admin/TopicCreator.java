@@ -1,0 +1,173 @@
+package io.tidemark.admin;
+
+import io.tidemark.layout.ItemFormatVersion;
+import io.tidemark.layout.PartitionHead;
+import io.tidemark.layout.PendingTopicPurge;
+import io.tidemark.layout.PendingTopicPurge.Cause;
+import io.tidemark.layout.TopicItem;
+import io.tidemark.record.KafkaError;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.store.ConditionalWriteResult;
+import io.tidemark.store.Item;
+import io.tidemark.store.ItemCondition;
+import io.tidemark.store.ItemKey;
+import io.tidemark.store.ItemStore;
+import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.store.StoreUnavailableException;
+import io.tidemark.store.StoreUnavailableException.Effect;
+import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicId;
+import io.tidemark.topic.TopicName;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Creates topics. Thread-safe. */
+final class TopicCreator {
+    /**
+     * Maximum number of times that a request tries to write the topic item. A try fails if an older topic with the same
+     * name is still being deleted. Then the request finishes this deletion, and tries again.
+     */
+    static final int MAX_TRIES = 5;
+
+    /**
+     * Maximum time to create a topic. If a request needs more time, it returns an error, and the topic is not created.
+     * This limit is needed because maintenance may delete the new heads as orphans one hour after the request began.
+     */
+    static final Duration MAX_TIME = Duration.ofMinutes(15);
+
+    /**
+     * Allowed clock skew: a new partition accepts batches whose upload time is up to this long before its creation.
+     * Without this margin, new partitions would reject the first batches of a process whose clock is slow.
+     */
+    static final Duration FLOOR_MARGIN = Duration.ofMinutes(5);
+
+    private static final Logger LOG = LoggerFactory.getLogger(TopicCreator.class);
+
+    private final ItemStore items;
+    private final RuntimeEnvironment environment;
+    private final UncachedTopicReader topics;
+    private final TopicDeleter deletion;
+
+    TopicCreator(ItemStore items, RuntimeEnvironment environment) {
+        this.items = items;
+        this.environment = environment;
+        this.topics = new UncachedTopicReader(items, environment.executor());
+        this.deletion = new TopicDeleter(items, environment);
+    }
+
+    ResultOrError<Topic> create(NewTopic request) {
+        return validate(request).then(this::create);
+    }
+
+    /** Returns the topic that {@link #create} would create now, or the error that it would return. Writes nothing. */
+    ResultOrError<Topic> validate(NewTopic request) {
+        return TopicName.parse(request.name()).then(name -> validate(name, request));
+    }
+
+    private ResultOrError<Topic> validate(TopicName name, NewTopic request) {
+        Optional<Topic> existing = topics.findByKey(name).map(TopicItem::topic);
+        if (existing.isPresent() && !existing.get().deleting()) {
+            return UncachedTopicReader.nameTaken(name, existing.get());
+        }
+        Instant now = items.now(environment.clock()).truncatedTo(ChronoUnit.MILLIS);
+        return request.topic(name, TopicId.random(environment.random()), now);
+    }
+
+    private ResultOrError<Topic> create(Topic topic) {
+        PendingTopicPurge entry = new PendingTopicPurge(
+                topic.id(), topic.name(), topic.partitionCount(), Cause.CREATING, topic.createdAt());
+        items.put(PendingTopicPurge.key(topic.id()), entry.encode(), List.of());
+        putHeads(topic);
+        ResultOrError<Topic> answer = commit(topic);
+        if (answer instanceof ResultOrError.Success<Topic>) {
+            removePurgeEntry(entry);
+        }
+        return answer;
+    }
+
+    private void putHeads(Topic topic) {
+        long floorMs = topic.createdAt().minus(FLOOR_MARGIN).toEpochMilli();
+        Item head = PartitionHead.empty(floorMs).encode();
+        List<ItemCondition> isNew = List.of(ItemFormatVersion.absentCondition());
+        topics.forEachPartition(topic, partition -> items.put(PartitionHead.key(partition), head, isNew));
+    }
+
+    /**
+     * Commits the new topic by writing the topic item. If an older topic with this name is still being deleted,
+     * finishes that deletion first.
+     *
+     * <p>The caller must first write a {@link PendingTopicPurge}, and then the partition heads. If the commit fails,
+     * the purge deletes the heads.
+     */
+    private ResultOrError<Topic> commit(Topic topic) {
+        for (int i = 0; i < MAX_TRIES && isInTime(topic); i++) {
+            Optional<Topic> existing = putIfAbsent(topic);
+            if (existing.isEmpty()) {
+                return ResultOrError.of(topic);
+            }
+            if (!existing.get().deleting()) {
+                return UncachedTopicReader.nameTaken(topic.name(), existing.get());
+            }
+            deletion.finish(existing.get());
+        }
+        return ResultOrError.failure(
+                KafkaError.REQUEST_TIMED_OUT,
+                "The topic " + topic.name() + " could not be created in time, because other requests created or deleted"
+                        + " it. Try again.");
+    }
+
+    private boolean isInTime(Topic topic) {
+        Duration elapsed = Duration.between(topic.createdAt(), items.now(environment.clock()));
+        return elapsed.compareTo(MAX_TIME) <= 0;
+    }
+
+    /**
+     * Writes the topic item if the name is free. If the name is taken, returns the existing topic.
+     *
+     * <p>If the reply of the store is lost, reads the item to find out whether it was written. Never retry the write.
+     * Otherwise, a topic that was deleted meanwhile would reappear without partition heads.
+     */
+    private Optional<Topic> putIfAbsent(Topic topic) {
+        ItemKey key = TopicItem.key(topic.name());
+        try {
+            ConditionalWriteResult<Item> outcome =
+                    items.put(key, TopicItem.first(topic).encode(), List.of(ItemFormatVersion.absentCondition()));
+            if (outcome instanceof ConditionalWriteResult.ConditionFailed<Item> failed) {
+                Item existing = failed.current().orElseThrow();
+                return Optional.of(TopicItem.decode(key, existing).topic());
+            }
+            return Optional.empty();
+        } catch (StoreUnavailableException e) {
+            if (e.effect() == Effect.UNKNOWN && isStored(topic)) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    private boolean isStored(Topic topic) {
+        return topics.findByKey(topic.name())
+                .filter(item -> item.topic().id().equals(topic.id()))
+                .isPresent();
+    }
+
+    /**
+     * Deletes the purge entry, which asks maintenance to clean up after a crashed topic creation. Ignores failures:
+     * maintenance sees that the topic exists, and deletes only the purge entry.
+     */
+    private void removePurgeEntry(PendingTopicPurge entry) {
+        try {
+            items.delete(PendingTopicPurge.key(entry.topic()), entry.unchangedConditions());
+        } catch (StoreUnavailableException e) {
+            LOG.atWarn()
+                    .addKeyValue("topic", entry.name())
+                    .setCause(e)
+                    .log("could not remove the purge entry of a created topic");
+        }
+    }
+}

@@ -1,0 +1,114 @@
+package io.tidemark.admin;
+
+import io.tidemark.layout.ItemFormatVersion;
+import io.tidemark.layout.PartitionHead;
+import io.tidemark.layout.PendingTopicPurge;
+import io.tidemark.layout.PendingTopicPurge.Cause;
+import io.tidemark.layout.TopicItem;
+import io.tidemark.record.KafkaError;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.store.ConditionalWriteResult;
+import io.tidemark.store.ItemStore;
+import io.tidemark.store.ItemUpdate;
+import io.tidemark.store.ItemValue;
+import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.subscription.SubscriptionStore;
+import io.tidemark.topic.PartitionId;
+import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicId;
+import io.tidemark.topic.TopicName;
+import java.time.Clock;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** Deletes topics with their partition heads and subscriptions. Maintenance deletes the log data later. Thread-safe. */
+final class TopicDeleter {
+    private final ItemStore items;
+    private final Clock clock;
+    private final UncachedTopicReader topics;
+    private final SubscriptionStore subscriptions;
+
+    TopicDeleter(ItemStore items, RuntimeEnvironment environment) {
+        this.items = items;
+        this.clock = environment.clock();
+        this.topics = new UncachedTopicReader(items, environment.executor());
+        this.subscriptions = new SubscriptionStore(items, environment);
+    }
+
+    /**
+     * Deletes the topic and returns it, or returns UNKNOWN_TOPIC_OR_PARTITION. If an earlier deletion of the topic was
+     * interrupted by a crash, finishes that deletion.
+     */
+    ResultOrError<Topic> delete(TopicName name) {
+        return delete(name, id -> true);
+    }
+
+    /**
+     * Deletes the topic with this name only if it has the id {@code expected}. Returns UNKNOWN_TOPIC_ID if another
+     * topic has the name now.
+     */
+    ResultOrError<Topic> delete(TopicName name, TopicId expected) {
+        return delete(name, expected::equals);
+    }
+
+    private ResultOrError<Topic> delete(TopicName name, Predicate<TopicId> isExpected) {
+        return topics.find(name).then(found -> {
+            if (!isExpected.test(found.topic().id())) {
+                return ResultOrError.failure(KafkaError.UNKNOWN_TOPIC_ID, "There is no topic with this id.");
+            }
+            putPurgeEntry(found.topic());
+            if (!markAsDeleting(found.topic())) {
+                return UncachedTopicReader.unknown(name);
+            }
+            remove(found.topic());
+            return ResultOrError.of(found.topic());
+        });
+    }
+
+    /** Deletes the heads and the item of a topic that is already marked as deleting. */
+    void finish(Topic deleting) {
+        putPurgeEntry(deleting);
+        remove(deleting);
+    }
+
+    private void putPurgeEntry(Topic topic) {
+        PendingTopicPurge entry = new PendingTopicPurge(
+                topic.id(),
+                topic.name(),
+                topic.partitionCount(),
+                Cause.DELETING,
+                clock.instant().truncatedTo(ChronoUnit.MILLIS));
+        items.put(PendingTopicPurge.key(topic.id()), entry.encode(), List.of());
+    }
+
+    /** Marks the topic as deleting. Returns false if another request has already deleted the topic. */
+    private boolean markAsDeleting(Topic topic) {
+        ItemUpdate.Builder update = ItemUpdate.builder();
+        TopicItem.sameTopicConditions(topic.id()).forEach(update::when);
+        update.set(TopicItem.DELETING, ItemValue.of(1));
+        return items.update(TopicItem.key(topic.name()), update.build()) instanceof ConditionalWriteResult.Applied;
+    }
+
+    /**
+     * Deletes the heads of all partitions, and then the topic item. An append fails if the partition has no head. So
+     * when the topic name becomes free, no append to the old topic can succeed any more.
+     */
+    private void remove(Topic topic) {
+        topics.forEachPartition(topic, partition -> items.delete(PartitionHead.key(partition), List.of()));
+        removeHeadsOfInterruptedGrowth(topic);
+        subscriptions.deleteAll(topic.id());
+        items.delete(TopicItem.key(topic.name()), TopicItem.sameTopicConditions(topic.id()));
+    }
+
+    /** Deletes the surplus partition heads that a crash during {@link PartitionCreator} can leave behind. */
+    private void removeHeadsOfInterruptedGrowth(Topic topic) {
+        int next = topic.partitionCount();
+        while (items.delete(
+                        PartitionHead.key(new PartitionId(topic.id(), next)),
+                        List.of(ItemFormatVersion.currentCondition()))
+                instanceof ConditionalWriteResult.Applied) {
+            next++;
+        }
+    }
+}

@@ -1,0 +1,180 @@
+package io.tidemark.audit;
+
+import io.tidemark.layout.LastMaintenanceRun;
+import io.tidemark.layout.MaintenanceQueueEntry;
+import io.tidemark.layout.OrphanSweepCursor;
+import io.tidemark.layout.PartitionHead;
+import io.tidemark.layout.PartitionMaintenanceEntry;
+import io.tidemark.layout.PendingTopicPurge;
+import io.tidemark.layout.TopicItem;
+import io.tidemark.layout.TransactionItem;
+import io.tidemark.partition.SizeRoutingObjectStore;
+import io.tidemark.store.Item;
+import io.tidemark.store.ItemIterator;
+import io.tidemark.store.ItemKey;
+import io.tidemark.store.ItemQueryResult;
+import io.tidemark.store.ItemRangeQuery;
+import io.tidemark.store.ItemStore;
+import io.tidemark.store.ItemValue;
+import io.tidemark.store.ObjectStore;
+import io.tidemark.topic.PartitionId;
+import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicName;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
+
+/**
+ * Checks all stored data for errors, such as lost objects, damaged items, and gaps in a log. {@link AuditRule} lists
+ * what is checked. Thread-safe.
+ *
+ * <p>Checks one partition after the other, so that it needs little memory.
+ */
+public final class DataIntegrityAudit {
+    /**
+     * Maximum number of times that an audit checks one partition. A check that finds problems is retried if data was
+     * moved or deleted meanwhile, because the problems may be false alarms.
+     */
+    static final int MAX_TRIES = 12;
+
+    private static final int ITEMS_PER_QUERY = 500;
+    private static final Instant END_OF_TIME = Instant.ofEpochMilli(Long.MAX_VALUE);
+
+    private final ObjectStore objects;
+    private final ItemStore items;
+    private final Clock clock;
+
+    public DataIntegrityAudit(ObjectStore objects, ItemStore items, Clock clock) {
+        this.objects = SizeRoutingObjectStore.of(objects, items, Runnable::run);
+        this.items = items;
+        this.clock = clock;
+    }
+
+    /**
+     * Checks the data that {@code scope} selects, and returns the problems that were found.
+     *
+     * @throws io.tidemark.store.StoreUnavailableException if a store does not answer; no report is created
+     * @throws IllegalArgumentException if a topic in the scope does not exist
+     */
+    public AuditReport run(AuditScope scope) {
+        AuditReportBuilder findings = new AuditReportBuilder();
+        if (scope.topics().isEmpty()) {
+            checkEverything(scope, findings);
+        } else {
+            scope.topics().stream().sorted().forEach(name -> checkTopic(name, scope.deep(), findings));
+        }
+        return findings.report();
+    }
+
+    private void checkTopic(TopicName name, boolean deep, AuditReportBuilder findings) {
+        ItemKey key = TopicItem.key(name);
+        Item item = items.get(key).orElseThrow(() -> missing(name));
+        decodeTopic(new ItemQueryResult.Entry(key, item), findings).ifPresent(topic -> {
+            // topics "a.b" and "a_b" have the same item key, so the item may belong to the other topic
+            if (!topic.name().equals(name) || topic.deleting()) {
+                throw missing(name);
+            }
+            checkPartitions(topic, deep, findings);
+        });
+    }
+
+    private static IllegalArgumentException missing(TopicName name) {
+        return new IllegalArgumentException("there is no topic " + name);
+    }
+
+    private void checkEverything(AuditScope scope, AuditReportBuilder findings) {
+        new ItemIterator(items, TopicItem.range(Optional.empty(), ITEMS_PER_QUERY))
+                .forEachRemaining(entry -> decodeTopic(entry, findings)
+                        .filter(topic -> !topic.deleting())
+                        .ifPresent(topic -> checkPartitions(topic, scope.deep(), findings)));
+        for (ItemRangeQuery transactions : TransactionItem.ranges(ITEMS_PER_QUERY)) {
+            checkReadable(transactions, TransactionItem::decode, findings);
+        }
+        for (int shard = 0; shard < PartitionMaintenanceEntry.SHARDS; shard++) {
+            checkReadable(
+                    PartitionMaintenanceEntry.due(shard, END_OF_TIME, ITEMS_PER_QUERY),
+                    MaintenanceQueueEntry::decode,
+                    findings);
+        }
+        checkReadable(PendingTopicPurge.range(ITEMS_PER_QUERY), PendingTopicPurge::decode, findings);
+        items.get(OrphanSweepCursor.key())
+                .ifPresent(item -> findings.decode("sweep cursor", () -> OrphanSweepCursor.decode(item)));
+        items.get(LastMaintenanceRun.key())
+                .ifPresent(item -> findings.decode("last run", () -> LastMaintenanceRun.decode(item)));
+        new OrphanObjectAudit(objects, items, clock.instant(), scope.maxOrphanAge()).check(findings);
+    }
+
+    private static Optional<Topic> decodeTopic(ItemQueryResult.Entry entry, AuditReportBuilder findings) {
+        return findings.decode(
+                "topic " + entry.key().sortKey(),
+                () -> TopicItem.decode(entry.key(), entry.item()).topic());
+    }
+
+    private void checkReadable(
+            ItemRangeQuery range, BiFunction<ItemKey, Item, ?> decoder, AuditReportBuilder findings) {
+        new ItemIterator(items, range)
+                .forEachRemaining(entry ->
+                        findings.decode(entry.key().sortKey(), () -> decoder.apply(entry.key(), entry.item())));
+    }
+
+    private void checkPartitions(Topic topic, boolean deep, AuditReportBuilder findings) {
+        for (int i = 0; i < topic.partitionCount(); i++) {
+            findings.countPartition();
+            checkPartition(topic, topic.partition(i), deep, findings);
+        }
+    }
+
+    /**
+     * Checks a partition, up to {@link #MAX_TRIES} times. Retries if the problems found may be false alarms, because
+     * data was moved or deleted during the check.
+     */
+    private void checkPartition(Topic topic, PartitionId partition, boolean deep, AuditReportBuilder findings) {
+        for (int tries = 1; ; tries++) {
+            AuditReportBuilder found = new AuditReportBuilder();
+            Optional<Item> head = items.get(PartitionHead.key(partition));
+            if (head.isPresent()) {
+                checkPartition(topic, partition, head.get(), deep, found);
+            } else if (exists(topic)) {
+                found.add(AuditRule.HEAD_EXISTS, topic.name() + "-" + partition.partition(), "the head is missing");
+            }
+            if (found.isEmpty() || tries == MAX_TRIES || !hasChanged(partition, head)) {
+                findings.addAll(found);
+                return;
+            }
+        }
+    }
+
+    private void checkPartition(
+            Topic topic, PartitionId partition, Item head, boolean deep, AuditReportBuilder findings) {
+        String where = topic.name() + "-" + partition.partition() + " head";
+        findings.decode(where, () -> PartitionHead.decode(PartitionHead.key(partition), head))
+                .map(decoded -> new PartitionUnderAudit(topic, partition, decoded, deep))
+                .ifPresent(audited -> new PartitionAudit(objects, items, audited, findings).check());
+    }
+
+    /**
+     * Returns whether data of the partition was moved or deleted since the audit has read the head {@code before}.
+     * Appends do not count, because they cannot cause a false alarm.
+     */
+    private boolean hasChanged(PartitionId partition, Optional<Item> before) {
+        Optional<Item> now = items.get(PartitionHead.key(partition));
+        return !now.map(DataIntegrityAudit::movedOffsets).equals(before.map(DataIntegrityAudit::movedOffsets));
+    }
+
+    private static List<Optional<ItemValue>> movedOffsets(Item head) {
+        return Stream.of(PartitionHead.LOW, PartitionHead.SEALED, PartitionHead.MERGED)
+                .map(path -> head.attribute(path.attribute()))
+                .toList();
+    }
+
+    private boolean exists(Topic topic) {
+        ItemKey key = TopicItem.key(topic.name());
+        return items.get(key)
+                .map(item -> TopicItem.decode(key, item).topic())
+                .filter(found -> found.id().equals(topic.id()) && !found.deleting())
+                .isPresent();
+    }
+}

@@ -1,0 +1,105 @@
+package io.tidemark.audit;
+
+import io.tidemark.layout.PartitionHead;
+import io.tidemark.layout.TimeIndexEntry;
+import io.tidemark.store.ItemIterator;
+import io.tidemark.store.ItemQueryResult;
+import io.tidemark.store.ItemStore;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * Finds wrong entries in the time index of a partition. Not thread-safe.
+ *
+ * <p>An entry says: no batch from offset {@code since} up to {@code offset - 1} has a timestamp above
+ * {@code previousMaxMs}. The entry is wrong if there is such a batch.
+ */
+final class TimeIndexAudit {
+    /**
+     * Maximum number of time-index entries that an audit checks in one partition. This limits the memory that it needs.
+     */
+    static final int MAX_ENTRIES = 100_000;
+
+    private static final int ITEMS_PER_QUERY = 500;
+
+    private final List<TimeIndexEntry> byOffset;
+    /**
+     * Suffix minimums of {@code previousMaxMs} in {@link #byOffset}: the values 5, 3, 8 give 3, 3, 8. Lets
+     * {@link #check} stop as soon as no later entry can be wrong.
+     */
+    private final long[] lowestPreviousMax;
+
+    private final PartitionUnderAudit partition;
+    private final AuditReportBuilder findings;
+
+    private TimeIndexAudit(List<TimeIndexEntry> entries, PartitionUnderAudit partition, AuditReportBuilder findings) {
+        this.byOffset = new ArrayList<>(entries);
+        this.byOffset.sort(Comparator.comparingLong(TimeIndexEntry::offset));
+        this.lowestPreviousMax = new long[byOffset.size()];
+        this.partition = partition;
+        this.findings = findings;
+        long lowest = Long.MAX_VALUE;
+        for (int i = byOffset.size() - 1; i >= 0; i--) {
+            lowest = Math.min(lowest, byOffset.get(i).previousMaxMs());
+            lowestPreviousMax[i] = lowest;
+        }
+    }
+
+    /**
+     * Loads the time-index entries that lookups currently use. Ignores entries with another index version, because
+     * lookups ignore them too.
+     */
+    static TimeIndexAudit load(ItemStore items, PartitionUnderAudit partition, AuditReportBuilder findings) {
+        PartitionHead.SealedMax sealedMax = partition.head().sealedMax();
+        List<TimeIndexEntry> entries = new ArrayList<>();
+        if (sealedMax.indexVersion() != 0) {
+            ItemIterator found = new ItemIterator(
+                    items, TimeIndexEntry.all(partition.id(), sealedMax.indexVersion(), ITEMS_PER_QUERY));
+            while (entries.size() < MAX_ENTRIES && found.hasNext()) {
+                ItemQueryResult.Entry entry = found.next();
+                String where = partition.name() + " " + entry.key().sortKey();
+                findings.decode(where, () -> TimeIndexEntry.decode(entry.key(), entry.item()))
+                        .ifPresent(entries::add);
+            }
+        }
+        findings.countIndexEntries(entries.size());
+        return new TimeIndexAudit(entries, partition, findings);
+    }
+
+    /**
+     * Reports the index entries whose {@code previousMaxMs} is too low for one batch, or for a block of batches.
+     *
+     * <p>Skips entries that point into the block, because the block's largest timestamp may come after their offset.
+     *
+     * @param firstOffset base offset of the first batch
+     * @param lastOffset base offset of the last batch; may also be a higher offset in the same block
+     * @param maxTimestampMs largest timestamp of the batches
+     */
+    void check(long firstOffset, long lastOffset, long maxTimestampMs) {
+        for (int i = firstAbove(lastOffset); i < byOffset.size() && lowestPreviousMax[i] < maxTimestampMs; i++) {
+            TimeIndexEntry entry = byOffset.get(i);
+            if (entry.previousMaxMs() < maxTimestampMs && entry.since() <= firstOffset) {
+                findings.add(
+                        AuditRule.INDEX_IS_CORRECT,
+                        partition.name() + " offset " + firstOffset,
+                        "a batch with the maximum timestamp " + maxTimestampMs + " contradicts " + entry);
+            }
+        }
+    }
+
+    /** Returns the index in {@link #byOffset} of the first entry whose offset is above {@code offset}. */
+    private int firstAbove(long offset) {
+        int from = 0;
+        int to = byOffset.size();
+        while (from < to) {
+            int middle = (from + to) >>> 1;
+            if (byOffset.get(middle).offset() > offset) {
+                to = middle;
+            } else {
+                from = middle + 1;
+            }
+        }
+        return from;
+    }
+}

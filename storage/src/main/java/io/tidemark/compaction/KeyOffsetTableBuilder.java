@@ -1,0 +1,75 @@
+package io.tidemark.compaction;
+
+import io.tidemark.layout.LogSegment;
+import io.tidemark.partition.BatchLoader;
+import io.tidemark.partition.LogSpan;
+import io.tidemark.record.StoredBatch;
+import io.tidemark.topic.PartitionId;
+import java.util.List;
+
+/**
+ * Map with the newest offset of each record key, for the records that are not compacted yet. If the memory is full, no
+ * more records are added. A later compaction pass handles the remaining records. Used by one thread.
+ */
+final class KeyOffsetTableBuilder {
+    private final KeyOffsetTable newestOffsets;
+    private final long from;
+    private long end;
+    private boolean isFull;
+
+    /**
+     * Creates an empty map for the offsets {@code from} to {@code end - 1}. If the keys outgrow {@code maxSizeBytes},
+     * the range ends earlier; see {@link #end()}.
+     */
+    KeyOffsetTableBuilder(long from, long end, int maxSizeBytes) {
+        this.newestOffsets = new KeyOffsetTable(end - from, maxSizeBytes);
+        this.from = from;
+        this.end = end;
+    }
+
+    KeyOffsetTable newestOffsets() {
+        return newestOffsets;
+    }
+
+    boolean isFull() {
+        return isFull;
+    }
+
+    /** Returns the exclusive end of the offset range that this map covers. */
+    long end() {
+        return end;
+    }
+
+    /** Ends the map's offset range at {@code offset}, exclusive. Used when compaction runs out of time. */
+    void endAt(long offset) {
+        end = Math.min(end, offset);
+    }
+
+    /**
+     * Adds the record keys of a segment, until the memory is full. Ignores the records of aborted transactions, because
+     * compaction removes them anyway.
+     */
+    void add(PartitionId partition, LogSegment segment, BatchLoader batches, RemovableTransactionTracker transactions) {
+        for (List<LogSpan> piece : BatchLoader.chunks(partition, List.of(segment), from)) {
+            for (StoredBatch batch : batches.load(piece)) {
+                if (!isFull && !batch.isControl() && batch.lastOffset() >= from && !transactions.isAborted(batch)) {
+                    add(batch);
+                }
+            }
+            if (isFull) {
+                return;
+            }
+        }
+    }
+
+    private void add(StoredBatch batch) {
+        batch.readKeys((offset, key) -> {
+            boolean isInRange = offset >= from && offset < end;
+            if (isInRange && key.isPresent() && !newestOffsets.put(key.get(), offset)) {
+                isFull = true;
+                end = offset;
+            }
+            return !isFull;
+        });
+    }
+}

@@ -1,0 +1,140 @@
+package io.tidemark.concurrent;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
+
+/**
+ * Commits the requests of several threads together, because this is faster and cheaper than one commit for each
+ * request. Thread-safe.
+ *
+ * <p>If no commit is running, a request is committed at once. Requests that arrive during a commit wait. After this
+ * commit, the thread of the first waiting request commits all waiting requests, and gives the other threads their
+ * results. So this class needs no thread of its own.
+ *
+ * @param <Q> type of a request
+ * @param <R> type of the result of a request
+ */
+public final class ConcurrentWriteBatcher<Q, R> {
+    private final Limits<Q> limits;
+    private final Consumer<CompletableFuture<?>> waiter;
+    private final Function<List<Q>, List<Supplier<R>>> commit;
+
+    // The next two fields are guarded by synchronized (queue). A request is queued only if limits.parallel() commits
+    // are already running.
+    private final Queue<Waiting<Q, R>> queue = new ArrayDeque<>();
+    private int running;
+
+    /**
+     * Limits for combining several requests into one commit.
+     *
+     * @param parallel maximum number of commits that run at the same time
+     * @param size returns the size of a request
+     * @param maxSize maximum total size of the requests in one group. A larger request is committed alone.
+     */
+    public record Limits<Q>(int parallel, ToIntFunction<Q> size, int maxSize) {}
+
+    /**
+     * Creates a group commit.
+     *
+     * @param waiter waits until the given future is complete
+     * @param commit commits a group of requests, and returns their results in the same order. Each result is a
+     *     supplier. If the supplier throws an exception, only the caller of this request gets it.
+     */
+    public ConcurrentWriteBatcher(
+            Limits<Q> limits, Consumer<CompletableFuture<?>> waiter, Function<List<Q>, List<Supplier<R>>> commit) {
+        this.limits = limits;
+        this.waiter = waiter;
+        this.commit = commit;
+    }
+
+    /** Creates a group commit that runs one commit at a time, with groups of any size. */
+    public ConcurrentWriteBatcher(Function<List<Q>, List<Supplier<R>>> commit) {
+        this(new Limits<>(1, request -> 0, 0), CompletableFuture::join, commit);
+    }
+
+    /**
+     * A request whose thread waits for its result.
+     *
+     * @param signal completes with the result of the request. An empty value tells the waiting thread to commit the
+     *     next group itself.
+     */
+    private record Waiting<Q, R>(Q request, CompletableFuture<Optional<Supplier<R>>> signal) {}
+
+    /**
+     * Commits a request together with those of other threads, and returns its result. Waits for the result even if the
+     * thread is interrupted. Otherwise the caller would not know whether the request was committed.
+     */
+    public R run(Q request) {
+        Waiting<Q, R> own = enter(request);
+        return own.signal().join().orElseGet(() -> commitGroup(own)).get();
+    }
+
+    /** Blocks until another thread has committed the request, or until it is this thread's turn to commit. */
+    private Waiting<Q, R> enter(Q request) {
+        Waiting<Q, R> own = new Waiting<>(request, new CompletableFuture<>());
+        synchronized (queue) {
+            if (running < limits.parallel()) {
+                running++;
+                own.signal().complete(Optional.empty());
+                return own;
+            }
+            queue.add(own);
+        }
+        waiter.accept(own.signal());
+        return own;
+    }
+
+    /** Commits the caller's request together with the waiting requests. Returns the result of the caller's request. */
+    private Supplier<R> commitGroup(Waiting<Q, R> own) {
+        List<Waiting<Q, R>> group = takeGroup(own);
+        List<Supplier<R>> results;
+        try {
+            results = commit.apply(group.stream().map(Waiting::request).toList());
+        } catch (RuntimeException | Error e) {
+            results = Collections.nCopies(group.size(), () -> {
+                throw e;
+            });
+        }
+        startNext();
+        for (int i = 1; i < group.size(); i++) {
+            group.get(i).signal().complete(Optional.of(results.get(i)));
+        }
+        return results.get(0);
+    }
+
+    private List<Waiting<Q, R>> takeGroup(Waiting<Q, R> own) {
+        List<Waiting<Q, R>> group = new ArrayList<>(List.of(own));
+        long size = limits.size().applyAsInt(own.request());
+        synchronized (queue) {
+            while (!queue.isEmpty()) {
+                size += limits.size().applyAsInt(queue.element().request());
+                if (size > limits.maxSize()) {
+                    break;
+                }
+                group.add(queue.remove());
+            }
+        }
+        return group;
+    }
+
+    /** Tells the first waiting thread to commit the next group. */
+    private void startNext() {
+        Optional<Waiting<Q, R>> next;
+        synchronized (queue) {
+            next = Optional.ofNullable(queue.poll());
+            if (next.isEmpty()) {
+                running--;
+            }
+        }
+        next.ifPresent(waiting -> waiting.signal().complete(Optional.empty()));
+    }
+}

@@ -1,0 +1,157 @@
+package io.tidemark.delivery;
+
+import io.tidemark.delivery.SubscriberInvoker.Answer;
+import io.tidemark.layout.Subscription;
+import io.tidemark.layout.SubscriptionCursor;
+import io.tidemark.layout.SubscriptionCursor.Attempts;
+import io.tidemark.layout.SubscriptionCursor.State;
+import io.tidemark.layout.SubscriptionCursor.Totals;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Retry policy for invocations of a subscription's function. Does no I/O.
+ *
+ * <p>Each failure halves the batch (8, 4, 2, 1 records) to isolate the bad record. That record is retried with backoff,
+ * and finally becomes a dead letter. Delivery blocks at the record instead if dead letters are disabled, or after
+ * {@link #MAX_DEAD_IN_A_ROW} consecutive dead letters.
+ */
+record DeliveryRetryPolicy(Subscription subscription) {
+    /**
+     * Maximum number of consecutive dead letters. At this limit, the function itself is probably broken. So delivery
+     * keeps retrying the next failing record, and does not make it a dead letter.
+     */
+    static final int MAX_DEAD_IN_A_ROW = 10;
+
+    /** Pause between two calls while delivery waits at a record that the function cannot handle. */
+    static final Duration WAITING_PAUSE = Duration.ofMinutes(15);
+
+    /**
+     * Retry delays after the first, second, … failure of a record. The last delay is also used after all later
+     * failures.
+     */
+    private static final List<Duration> PAUSES = List.of(
+            Duration.ofSeconds(1),
+            Duration.ofSeconds(2),
+            Duration.ofMinutes(1),
+            Duration.ofMinutes(2),
+            Duration.ofMinutes(4),
+            Duration.ofMinutes(8),
+            WAITING_PAUSE);
+
+    private static final int MAX_ERROR_LENGTH = 200;
+
+    /**
+     * What to store before delivery continues.
+     *
+     * @param cursor the new cursor
+     * @param deadLetter the record to store as a dead letter, if any. It must be stored before the cursor.
+     */
+    record Decision(SubscriptionCursor cursor, Optional<DeliveredRecord> deadLetter) {
+        private static Decision goOn(SubscriptionCursor cursor) {
+            return new Decision(cursor, Optional.empty());
+        }
+    }
+
+    /** Decides how delivery continues after this answer of the function. */
+    Decision afterCall(SubscriptionCursor cursor, RecordsToDeliver sent, Answer answer, Instant now) {
+        if (answer instanceof Answer.Failed failed) {
+            return afterFailure(cursor, sent, failed, now);
+        }
+        if (answer instanceof Answer.Unavailable unavailable) {
+            return Decision.goOn(afterRefusal(cursor, unavailable, now));
+        }
+        return Decision.goOn(handled(cursor, sent.end()));
+    }
+
+    /**
+     * Decides what to do with a record that is too large to send to the function. The function has not failed, so this
+     * dead letter does not count for {@link #MAX_DEAD_IN_A_ROW}.
+     */
+    Decision forTooLarge(SubscriptionCursor cursor, DeliveredRecord record, Instant now) {
+        String error = "the record at offset " + record.record().offset() + " is too large for an event";
+        return subscription.deadLetters().isEmpty()
+                ? givenUp(cursor, record, cursor.attempts().tries(), error, now)
+                : deadLetter(cursor, record, cursor.attempts().deadInARow(), error);
+    }
+
+    private SubscriptionCursor handled(SubscriptionCursor cursor, long next) {
+        int doubled = 2 * cursor.attempts().batchSize();
+        int batchSize = doubled < subscription.settings().batchSize() ? doubled : 0;
+        return cursor.at(next).with(State.ACTIVE, new Attempts(batchSize, 0, 0, Instant.EPOCH, 0, ""));
+    }
+
+    /** Returns the cursor after a call that did not reach the function. The same records are sent again later. */
+    SubscriptionCursor afterRefusal(SubscriptionCursor cursor, Answer.Unavailable answer, Instant now) {
+        Attempts before = cursor.attempts();
+        int refusals = before.refusals() + 1;
+        Duration pause = answer.mayRun() ? SubscriberInvoker.CALL_LIMIT : pauseAfter(refusals);
+        return cursor.with(
+                cursor.state(),
+                new Attempts(
+                        before.batchSize(),
+                        before.tries(),
+                        refusals,
+                        now.plus(pause),
+                        before.deadInARow(),
+                        shortened(answer.error())));
+    }
+
+    private Decision afterFailure(SubscriptionCursor cursor, RecordsToDeliver sent, Answer.Failed failed, Instant now) {
+        int count = sent.records().size();
+        if (failed.firstFailed().isEmpty() && count > 1) {
+            Attempts halved = new Attempts(
+                    (count + 1) / 2, 0, 0, Instant.EPOCH, cursor.attempts().deadInARow(), shortened(failed.error()));
+            return Decision.goOn(cursor.with(cursor.state(), halved));
+        }
+        int first = failed.firstFailed().orElse(0);
+        DeliveredRecord record = sent.records().get(first);
+        SubscriptionCursor atRecord =
+                first == 0 ? cursor : handled(cursor, record.record().offset());
+        int tries = atRecord.attempts().tries() + 1;
+        if (atRecord.state() == State.WAITING
+                || tries >= subscription.settings().tries()) {
+            return givenUp(atRecord, record, tries, failed.error(), now);
+        }
+        return Decision.goOn(
+                atRecord.with(State.ACTIVE, failedAlone(atRecord, tries, now.plus(pauseAfter(tries)), failed.error())));
+    }
+
+    /**
+     * Decides what happens to a record that has no tries left. Normally, it becomes a dead letter. Delivery waits at
+     * the record instead if dead letters are disabled, {@link #MAX_DEAD_IN_A_ROW} is reached, or the cursor is already
+     * WAITING.
+     */
+    private Decision givenUp(SubscriptionCursor cursor, DeliveredRecord record, int tries, String error, Instant now) {
+        int inARow = cursor.attempts().deadInARow();
+        boolean waits =
+                cursor.state() == State.WAITING || subscription.deadLetters().isEmpty() || inARow >= MAX_DEAD_IN_A_ROW;
+        if (waits) {
+            return Decision.goOn(
+                    cursor.with(State.WAITING, failedAlone(cursor, tries, now.plus(WAITING_PAUSE), error)));
+        }
+        return deadLetter(cursor, record, inARow + 1, error);
+    }
+
+    private static Decision deadLetter(SubscriptionCursor cursor, DeliveredRecord record, int inARow, String error) {
+        SubscriptionCursor passed = cursor.at(record.record().offset() + 1)
+                .with(State.ACTIVE, new Attempts(1, 0, 0, Instant.EPOCH, inARow, shortened(error)))
+                .with(new Totals(cursor.totals().skipped(), cursor.totals().deadLetters() + 1));
+        return new Decision(passed, Optional.of(record));
+    }
+
+    private static Attempts failedAlone(SubscriptionCursor cursor, int tries, Instant notBefore, String error) {
+        return new Attempts(1, tries, 0, notBefore, cursor.attempts().deadInARow(), shortened(error));
+    }
+
+    private static Duration pauseAfter(int failures) {
+        return PAUSES.get(Math.min(failures, PAUSES.size()) - 1);
+    }
+
+    /** Shortens an error message, so that the cursor stays small and cheap to write. */
+    static String shortened(String error) {
+        return error.length() <= MAX_ERROR_LENGTH ? error : error.substring(0, MAX_ERROR_LENGTH) + "…";
+    }
+}

@@ -1,0 +1,197 @@
+package io.tidemark.delivery;
+
+import io.tidemark.admin.TopicAdmin;
+import io.tidemark.layout.Subscription;
+import io.tidemark.layout.Subscription.Settings;
+import io.tidemark.partition.ParallelCalls;
+import io.tidemark.record.KafkaError;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.subscription.SubscriptionStore;
+import io.tidemark.topic.SubscriptionName;
+import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicId;
+import io.tidemark.topic.TopicName;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
+
+/**
+ * Creates subscriptions. First stores the subscription, then a cursor for each partition, and finally starts delivery
+ * in all partitions. If a process crashes during these steps, the client can repeat its request to complete the
+ * subscription. Thread-safe.
+ */
+final class SubscriptionCreator {
+    /** Reserved name of the subscription that redelivers dead-letter records. */
+    static final SubscriptionName REDRIVE = new SubscriptionName("redrive");
+
+    static final int MAX_BATCH_SIZE = 10_000;
+    static final int MAX_TRIES = 100;
+
+    private static final int PARALLEL = 32;
+    private static final int DEFAULT_BATCH_SIZE = 100;
+    private static final int DEFAULT_TRIES = 5;
+
+    private final TopicAdmin topics;
+    private final SubscriptionStore store;
+    private final SubscriptionStartFinder startFinder;
+    private final DeadLetterTopics deadLetters;
+    private final RuntimeEnvironment environment;
+
+    SubscriptionCreator(
+            TopicAdmin topics,
+            SubscriptionStore store,
+            SubscriptionStartFinder startFinder,
+            DeadLetterTopics deadLetters,
+            RuntimeEnvironment environment) {
+        this.topics = topics;
+        this.store = store;
+        this.startFinder = startFinder;
+        this.deadLetters = deadLetters;
+        this.environment = environment;
+    }
+
+    /**
+     * Creates a subscription, or changes its settings.
+     *
+     * @param maxPartitions how many partitions all subscriptions together may have
+     */
+    ResultOrError<Subscription> put(SubscriptionRequest request, int maxPartitions) {
+        return SubscriptionName.parse(request.name())
+                .then(name -> name.equals(REDRIVE)
+                        ? refused("The name " + REDRIVE + " is reserved. Choose another one.")
+                        : topics.describe(request.topic()).then(topic -> put(request, name, topic, maxPartitions)));
+    }
+
+    private ResultOrError<Subscription> put(
+            SubscriptionRequest request, SubscriptionName name, Topic topic, int maxPartitions) {
+        Optional<Subscription> existing = store.find(topic.id(), name);
+        long start = request.start()
+                .orElseGet(() -> existing.map(found -> found.settings().start()).orElse(Settings.LATEST));
+        if (existing.filter(found -> found.settings().start() != start).isPresent()) {
+            return refused(
+                    "The subscription exists, and start says where a new one begins. Leave it out, and use :seek to"
+                            + " move the subscription.");
+        }
+        Settings settings = new Settings(
+                request.function(),
+                start,
+                request.batchSize().orElse(DEFAULT_BATCH_SIZE),
+                request.tries().orElse(DEFAULT_TRIES));
+        return checked(settings)
+                .then(valid -> existing.isPresent() ? ResultOrError.of(valid) : checkTotal(valid, topic, maxPartitions))
+                .then(valid -> deadLetterTopic(request, name))
+                .then(letters -> complete(
+                        existing,
+                        new Subscription(
+                                topic.name(),
+                                topic.id(),
+                                name,
+                                settings,
+                                letters,
+                                existing.filter(Subscription::paused).isPresent(),
+                                existing.map(Subscription::stamp)
+                                        .orElseGet(() -> environment.random().nextLong())),
+                        topic));
+    }
+
+    private static ResultOrError<Settings> checked(Settings settings) {
+        if (settings.batchSize() < 1 || settings.batchSize() > MAX_BATCH_SIZE) {
+            return refused("The batch size must be 1 to " + MAX_BATCH_SIZE + ", not " + settings.batchSize() + ".");
+        }
+        if (settings.tries() < 1 || settings.tries() > MAX_TRIES) {
+            return refused("The number of tries must be 1 to " + MAX_TRIES + ", not " + settings.tries() + ".");
+        }
+        return settings.start() < Settings.EARLIEST
+                ? refused("The start must be earliest, latest or a time from 1970 on.")
+                : ResultOrError.of(settings);
+    }
+
+    /**
+     * Rejects a new subscription if the total number of subscribed partitions would exceed the limit. Each subscribed
+     * partition can tie up Lambda concurrency if its subscriber hangs.
+     */
+    private ResultOrError<Settings> checkTotal(Settings settings, Topic topic, int maxPartitions) {
+        long partitions = topic.partitionCount();
+        for (Subscription other : store.list(Optional.empty())) {
+            partitions += partitionCount(other.topicId());
+        }
+        return partitions <= maxPartitions
+                ? ResultOrError.of(settings)
+                : ResultOrError.failure(
+                        KafkaError.POLICY_VIOLATION,
+                        "All subscriptions together would have " + partitions + " partitions, more than the limit of "
+                                + maxPartitions + ". An operator can raise max_subscribed_partitions, and the quota"
+                                + " \"Concurrent executions\" of AWS Lambda with it.");
+    }
+
+    private int partitionCount(TopicId id) {
+        return topics.find(id) instanceof ResultOrError.Success<Topic> topic
+                ? topic.value().partitionCount()
+                : 0;
+    }
+
+    private ResultOrError<Optional<TopicName>> deadLetterTopic(SubscriptionRequest request, SubscriptionName name) {
+        boolean isForDeadLetters = DeadLetterTopics.isDeadLetterTopic(request.topic());
+        if (isForDeadLetters && request.deadLetters().orElse(false)) {
+            return refused("A subscription of a topic with dead letters has no dead letters itself.");
+        }
+        if (isForDeadLetters || !request.deadLetters().orElse(true)) {
+            return ResultOrError.of(Optional.empty());
+        }
+        return DeadLetterTopics.topicOf(request.topic(), name)
+                .then(deadLetters::createTopic)
+                .map(created -> Optional.of(created.name()));
+    }
+
+    /** Stores the subscription and its missing cursors, and starts delivery in all partitions. */
+    ResultOrError<Subscription> complete(Optional<Subscription> existing, Subscription wanted, Topic topic) {
+        Optional<Subscription> saved =
+                existing.equals(Optional.of(wanted)) ? existing : save(wanted, existing.isEmpty());
+        if (saved.isEmpty()) {
+            return ResultOrError.failure(
+                    KafkaError.REQUEST_TIMED_OUT,
+                    "Another request has created or deleted this subscription. Try again.");
+        }
+        Subscription stored = saved.get();
+        // Force any concurrent CreatePartitions request to retry. Otherwise it could miss this subscription, and its
+        // new partitions would get no cursors.
+        return topics.restartGrowth(topic).map(current -> {
+            forEachPartition(
+                    current,
+                    partition -> store.createCursor(
+                            stored,
+                            current.partition(partition),
+                            () -> startFinder.find(
+                                    current, partition, stored.settings().start())));
+            wakeAll(current);
+            return stored;
+        });
+    }
+
+    private Optional<Subscription> save(Subscription wanted, boolean isNew) {
+        if (isNew) {
+            return Optional.of(wanted).filter(store::create);
+        }
+        return store.update(wanted, wanted.settingsUpdate());
+    }
+
+    void wakeAll(Topic topic) {
+        forEachPartition(topic, partition -> store.wake(topic.partition(partition)));
+    }
+
+    /** Calls {@code action} for each partition of the topic, in parallel. */
+    void forEachPartition(Topic topic, IntConsumer action) {
+        List<Integer> partitions =
+                IntStream.range(0, topic.partitionCount()).boxed().toList();
+        ParallelCalls.map(environment.executor(), PARALLEL, partitions, partition -> {
+            action.accept(partition);
+            return true;
+        });
+    }
+
+    static <T> ResultOrError<T> refused(String message) {
+        return ResultOrError.failure(KafkaError.INVALID_REQUEST, message);
+    }
+}

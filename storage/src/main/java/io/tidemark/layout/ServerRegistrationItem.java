@@ -1,0 +1,73 @@
+package io.tidemark.layout;
+
+import io.tidemark.store.AttributePath;
+import io.tidemark.store.Item;
+import io.tidemark.store.ItemCondition;
+import io.tidemark.store.ItemKey;
+import io.tidemark.store.ItemRangeQuery;
+import io.tidemark.store.ItemUpdate;
+import io.tidemark.store.ItemValue;
+
+/**
+ * A server that other servers and clients can reach. The item has the partition key {@code N} and the sort key
+ * {@code server#<node id>}.
+ *
+ * @param nodeId the id that Kafka clients use for this server
+ * @param host where clients reach the server
+ * @param start identifies the running server process. After a restart, the server writes a new value.
+ * @param beats a counter. The server adds 1 every few seconds. If the counter stops, the server has crashed.
+ */
+public record ServerRegistrationItem(int nodeId, String host, int port, String start, long beats) {
+    private static final String PARTITION_KEY = "N";
+    private static final String SORT_PREFIX = "server#";
+    private static final String HIGHEST_SUFFIX = "~";
+    private static final String HOST = "host";
+    private static final String PORT = "port";
+    private static final AttributePath START = AttributePath.of("start");
+    private static final AttributePath BEATS = AttributePath.of("beats");
+
+    public static ItemKey key(int nodeId) {
+        return new ItemKey(PARTITION_KEY, SORT_PREFIX + nodeId);
+    }
+
+    /** Returns the query for all servers. */
+    public static ItemRangeQuery range(int limit) {
+        return ItemRangeQuery.ascending(PARTITION_KEY, SORT_PREFIX, SORT_PREFIX + HIGHEST_SUFFIX, limit);
+    }
+
+    /**
+     * Returns the condition that the stored item still belongs to this server process. The condition fails if another
+     * server has taken the node id, or if a new process has started at the same address.
+     */
+    public ItemCondition sameStartCondition() {
+        return ItemCondition.equal(START, ItemValue.of(start));
+    }
+
+    /** Returns the update that adds 1 to {@code beats}, which shows that this server is alive. */
+    public ItemUpdate beat() {
+        return ItemUpdate.builder()
+                .when(ItemFormatVersion.currentCondition())
+                .when(sameStartCondition())
+                .add(BEATS, 1)
+                .build();
+    }
+
+    public Item encode() {
+        return new ItemBuilder()
+                .set(HOST, ItemValue.of(host))
+                .set(PORT, ItemValue.of(port))
+                .set(START, ItemValue.of(start))
+                .set(BEATS, ItemValue.of(beats))
+                .build();
+    }
+
+    public static ServerRegistrationItem decode(ItemKey key, Item item) {
+        AttributeReader attributes = ItemFormatVersion.read(key.sortKey(), item);
+        return new ServerRegistrationItem(
+                Integer.parseInt(key.sortKey().substring(SORT_PREFIX.length())),
+                attributes.text(HOST),
+                (int) attributes.number(PORT),
+                attributes.text(START.attribute()),
+                attributes.number(BEATS));
+    }
+}

@@ -1,0 +1,109 @@
+package io.tidemark.log;
+
+import io.tidemark.layout.PartitionHead;
+import io.tidemark.partition.LogStartUpdateBuilder;
+import io.tidemark.partition.ParallelCalls;
+import io.tidemark.partition.PartitionErrorConverter;
+import io.tidemark.partition.PartitionFinder;
+import io.tidemark.partition.PartitionFinder.Found;
+import io.tidemark.partition.PartitionHeadStore;
+import io.tidemark.partition.TailWriter;
+import io.tidemark.record.KafkaError;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.store.ConditionalWriteResult;
+import io.tidemark.topic.PartitionId;
+import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicPartition;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executor;
+
+/**
+ * Raises the log start offset of partitions, like Kafka's DeleteRecords (KIP-107). Readers no longer see the records
+ * below the log start. Maintenance deletes the stored data later. Thread-safe.
+ *
+ * <p>Kafka's implementation is {@code kafka.cluster.Partition.deleteRecordsOnLeader}.
+ */
+public final class DeleteRecordsService {
+    private static final int MAX_ATTEMPTS = 20;
+
+    private final PartitionFinder partitions;
+    private final TailWriter tails;
+    private final PartitionHeadStore heads;
+    private final Executor executor;
+
+    public DeleteRecordsService(PartitionFinder partitions, TailWriter tails, Executor executor) {
+        this.partitions = partitions;
+        this.tails = tails;
+        this.heads = tails.heads();
+        this.executor = executor;
+    }
+
+    /** Raises the log start of each partition in the request. Returns the new log start offsets in the same order. */
+    public List<ResultOrError<Long>> delete(DeleteRecordsRequest request) {
+        Set<Integer> duplicates = DuplicatePartitionDetector.of(request.partitions().stream()
+                .map(DeleteRecordsRequest.Entry::partition)
+                .toList());
+        return ParallelCalls.map(executor, request.partitions(), entry -> {
+            if (duplicates.contains(entry.partition())) {
+                return DuplicatePartitionDetector.refuse(entry.partition());
+            }
+            TopicPartition partition = new TopicPartition(request.topic(), entry.partition());
+            return PartitionErrorConverter.guard(partition, () -> delete(partition, entry.beforeOffset()));
+        });
+    }
+
+    private ResultOrError<Long> delete(TopicPartition partition, Optional<Long> beforeOffset) {
+        ResultOrError<Found> found = partitions.findWritable(partition);
+        if (isCompactOnly(found)) {
+            // The cached topic may have an old value of cleanup.policy. So read the topic from the store before
+            // rejecting the request.
+            found = partitions.findWritableNow(partition);
+        }
+        if (isCompactOnly(found)) {
+            return ResultOrError.failure(
+                    KafkaError.POLICY_VIOLATION,
+                    "Topic " + partition.topic() + " is compacted (cleanup.policy=compact): its records are deleted by"
+                            + " newer ones with their key, not by offset.");
+        }
+        return found.then(writable -> delete(writable.topic(), writable.id(), beforeOffset));
+    }
+
+    private static boolean isCompactOnly(ResultOrError<Found> answer) {
+        return answer instanceof ResultOrError.Success<Found> found
+                && found.value().topic().config().isCompactOnly();
+    }
+
+    private ResultOrError<Long> delete(Topic topic, PartitionId partition, Optional<Long> beforeOffset) {
+        Optional<PartitionHead> current = heads.read(partition);
+        for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+            if (current.isEmpty()) {
+                return ResultOrError.failure(partitions.missingHead(topic));
+            }
+            PartitionHead head = current.get();
+            long low = head.offsets().low();
+            long high = head.offsets().high();
+            long newLow = beforeOffset.orElse(high);
+            if (newLow < 0 || newLow > high) {
+                return ResultOrError.failure(
+                        KafkaError.OFFSET_OUT_OF_RANGE,
+                        "Offset " + newLow + " is out of range: the partition has " + low + " to " + high + ".");
+            }
+            if (newLow <= low) {
+                return ResultOrError.of(low);
+            }
+            tails.scheduleMaintenance(topic.name(), partition);
+            ConditionalWriteResult<PartitionHead> outcome = heads.update(
+                    partition, LogStartUpdateBuilder.move(head, newLow).build());
+            if (outcome instanceof ConditionalWriteResult.Applied<PartitionHead> applied) {
+                return ResultOrError.of(applied.item().offsets().low());
+            }
+            current = ((ConditionalWriteResult.ConditionFailed<PartitionHead>) outcome).current();
+        }
+        return ResultOrError.failure(
+                KafkaError.REQUEST_TIMED_OUT,
+                "Other requests changed the log start " + MAX_ATTEMPTS
+                        + " times during this one. Send the request again.");
+    }
+}

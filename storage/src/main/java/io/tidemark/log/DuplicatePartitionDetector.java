@@ -1,0 +1,23 @@
+package io.tidemark.log;
+
+import io.tidemark.record.KafkaError;
+import io.tidemark.record.ResultOrError;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Finds partitions that a request contains more than once, and builds the error for their entries. */
+final class DuplicatePartitionDetector {
+    private DuplicatePartitionDetector() {}
+
+    static <P> Set<P> of(List<P> partitions) {
+        Set<P> seen = new HashSet<>();
+        return partitions.stream().filter(partition -> !seen.add(partition)).collect(Collectors.toSet());
+    }
+
+    static <T> ResultOrError<T> refuse(Object partition) {
+        return ResultOrError.failure(
+                KafkaError.INVALID_REQUEST, "Partition " + partition + " is named more than once in this request.");
+    }
+}

@@ -1,0 +1,134 @@
+package io.tidemark.log;
+
+import io.tidemark.layout.AbortedTransaction;
+import io.tidemark.partition.AbortedTransactionList;
+import io.tidemark.partition.LogSpan;
+import io.tidemark.partition.PartitionSnapshot;
+import io.tidemark.record.StoredBatch;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Reads whole batches for one fetch request, up to its size limit. The first batch may exceed the limit. */
+record FetchBatchCollector(FetchRequest request, PartitionSnapshot snapshot) {
+
+    FetchedBatches read() {
+        if (request.isolation() == IsolationLevel.READ_UNCOMMITTED) {
+            return answer(batchesBefore(snapshot.highWatermark()), snapshot.highWatermark(), List.of());
+        }
+        if (request.offset() >= snapshot.lastStableOffset()) {
+            return answer(List.of(), request.offset(), List.of());
+        }
+        AbortedTransactionList aborted = snapshot.abortedFrom(request.offset());
+        return answer(batchesBefore(aborted.end()), aborted.end(), aborted.transactions());
+    }
+
+    private FetchedBatches answer(List<StoredBatch> batches, long nextIfEmpty, List<AbortedTransaction> aborted) {
+        long next = batches.isEmpty()
+                ? nextIfEmpty
+                : batches.get(batches.size() - 1).lastOffset() + 1;
+        return new FetchedBatches(
+                snapshot.highWatermark(),
+                snapshot.lastStableOffset(),
+                snapshot.logStartOffset(),
+                next,
+                batches,
+                abortedWithin(batches, next, aborted));
+    }
+
+    /**
+     * Returns the aborted transactions to list in the fetch response: those that begin before {@code end}.
+     *
+     * <p>Omits a transaction if compaction has removed its records and its abort marker. Otherwise the consumer would
+     * never see the transaction end, and would skip all later records of that producer.
+     */
+    private static List<FetchedBatches.AbortedRecords> abortedWithin(
+            List<StoredBatch> batches, long end, List<AbortedTransaction> aborted) {
+        Set<Long> markers = batches.stream()
+                .filter(StoredBatch::isControl)
+                .map(StoredBatch::lastOffset)
+                .collect(Collectors.toSet());
+        return aborted.stream()
+                .filter(transaction -> transaction.firstOffset() < end)
+                .filter(transaction ->
+                        transaction.markerOffset() >= end || markers.contains(transaction.markerOffset()))
+                .map(transaction ->
+                        new FetchedBatches.AbortedRecords(transaction.producerId(), transaction.firstOffset()))
+                .toList();
+    }
+
+    /**
+     * Reads batches from the requested offset to {@code end}, up to the size limit. Returns an empty list only if the
+     * range has no batches.
+     */
+    private List<StoredBatch> batchesBefore(long end) {
+        long from = request.offset();
+        while (from < end) {
+            List<LogSpan> spans = spansToRead(from, end);
+            if (spans.isEmpty()) {
+                return List.of();
+            }
+            List<StoredBatch> batches = select(snapshot.loadAll(spans), end);
+            if (!batches.isEmpty()) {
+                return batches;
+            }
+            // Compaction may have left a gap at the requested offset. Continue with the next LogSpan.
+            from = spans.get(0).lastOffset() + 1;
+        }
+        return List.of();
+    }
+
+    private long maxSizeBytes() {
+        return Math.min(request.maxSizeBytes(), PartitionFetcher.MAX_SIZE_BYTES);
+    }
+
+    /**
+     * Chooses the spans (batches or segment blocks) to read. The first span is always read completely, because the
+     * requested offset can be anywhere in it. More spans are added up to the size limit.
+     */
+    private List<LogSpan> spansToRead(long from, long end) {
+        List<LogSpan> chosen = new ArrayList<>();
+        long left = maxSizeBytes();
+        Iterator<LogSpan> spans = snapshot.manySpansFrom(from, left);
+        while (spans.hasNext() && (left > 0 || chosen.isEmpty())) {
+            LogSpan span = spans.next();
+            if (span.baseOffset() >= end) {
+                return chosen;
+            }
+            if (chosen.isEmpty()) {
+                chosen.add(span);
+                // Do not count the first segment block against the size limit: an unknown part of it lies before the
+                // requested offset.
+                left -= span.isBlock() ? 0 : span.sizeBytes();
+            } else if (span.isBlock() || span.sizeBytes() <= left) {
+                chosen.add(span.cutTo(left));
+                left -= span.sizeBytes();
+            } else {
+                return chosen;
+            }
+        }
+        return chosen;
+    }
+
+    /**
+     * Returns the loaded batches from the requested offset to {@code end}, up to the size limit. The first batch may
+     * exceed the limit.
+     */
+    private List<StoredBatch> select(List<StoredBatch> loaded, long end) {
+        List<StoredBatch> batches = new ArrayList<>();
+        long left = maxSizeBytes();
+        for (StoredBatch batch : loaded) {
+            if (batch.lastOffset() < request.offset()) {
+                continue;
+            }
+            left -= batch.sizeBytes();
+            if (batch.baseOffset() >= end || (left < 0 && !batches.isEmpty())) {
+                return batches;
+            }
+            batches.add(batch);
+        }
+        return batches;
+    }
+}

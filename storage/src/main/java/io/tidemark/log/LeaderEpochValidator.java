@@ -1,0 +1,33 @@
+package io.tidemark.log;
+
+import io.tidemark.record.KafkaError;
+import io.tidemark.record.ResultOrError;
+import java.util.Optional;
+
+/** Checks the leader epoch of a request. Partitions have no leader in Tidemark, so the current epoch is always 0. */
+final class LeaderEpochValidator {
+    static final int CURRENT = 0;
+
+    private LeaderEpochValidator() {}
+
+    /**
+     * Returns the current leader epoch if the client's epoch is the same. Otherwise returns the error
+     * FENCED_LEADER_EPOCH or UNKNOWN_LEADER_EPOCH.
+     *
+     * @param expected the leader epoch that the client knows. If it is empty, the epoch is not checked.
+     */
+    static ResultOrError<Integer> check(Optional<Integer> expected) {
+        int epoch = expected.orElse(CURRENT);
+        if (epoch < CURRENT) {
+            return ResultOrError.failure(
+                    KafkaError.FENCED_LEADER_EPOCH,
+                    "The leader epoch " + epoch + " is over; the current one is " + CURRENT + ".");
+        }
+        if (epoch > CURRENT) {
+            return ResultOrError.failure(
+                    KafkaError.UNKNOWN_LEADER_EPOCH,
+                    "The leader epoch " + epoch + " has not begun; the current one is " + CURRENT + ".");
+        }
+        return ResultOrError.of(CURRENT);
+    }
+}

@@ -1,0 +1,203 @@
+package io.tidemark.log;
+
+import io.tidemark.log.ListOffsetsRequest.Entry;
+import io.tidemark.partition.LogSpan;
+import io.tidemark.partition.ParallelCalls;
+import io.tidemark.partition.PartitionErrorConverter;
+import io.tidemark.partition.PartitionFinder;
+import io.tidemark.partition.PartitionFinder.Found;
+import io.tidemark.partition.PartitionReader;
+import io.tidemark.partition.PartitionSnapshot;
+import io.tidemark.record.KafkaError;
+import io.tidemark.record.OffsetAndTimestamp;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.record.StoredBatch;
+import io.tidemark.topic.TopicPartition;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executor;
+
+/**
+ * Finds offsets by timestamp, or special offsets such as the earliest and the latest, like Kafka's ListOffsets.
+ * {@link TimestampLookup} searches by timestamp, and also finds the largest timestamp. The other special offsets are
+ * stored in the head. Thread-safe.
+ *
+ * <p>Kafka's implementation is {@code kafka.server.ReplicaManager.fetchOffset} and
+ * {@code UnifiedLog.fetchOffsetByTimestamp}.
+ */
+public final class ListOffsetsService {
+    /**
+     * Asks for the end of the log. This is the last stable offset for a READ_COMMITTED reader, and the high watermark
+     * for other readers.
+     */
+    static final int LATEST = -1;
+
+    /** Asks for the log start offset. */
+    static final int EARLIEST = -2;
+
+    /** Asks for the offset of the first record that has the largest timestamp (KIP-734). */
+    static final int MAX_TIMESTAMP = -3;
+
+    /**
+     * Asks for the earliest local offset (KIP-405). Segments count as tiered storage, so this is the first offset after
+     * them.
+     */
+    static final int EARLIEST_LOCAL = -4;
+
+    /** Asks for the last offset that is in a segment (KIP-1005). */
+    static final int LATEST_TIERED = -5;
+
+    /** Asks for the first offset that is not in a segment yet (KIP-1023). */
+    static final int EARLIEST_PENDING_UPLOAD = -6;
+
+    /**
+     * Maximum number of partitions that are searched at the same time. This limits the memory: each search can hold a
+     * block of a segment or a large batch.
+     */
+    static final int MAX_AT_ONCE = 32;
+
+    private final PartitionFinder partitions;
+    private final PartitionReader reader;
+    private final Executor executor;
+
+    public ListOffsetsService(PartitionFinder partitions, PartitionReader reader, Executor executor) {
+        this.partitions = partitions;
+        this.reader = reader;
+        this.executor = executor;
+    }
+
+    /** Returns one answer for each entry, in the order of the request. */
+    public List<ResultOrError<FoundOffset>> list(ListOffsetsRequest request) {
+        return list(
+                request,
+                DuplicatePartitionDetector.of(
+                        request.partitions().stream().map(Entry::partition).toList()));
+    }
+
+    /** Like {@link #list}, but the request may name the same partition more than once. */
+    public List<ResultOrError<FoundOffset>> listSeveral(ListOffsetsRequest request) {
+        return list(request, Set.of());
+    }
+
+    private List<ResultOrError<FoundOffset>> list(ListOffsetsRequest request, Set<TopicPartition> duplicates) {
+        return ParallelCalls.map(executor, MAX_AT_ONCE, request.partitions(), entry -> {
+            if (duplicates.contains(entry.partition())) {
+                return DuplicatePartitionDetector.refuse(entry.partition());
+            }
+            return PartitionErrorConverter.guard(entry.partition(), () -> list(request, entry));
+        });
+    }
+
+    private ResultOrError<FoundOffset> list(ListOffsetsRequest request, Entry entry) {
+        if (entry.timestamp() < EARLIEST_PENDING_UPLOAD) {
+            return ResultOrError.failure(
+                    KafkaError.UNSUPPORTED_VERSION,
+                    "The timestamp " + entry.timestamp()
+                            + " is not supported. Use epoch milliseconds of 0 or above, or -1"
+                            + " (latest) to -6 (earliest pending upload).");
+        }
+        return partitions
+                .find(entry.partition())
+                .then(found -> LeaderEpochValidator.check(entry.currentLeaderEpoch())
+                        .then(epoch -> find(request, found, entry.timestamp())));
+    }
+
+    private ResultOrError<FoundOffset> find(ListOffsetsRequest request, Found found, long timestamp) {
+        return reader.read(found.id(), snapshot -> ResultOrError.of(new Query(request, snapshot).find(timestamp)))
+                .orElseGet(() -> ResultOrError.failure(partitions.missingHead(found.topic())));
+    }
+
+    /** Finds the offset for one entry of the request. Uses one snapshot of the partition. */
+    private record Query(ListOffsetsRequest request, PartitionSnapshot snapshot) {
+
+        FoundOffset find(long timestamp) {
+            if (timestamp >= 0) {
+                return visible(checked(new TimestampLookup(snapshot).atOrAfter(timestamp), timestamp));
+            }
+            long low = snapshot.logStartOffset();
+            long merged = snapshot.mergedOffset();
+            return switch ((int) timestamp) {
+                case LATEST -> listed(end(), timestampAt(end() - 1));
+                case EARLIEST -> listed(low, timestampAt(low));
+                case MAX_TIMESTAMP -> {
+                    long maxTimestampMs = snapshot.head().maxTimestampMs();
+                    yield visible(checked(new TimestampLookup(snapshot).maximum(), maxTimestampMs));
+                }
+                case LATEST_TIERED -> merged <= low ? FoundOffset.NO_MATCH : listed(merged - 1, Optional.empty());
+                case EARLIEST_LOCAL, EARLIEST_PENDING_UPLOAD -> listed(Math.max(low, merged), Optional.empty());
+                default -> throw new IllegalArgumentException("unsupported timestamp " + timestamp);
+            };
+        }
+
+        /**
+         * Returns the end of the log for this reader: the last stable offset for READ_COMMITTED, otherwise the high
+         * watermark.
+         */
+        private long end() {
+            return request.isolation() == IsolationLevel.READ_COMMITTED
+                    ? snapshot.lastStableOffset()
+                    : snapshot.highWatermark();
+        }
+
+        /**
+         * Returns {@code found}, or throws if compaction may have removed the correct match. The search is then retried
+         * with a new snapshot.
+         *
+         * <p>Example: this reader sees only offsets below 10. Compaction removes offset 5, because offset 12 has the
+         * same key. The search then finds neither record.
+         *
+         * <p>Check this even if the topic does not seem to be compacted: the cached topic config may be stale.
+         */
+        private Optional<OffsetAndTimestamp> checked(Optional<OffsetAndTimestamp> found, long timestampMs) {
+            boolean isCertain = found.filter(match -> match.timestampMs() >= timestampMs && match.offset() < end())
+                    .isPresent();
+            boolean isEmpty = snapshot.logStartOffset() == snapshot.highWatermark();
+            if (!isCertain && !isEmpty && timestampMs <= snapshot.head().maxTimestampMs()) {
+                snapshot.requireNoneCompactedAbove(end());
+            }
+            return found;
+        }
+
+        /**
+         * Builds the answer from the record that the search has found. If the reader may not see this record yet, the
+         * answer is "no match". As in Kafka, there is no second search for an earlier record.
+         */
+        private FoundOffset visible(Optional<OffsetAndTimestamp> found) {
+            return found.filter(match -> match.offset() < end())
+                    .map(match -> listed(match.offset(), Optional.of(match.timestampMs())))
+                    .orElse(FoundOffset.NO_MATCH);
+        }
+
+        /**
+         * Returns the timestamp of the first record at or after {@code offset}. Returns empty if there is no such
+         * record, or if the reader may not see it. Also returns empty if the request does not ask for timestamps.
+         */
+        private Optional<Long> timestampAt(long offset) {
+            if (!request.includeTimestamps() || offset < snapshot.logStartOffset()) {
+                return Optional.empty();
+            }
+            return firstRecordFrom(offset)
+                    .filter(first -> first.offset() < end())
+                    .map(OffsetAndTimestamp::timestampMs);
+        }
+
+        private Optional<OffsetAndTimestamp> firstRecordFrom(long offset) {
+            Iterator<LogSpan> spans = snapshot.spansFrom(offset);
+            while (spans.hasNext()) {
+                for (StoredBatch batch : snapshot.load(spans.next())) {
+                    Optional<OffsetAndTimestamp> first = batch.firstAtOrAfter(Long.MIN_VALUE, offset);
+                    if (first.isPresent()) {
+                        return first;
+                    }
+                }
+            }
+            return Optional.empty();
+        }
+
+        private static FoundOffset listed(long offset, Optional<Long> timestampMs) {
+            return new FoundOffset(Optional.of(offset), timestampMs, Optional.of(LeaderEpochValidator.CURRENT));
+        }
+    }
+}

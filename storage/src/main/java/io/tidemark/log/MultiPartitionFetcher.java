@@ -1,0 +1,109 @@
+package io.tidemark.log;
+
+import io.tidemark.partition.ParallelCalls;
+import io.tidemark.record.ResultOrError;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+
+/**
+ * Reads several partitions with one size limit for all of them, like Kafka's Fetch. Does not wait for new records.
+ * Thread-safe.
+ */
+public final class MultiPartitionFetcher {
+    private final FetchPrefetcher prefetcher;
+    private final PartitionStatusReader descriptions;
+    private final Executor executor;
+
+    public MultiPartitionFetcher(FetchPrefetcher prefetcher, PartitionStatusReader descriptions, Executor executor) {
+        this.prefetcher = prefetcher;
+        this.descriptions = descriptions;
+        this.executor = executor;
+    }
+
+    /**
+     * Returns one result for each request, in the order of the requests. Ignores their {@code maxWait}.
+     *
+     * @param maxSizeBytes maximum size of all batches together. As in Kafka, the first batch is returned even if it is
+     *     too large. If no space is left for a partition, its result contains only the offsets.
+     */
+    public List<FetchResult> fetch(List<FetchRequest> requests, int maxSizeBytes) {
+        List<FetchResult> answers = new ArrayList<>(requests.size());
+        long left = Math.min(maxSizeBytes, PartitionFetcher.MAX_SIZE_BYTES);
+        boolean isFirst = true;
+        while (answers.size() < requests.size()) {
+            List<FetchRequest> rest = requests.subList(answers.size(), requests.size());
+            if (left <= 0 && !isFirst) {
+                answers.addAll(offsetsOnly(rest));
+                return answers;
+            }
+            List<FetchRequest> group = rest.subList(0, countFitting(rest, left));
+            int limit = (int) Math.max(left, 0);
+            List<FetchResult> read =
+                    ParallelCalls.map(executor, group, request -> prefetcher.fetch(limited(request, limit)));
+            for (int i = 0; i < group.size(); i++) {
+                long allowed = Math.min(left, group.get(i).maxSizeBytes());
+                FetchResult answer = isFirst ? read.get(i) : withoutLargeBatch(group.get(i), read.get(i), allowed);
+                answers.add(answer);
+                left -= sizeBytes(answer);
+                isFirst &= sizeBytes(answer) == 0;
+            }
+        }
+        return answers;
+    }
+
+    /** Returns how many of the first requests to run in parallel within {@code left} bytes; at least 1. */
+    private static int countFitting(List<FetchRequest> requests, long left) {
+        int count = 1;
+        long size = requests.get(0).maxSizeBytes();
+        while (count < requests.size() && count < ListOffsetsService.MAX_AT_ONCE) {
+            size += requests.get(count).maxSizeBytes();
+            if (size > left) {
+                return count;
+            }
+            count++;
+        }
+        return count;
+    }
+
+    private static FetchRequest limited(FetchRequest request, int maxSizeBytes) {
+        return new FetchRequest(
+                request.partition(),
+                request.offset(),
+                Math.min(request.maxSizeBytes(), maxSizeBytes),
+                request.isolation(),
+                Duration.ZERO,
+                request.currentLeaderEpoch());
+    }
+
+    private List<FetchResult> offsetsOnly(List<FetchRequest> requests) {
+        List<ResultOrError<PartitionStatus>> described = descriptions.status(
+                requests.stream().map(FetchRequest::partition).toList());
+        List<FetchResult> answers = new ArrayList<>(requests.size());
+        for (int i = 0; i < requests.size(); i++) {
+            answers.add(
+                    described.get(i) instanceof ResultOrError.Success<PartitionStatus> success
+                            ? FetchedBatches.none(
+                                    success.value().offsets(), requests.get(i).offset())
+                            : new FetchResult.FailedFetch(
+                                    ((ResultOrError.Failure<PartitionStatus>) described.get(i)).details()));
+        }
+        return answers;
+    }
+
+    /**
+     * Removes all batches from a result that exceeds the size limit. This happens if the first batch alone is too
+     * large, because {@link PartitionFetcher} returns this batch anyway.
+     */
+    private static FetchResult withoutLargeBatch(FetchRequest request, FetchResult answer, long allowed) {
+        if (answer instanceof FetchedBatches fetched && sizeBytes(answer) > allowed) {
+            return fetched.withoutBatches(request.offset());
+        }
+        return answer;
+    }
+
+    private static long sizeBytes(FetchResult answer) {
+        return answer instanceof FetchedBatches fetched ? fetched.sizeBytes() : 0;
+    }
+}

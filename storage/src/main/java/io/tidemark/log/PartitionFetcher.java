@@ -1,0 +1,95 @@
+package io.tidemark.log;
+
+import io.tidemark.partition.PartitionErrorConverter;
+import io.tidemark.partition.PartitionFinder;
+import io.tidemark.partition.PartitionFinder.Found;
+import io.tidemark.partition.PartitionReader;
+import io.tidemark.partition.PartitionSnapshot;
+import io.tidemark.record.KafkaError;
+import io.tidemark.record.KafkaErrorDetails;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.store.RuntimeEnvironment;
+import java.time.Duration;
+
+/**
+ * Reads complete batches of one partition, like Kafka's Fetch. The first batch contains the requested offset, so it can
+ * begin before this offset. Thread-safe.
+ *
+ * <p>Kafka's implementation is {@code kafka.server.ReplicaManager.readFromLog} and
+ * {@code kafka.cluster.Partition.readRecords}.
+ */
+public final class PartitionFetcher {
+    /** Maximum total size of the batches in a response. Equals Kafka's default {@code fetch.max.bytes}. */
+    public static final int MAX_SIZE_BYTES = 55 << 20;
+
+    /** A fetch waits at most this long for new records, even if the request allows a longer wait. */
+    public static final Duration MAX_WAIT = Duration.ofSeconds(20);
+
+    /** How often a fetch reads the head again while it waits for new records. */
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+    private final PartitionFinder partitions;
+    private final PartitionReader reader;
+    private final RuntimeEnvironment environment;
+
+    public PartitionFetcher(PartitionFinder partitions, PartitionReader reader, RuntimeEnvironment environment) {
+        this.partitions = partitions;
+        this.reader = reader;
+        this.environment = environment;
+    }
+
+    /**
+     * Reads batches from the requested offset on. If there are no such batches yet, waits for new records, up to the
+     * maximum wait of the request.
+     */
+    public FetchResult fetch(FetchRequest request) {
+        return PartitionErrorConverter.guard(request.partition(), () -> answer(request), FetchResult.FailedFetch::new);
+    }
+
+    /** Reads batches without looking up the partition's topic again. Does not wait for new records. */
+    public FetchResult fetch(FetchRequest request, Found found) {
+        return PartitionErrorConverter.guard(
+                request.partition(), () -> read(request, found), FetchResult.FailedFetch::new);
+    }
+
+    private FetchResult answer(FetchRequest request) {
+        ResultOrError<Found> found = LeaderEpochValidator.check(request.currentLeaderEpoch())
+                .then(current -> partitions.find(request.partition()));
+        return found instanceof ResultOrError.Success<Found> success
+                ? poll(request, success.value())
+                : new FetchResult.FailedFetch(((ResultOrError.Failure<Found>) found).details());
+    }
+
+    private FetchResult poll(FetchRequest request, Found found) {
+        long waitMs = Math.min(request.maxWait().toMillis(), MAX_WAIT.toMillis());
+        long attempts = 1 + waitMs / POLL_INTERVAL.toMillis();
+        for (long attempt = 1; ; attempt++) {
+            FetchResult answer = read(request, found);
+            boolean isEmpty = answer instanceof FetchedBatches fetched && fetched.nextOffset() == request.offset();
+            if (!isEmpty || attempt >= attempts) {
+                return answer;
+            }
+            environment.sleeper().sleep(POLL_INTERVAL);
+            if (Thread.currentThread().isInterrupted()) {
+                return answer;
+            }
+        }
+    }
+
+    private FetchResult read(FetchRequest request, Found found) {
+        return reader.read(found.id(), snapshot -> read(request, snapshot))
+                .orElseGet(() -> new FetchResult.FailedFetch(partitions.missingHead(found.topic())));
+    }
+
+    private static FetchResult read(FetchRequest request, PartitionSnapshot snapshot) {
+        long low = snapshot.logStartOffset();
+        long high = snapshot.highWatermark();
+        if (request.offset() >= low && request.offset() <= high) {
+            return new FetchBatchCollector(request, snapshot).read();
+        }
+        KafkaErrorDetails refusal = new KafkaErrorDetails(
+                KafkaError.OFFSET_OUT_OF_RANGE,
+                "Offset " + request.offset() + " is out of range: the partition has " + low + " to " + high + ".");
+        return new FetchResult.OutOfRange(refusal, low, high);
+    }
+}

@@ -1,0 +1,144 @@
+package io.tidemark.produce;
+
+import io.tidemark.partition.PartitionErrorConverter;
+import io.tidemark.partition.PartitionFinder;
+import io.tidemark.partition.PartitionFinder.Found;
+import io.tidemark.partition.TailWriter;
+import io.tidemark.producer.IdempotencyKey;
+import io.tidemark.record.BatchValidator;
+import io.tidemark.record.KafkaError;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.record.ValidatedBatch;
+import io.tidemark.store.ObjectStore;
+import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.topic.TopicPartition;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/**
+ * Handles Kafka's Produce. A request goes through these stages:
+ *
+ * <ol>
+ *   <li>Validate the batches. An invalid batch is never stored.
+ *   <li>Check the producers of the batches. A duplicate is answered, but not stored again.
+ *   <li>Tell the transaction coordinator to which partitions the transaction writes.
+ *   <li>Store all batches in one object.
+ *   <li>Commit each batch with an update of the head of its partition.
+ * </ol>
+ *
+ * <p>Thread-safe.
+ */
+public final class BatchProduceService {
+    private final PartitionFinder partitions;
+    private final BatchValidator validator;
+    private final ProducerBatchOrderEnforcer order = new ProducerBatchOrderEnforcer();
+    private final AppendStages stages;
+    private final TailWriter tails;
+    private final RuntimeEnvironment environment;
+
+    public BatchProduceService(
+            ObjectStore objects,
+            PartitionFinder partitions,
+            TailWriter tails,
+            TransactionPartitionAdder partitionAdder,
+            RuntimeEnvironment environment) {
+        this.partitions = partitions;
+        this.validator = new BatchValidator(ProduceLimits.MAX_APPENDED_INFLATED_BYTES);
+        this.stages = new AppendStages(objects, partitions, tails, partitionAdder, environment);
+        this.tails = tails;
+        this.environment = environment;
+    }
+
+    /** Appends each batch to its partition. Returns the answers in the order of the request. */
+    public List<ResultOrError<BatchAppendResult>> produce(ProduceRequest request) {
+        return begin(validate(request), Optional.empty()).get();
+    }
+
+    /** Begins to append batches. See {@link io.tidemark.Tidemark#beginProduce}. */
+    public Supplier<List<ResultOrError<BatchAppendResult>>> beginAll(List<ProduceRequest> requests, Object source) {
+        List<ResultOrError<PendingBatch>> validated = new ArrayList<>();
+        requests.forEach(request -> validated.addAll(validate(request)));
+        return begin(validated, Optional.of(source));
+    }
+
+    /** Checks the batches without storing anything. */
+    private List<ResultOrError<PendingBatch>> validate(ProduceRequest request) {
+        Set<TopicPartition> seen = new HashSet<>();
+        List<ResultOrError<PendingBatch>> validated = new ArrayList<>();
+        for (PartitionBatch batch : request.batches()) {
+            if (seen.add(batch.partition())) {
+                validated.add(PartitionErrorConverter.guard(batch.partition(), () -> validate(request, batch)));
+            } else {
+                validated.add(ResultOrError.failure(
+                        KafkaError.INVALID_REQUEST, "A request can have only one batch for each partition."));
+            }
+        }
+        return validated;
+    }
+
+    private ResultOrError<PendingBatch> validate(ProduceRequest request, PartitionBatch batch) {
+        PendingBatch.Client client = new PendingBatch.Client(
+                request.transactionalId(), request.addsPartitions(), request.deadline(), request.leader());
+        ResultOrError<Found> partition = request.leader().isPresent()
+                ? partitions.find(batch.partition())
+                : partitions.findWritable(batch.partition());
+        return partition.then(found -> validator
+                .prepare(
+                        batch.batch(),
+                        found.topic().config().batchRules(),
+                        environment.clock().instant())
+                .then(content -> checkProducer(request.transactionalId(), false, content))
+                .map(content -> new PendingBatch(batch.partition(), found, content, client)));
+    }
+
+    /**
+     * Rejects a transactional batch if the request has no transactional id, as Kafka does. Also rejects a producer id
+     * that is reserved for idempotency keys, because all later batches of such a producer would be treated as
+     * duplicates.
+     */
+    static ResultOrError<ValidatedBatch> checkProducer(
+            Optional<String> transactionalId, boolean hasIdempotencyKey, ValidatedBatch batch) {
+        if (batch.transactional() && transactionalId.isEmpty()) {
+            return ResultOrError.failure(
+                    KafkaError.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
+                    "The batch is transactional, but the request has no transactional id. Add it to the request.");
+        }
+        boolean reserved = batch.producer()
+                .filter(stamp -> IdempotencyKey.isProducerId(stamp.producerId()))
+                .isPresent();
+        if (reserved && !hasIdempotencyKey) {
+            return ResultOrError.failure(
+                    KafkaError.INVALID_RECORD,
+                    "Producer ids from " + IdempotencyKey.LOWEST_PRODUCER_ID
+                            + " on are reserved for idempotency keys. Use a producer id from InitProducerId.");
+        }
+        return ResultOrError.of(batch);
+    }
+
+    /**
+     * Adds the valid batches to the queues of their producers, so that the batches of each producer keep their order.
+     *
+     * @return a function that appends the batches, and returns the answers in the order of the request. It must be
+     *     called, because later batches of the same producers wait for these batches.
+     */
+    Supplier<List<ResultOrError<BatchAppendResult>>> begin(
+            List<ResultOrError<PendingBatch>> validated, Optional<Object> source) {
+        List<PendingBatch> valid = new ArrayList<>();
+        validated.forEach(batch -> batch.map(valid::add));
+        order.enter(valid, source, tails.heads().nextMoment());
+        return () -> {
+            try {
+                stages.run(valid);
+            } finally {
+                valid.forEach(batch -> batch.place().ifPresent(ProducerBatchOrderEnforcer.Place::leave));
+            }
+            return validated.stream()
+                    .map(answer -> answer.then(batch -> batch.answer().orElseThrow()))
+                    .toList();
+        };
+    }
+}

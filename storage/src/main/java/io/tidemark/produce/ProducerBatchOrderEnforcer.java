@@ -1,0 +1,132 @@
+package io.tidemark.produce;
+
+import io.tidemark.record.KafkaError;
+import io.tidemark.record.KafkaErrorDetails;
+import io.tidemark.topic.PartitionId;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * Keeps each producer's batches in arrival order. Batches of pipelined requests are uploaded in parallel, but must get
+ * their offsets in order. Thread-safe.
+ */
+final class ProducerBatchOrderEnforcer {
+    private final Map<Sender, Place> last = new HashMap<>();
+
+    /**
+     * The sender of batches.
+     *
+     * @param id the producer id; for batches without one, the source of the request, such as a connection
+     */
+    private record Sender(PartitionId partition, Object id) {}
+
+    /**
+     * Adds each batch of a request to its producer's queue. This must be atomic, or two requests could deadlock.
+     *
+     * @param source identifies the queue for batches without a producer id, for example by connection. If empty, such
+     *     batches are not ordered.
+     */
+    synchronized void enter(List<PendingBatch> batches, Optional<Object> source, long moment) {
+        for (PendingBatch batch : batches) {
+            Optional<Place> place = batch.content()
+                    .producer()
+                    .<Object>map(stamp -> stamp.producerId())
+                    .or(() -> source)
+                    .map(id -> addLast(new Sender(batch.partition(), id)));
+            batch.arrived(moment, place);
+        }
+    }
+
+    private Place addLast(Sender sender) {
+        Place place = new Place(sender, Optional.ofNullable(last.get(sender)).map(before -> before.own));
+        last.put(sender, place);
+        return place;
+    }
+
+    private synchronized void remove(Place place) {
+        last.remove(place.sender, place);
+    }
+
+    /**
+     * Futures of one batch, which the next batch in the queue waits for.
+     *
+     * @param ready completes when the batch is ready for its head update, or has finished
+     * @param end completes when the batch has finished; holds the error if the failure is retriable
+     */
+    private record Progress(CompletableFuture<Boolean> ready, CompletableFuture<Optional<KafkaErrorDetails>> end) {}
+
+    /** A batch's position in the queue of its {@link Sender}. */
+    final class Place {
+        private final Sender sender;
+        private final Optional<Progress> previous;
+        private final Progress own = new Progress(new CompletableFuture<>(), new CompletableFuture<>());
+
+        private Place(Sender sender, Optional<Progress> previous) {
+            this.sender = sender;
+            this.previous = previous;
+        }
+
+        /** Returns whether the previous batch in the queue, if any, has finished. */
+        boolean isFirst() {
+            return previous.isEmpty() || previous.get().end().isDone();
+        }
+
+        /**
+         * Returns whether this batch can join {@code batches} in one head update. Its predecessor in the queue must
+         * either be in {@code batches}, or have finished without a retriable error.
+         */
+        boolean mayFollow(List<PendingBatch> batches) {
+            if (isFirst()) {
+                return previous.flatMap(before -> before.end().join()).isEmpty();
+            }
+            return batches.stream()
+                    .flatMap(batch -> batch.place().stream())
+                    .anyMatch(place -> place.own.end() == previous.get().end());
+        }
+
+        /**
+         * Marks this batch as ready for the head update, after waiting for its predecessor to be ready. Both can then
+         * share one update.
+         */
+        void followPrevious(Consumer<CompletableFuture<?>> waiter) {
+            previous.map(Progress::ready).ifPresent(waiter);
+            own.ready().complete(true);
+        }
+
+        /**
+         * Waits until the previous batch in the queue has finished.
+         *
+         * @return that batch's retriable error, if any. This batch must then fail too, or it would overtake the retry.
+         */
+        Optional<KafkaErrorDetails> awaitPrevious(Consumer<CompletableFuture<?>> waiter) {
+            previous.map(Progress::end).ifPresent(waiter);
+            return previous.flatMap(before -> before.end().join());
+        }
+
+        /** Marks this batch as finished, which unblocks the next batch in the queue. Only the first call counts. */
+        void leave(Optional<KafkaErrorDetails> refusal) {
+            if (isFirst()) {
+                remove(this);
+            } else {
+                // Stay in the queue until the previous batch ends, so that a new batch cannot overtake it.
+                CompletableFuture<?> unused = previous.get().end().whenComplete((error, failure) -> remove(this));
+            }
+            own.ready().complete(true);
+            own.end()
+                    .complete(refusal.filter(error -> error.error().retriable())
+                            .map(error -> new KafkaErrorDetails(
+                                    error.error(),
+                                    "An earlier batch of this producer has failed, so this one was not appended. Send"
+                                            + " both again.")));
+        }
+
+        /** Leaves the queue when the request ends. An unfinished batch counts as timed out. */
+        void leave() {
+            leave(Optional.of(new KafkaErrorDetails(KafkaError.REQUEST_TIMED_OUT, "")));
+        }
+    }
+}

@@ -1,0 +1,162 @@
+package io.tidemark.record;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.record.internal.DefaultRecord;
+
+/**
+ * Checks the records of a client's batch one by one. After the last record, says whether the batch must be
+ * recompressed, and which maximum timestamp its header needs. Not thread-safe.
+ *
+ * <p>Kafka makes these checks in {@code LogValidator.validateRecord}. Tidemark differs from Kafka in three cases:
+ *
+ * <ul>
+ *   <li>A producer must not send a batch with the timestamp type LogAppendTime. Kafka accepts such a batch on a
+ *       CreateTime topic if the maximum timestamp is in range.
+ *   <li>If a batch keeps its codec, its records must have the offsets 0, 1, 2 and so on. For other offsets, Tidemark
+ *       returns INVALID_RECORD. Kafka stores such a batch unchanged if it is uncompressed, and returns
+ *       UNKNOWN_SERVER_ERROR if it is compressed.
+ *   <li>If the batch needs another codec, its timestamps must be at least -1, because Kafka's classes cannot write
+ *       lower timestamps. For a lower timestamp, Tidemark returns INVALID_TIMESTAMP, and Kafka returns
+ *       UNKNOWN_SERVER_ERROR.
+ * </ul>
+ */
+final class BatchRecordsValidator {
+    /**
+     * The maximum number of invalid records that an error answer lists. The error message always contains the total
+     * number of invalid records.
+     */
+    static final int MAX_RECORD_ERRORS = 10_000;
+
+    private static final long NO_TIMESTAMP = -1;
+
+    private final TopicBatchRules rules;
+    private final CompressionCodec source;
+    private final CompressionCodec target;
+    private final boolean claimsLogAppendTime;
+    private final long nowMs;
+    private final Errors errors = new Errors();
+    private int index;
+    private long maxTimestampMs = NO_TIMESTAMP;
+    private long sizeBytes = BatchBytes.HEADER_SIZE_BYTES;
+
+    BatchRecordsValidator(TopicBatchRules rules, BatchBytes batch, CompressionCodec source, long nowMs) {
+        this.rules = rules;
+        this.source = source;
+        this.target = rules.compression().orElse(source);
+        this.claimsLogAppendTime = batch.kafka().timestampType() == TimestampType.LOG_APPEND_TIME.kafka();
+        this.nowMs = nowMs;
+    }
+
+    void add(DefaultRecord record) {
+        long timestampMs = record.timestamp();
+        if (rules.keyRequired() && !record.hasKey()) {
+            errors.add(index, KafkaError.INVALID_RECORD, "a compacted topic needs a key in each record");
+        } else if (claimsLogAppendTime) {
+            errors.add(index, KafkaError.INVALID_TIMESTAMP, "a producer cannot use the timestamp type LogAppendTime");
+        } else if (isOutOfRange(timestampMs)) {
+            errors.add(index, KafkaError.INVALID_TIMESTAMP, outOfRange(timestampMs));
+        } else if (changesCodec() && timestampMs < 0 && timestampMs != NO_TIMESTAMP) {
+            errors.add(index, KafkaError.INVALID_TIMESTAMP, "timestamp " + timestampMs + " is below -1");
+        } else if (!changesCodec() && record.offset() != index) {
+            errors.add(
+                    index, KafkaError.INVALID_RECORD, "the offset delta is " + record.offset() + ", expected " + index);
+        }
+        maxTimestampMs = Math.max(maxTimestampMs, timestampMs);
+        sizeBytes += record.sizeInBytes();
+        index++;
+    }
+
+    /**
+     * Returns whether the timestamp of a record is too old, or too far in the future.
+     *
+     * <p>For extreme timestamps, the subtraction can overflow and give a wrong result. Kafka has the same overflow, so
+     * Tidemark accepts the same records as Kafka.
+     */
+    private boolean isOutOfRange(long timestampMs) {
+        if (rules.timestampType() == TimestampType.LOG_APPEND_TIME || timestampMs == NO_TIMESTAMP) {
+            return false;
+        }
+        long ageMs = nowMs - timestampMs;
+        return ageMs > rules.timestampBeforeMaxMs() || -ageMs > rules.timestampAfterMaxMs();
+    }
+
+    private String outOfRange(long timestampMs) {
+        return "timestamp " + Instant.ofEpochMilli(timestampMs) + " is out of range: now is "
+                + Instant.ofEpochMilli(nowMs) + "; limits of the topic: "
+                + limit(rules.timestampBeforeMaxMs()) + " before now, " + limit(rules.timestampAfterMaxMs())
+                + " after now";
+    }
+
+    private static String limit(long maxMs) {
+        return maxMs == Long.MAX_VALUE ? "no limit" : maxMs + " ms";
+    }
+
+    /**
+     * Returns the error of the whole batch. Returns empty if all records are valid. Must be called after the last
+     * record was checked.
+     */
+    Optional<KafkaErrorDetails> details() {
+        return errors.isEmpty() ? Optional.empty() : Optional.of(errors.refusal(index));
+    }
+
+    /**
+     * Returns whether the batch must be compressed again, because the topic needs another codec than the client has
+     * used.
+     */
+    boolean changesCodec() {
+        return source != target;
+    }
+
+    CompressionCodec target() {
+        return target;
+    }
+
+    /**
+     * Returns the maximum timestamp for the batch header. On a LogAppendTime topic, this is the time of the append. On
+     * other topics, it is the largest record timestamp, but at least -1.
+     */
+    long maxTimestampMs() {
+        return rules.timestampType() == TimestampType.LOG_APPEND_TIME ? nowMs : maxTimestampMs;
+    }
+
+    /** Returns the approximate size that the whole batch has without compression. */
+    int uncompressedSizeBytes() {
+        return (int) Math.min(sizeBytes, Integer.MAX_VALUE);
+    }
+
+    /**
+     * Collects the errors of the records, and chooses the error of the whole batch. This is INVALID_TIMESTAMP if at
+     * least one record has that error, otherwise INVALID_RECORD.
+     */
+    private static final class Errors {
+        private final List<RecordError> listed = new ArrayList<>();
+        private int count;
+        private KafkaError error = KafkaError.INVALID_RECORD;
+
+        void add(int batchIndex, KafkaError kind, String message) {
+            count++;
+            if (kind == KafkaError.INVALID_TIMESTAMP) {
+                error = kind;
+            }
+            if (listed.size() < MAX_RECORD_ERRORS) {
+                listed.add(new RecordError(batchIndex, kind, message));
+            }
+        }
+
+        boolean isEmpty() {
+            return count == 0;
+        }
+
+        KafkaErrorDetails refusal(int records) {
+            RecordError first = listed.get(0);
+            return new KafkaErrorDetails(
+                    error,
+                    count + " of " + records + " records are invalid, the first is record " + first.batchIndex() + ": "
+                            + first.message(),
+                    listed);
+        }
+    }
+}

@@ -1,0 +1,39 @@
+package io.tidemark.record;
+
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.function.BooleanSupplier;
+
+/**
+ * The latest time at which a request may start a commit (the store write that makes a change visible). Leave enough
+ * time after the deadline: a request always waits for the commits that it has started.
+ *
+ * @param isWanted returns false once the client has stopped waiting. The deadline then expires at once.
+ */
+public record WriteStartDeadline(Instant lastBegin, BooleanSupplier isWanted) {
+    /** No deadline: commits may start at any time. */
+    public static final WriteStartDeadline NONE = new WriteStartDeadline(Instant.MAX);
+
+    public WriteStartDeadline(Instant lastBegin) {
+        this(lastBegin, () -> true);
+    }
+
+    /** Returns a deadline that expires only when the client stops waiting for the response. */
+    public static WriteStartDeadline whileWanted(BooleanSupplier isWanted) {
+        return new WriteStartDeadline(Instant.MAX, isWanted);
+    }
+
+    public boolean hasPassed(Clock clock) {
+        return !isWanted.getAsBoolean() || clock.instant().isAfter(lastBegin);
+    }
+
+    /** Returns the time until the deadline, but at most {@code atMost}. Returns zero if the deadline has passed. */
+    public Duration left(Clock clock, Duration atMost) {
+        Instant now = clock.instant();
+        if (!now.isBefore(lastBegin)) {
+            return Duration.ZERO;
+        }
+        return now.plus(atMost).isAfter(lastBegin) ? Duration.between(now, lastBegin) : atMost;
+    }
+}

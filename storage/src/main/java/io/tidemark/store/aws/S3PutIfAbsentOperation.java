@@ -1,0 +1,150 @@
+package io.tidemark.store.aws;
+
+import io.tidemark.record.Bytes;
+import io.tidemark.store.StoreUnavailableException;
+import io.tidemark.store.StoreUnavailableException.Effect;
+import io.tidemark.store.aws.AwsRequestSender.Transmissions;
+import java.util.Map;
+import software.amazon.awssdk.awscore.AwsRequest;
+import software.amazon.awssdk.services.s3.model.CompleteMultipartUploadRequest;
+import software.amazon.awssdk.services.s3.model.HeadObjectRequest;
+import software.amazon.awssdk.services.s3.model.PutObjectRequest;
+import software.amazon.awssdk.services.s3.model.S3Exception;
+
+/**
+ * Creates one object in S3, if no object with this key exists. Not thread-safe.
+ *
+ * <p>A lost response would normally cause a wrong result: 1. S3 creates the object, but its response is lost. 2. The
+ * AWS SDK sends the request again. 3. S3 rejects it, because the object exists.
+ *
+ * <p>So each object has a random id in its metadata. If S3 reports that the object exists, this class reads the id. The
+ * id shows whether this process or another caller has created the object.
+ */
+final class S3PutIfAbsentOperation {
+    private static final String ANY = "*";
+
+    /** Name of the metadata entry that contains the object's random id. The id shows who has created the object. */
+    private static final String CREATION_ID = "creation";
+
+    private static final int MAX_PUTS = 5;
+    private static final int NOT_FOUND = 404;
+    private static final int CONFLICT = 409;
+    private static final int PRECONDITION_FAILED = 412;
+
+    private final S3Bucket bucket;
+    private final String key;
+    private final String creationId;
+    private final Transmissions transmissions = new Transmissions();
+
+    S3PutIfAbsentOperation(S3Bucket bucket, String key, String creationId) {
+        this.bucket = bucket;
+        this.key = key;
+        this.creationId = creationId;
+    }
+
+    /** Returns the metadata for the new object: a random id, which shows later who has created the object. */
+    Map<String, String> metadata() {
+        return Map.of(CREATION_ID, creationId);
+    }
+
+    /**
+     * Creates the object with this content. Returns false if another caller has already created an object with this
+     * key.
+     */
+    boolean put(Bytes content) {
+        PutObjectRequest.Builder request = PutObjectRequest.builder()
+                .bucket(bucket.name())
+                .key(key)
+                .metadata(metadata())
+                .ifNoneMatch(ANY);
+        for (int puts = 0; puts < MAX_PUTS; puts++) {
+            Reply reply = send(request, () -> bucket.s3().putObject(request.build(), BytesRequestBody.of(content)));
+            if (reply != Reply.CONFLICT) {
+                return isCreatedByThisCaller(reply);
+            }
+        }
+        throw conflict();
+    }
+
+    /**
+     * Creates the object from the parts that were uploaded. Returns false if another caller has already created an
+     * object with this key.
+     *
+     * <p>If another request is creating such an object at the same time, throws a {@link StoreUnavailableException}. A
+     * retry is not possible, because S3 would need all parts again.
+     */
+    boolean complete(CompleteMultipartUploadRequest.Builder request) {
+        request.ifNoneMatch(ANY);
+        Reply reply = send(request, () -> bucket.s3().completeMultipartUpload(request.build()));
+        if (reply == Reply.CONFLICT) {
+            throw conflict();
+        }
+        return isCreatedByThisCaller(reply);
+    }
+
+    private enum Reply {
+        CREATED,
+        EXISTS,
+        /** S3 has rejected the request, because another request is creating an object with the same key right now. */
+        CONFLICT
+    }
+
+    private Reply send(AwsRequest.Builder request, Runnable send) {
+        return bucket.calls().call(bucket.writing("s3:PutObject"), request, transmissions, () -> {
+            try {
+                send.run();
+                return Reply.CREATED;
+            } catch (S3Exception e) {
+                if (e.statusCode() == PRECONDITION_FAILED || isUploadCompletedBefore(e)) {
+                    return Reply.EXISTS;
+                }
+                if (e.statusCode() == CONFLICT) {
+                    return Reply.CONFLICT;
+                }
+                throw e;
+            }
+        });
+    }
+
+    /**
+     * Returns whether S3 reports an unknown upload only because an earlier attempt has already completed it. The SDK
+     * gets this error if it retries after a lost response.
+     */
+    private boolean isUploadCompletedBefore(S3Exception failure) {
+        return failure.statusCode() == NOT_FOUND
+                && transmissions.count() > 1
+                && failure.awsErrorDetails() != null
+                && "NoSuchUpload".equals(failure.awsErrorDetails().errorCode());
+    }
+
+    private boolean isCreatedByThisCaller(Reply reply) {
+        if (reply == Reply.CREATED) {
+            return true;
+        }
+        // The object exists already. If the SDK sent the request only once, another caller has created the object. If
+        // the SDK sent it again, the first request may have created the object, and its response was lost.
+        return transmissions.count() > 1 && isOwnObject();
+    }
+
+    private boolean isOwnObject() {
+        HeadObjectRequest.Builder request =
+                HeadObjectRequest.builder().bucket(bucket.name()).key(key);
+        return bucket.read("s3:GetObject", request, () -> {
+            try {
+                Map<String, String> found =
+                        bucket.s3().headObject(request.build()).metadata();
+                return creationId.equals(found.get(CREATION_ID));
+            } catch (S3Exception e) {
+                if (e.statusCode() == NOT_FOUND) {
+                    return false;
+                }
+                throw e;
+            }
+        });
+    }
+
+    private StoreUnavailableException conflict() {
+        Effect effect = transmissions.count() > 1 ? Effect.UNKNOWN : Effect.NONE;
+        return new StoreUnavailableException(effect, "another request is writing object " + key);
+    }
+}

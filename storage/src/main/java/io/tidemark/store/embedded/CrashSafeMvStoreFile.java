@@ -1,0 +1,61 @@
+package io.tidemark.store.embedded;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Map;
+import org.h2.mvstore.MVStoreException;
+import org.h2.mvstore.SingleFileStore;
+
+/**
+ * The file of the embedded database MVStore. If a crash interrupts a {@link #flush}, the file later contains all
+ * changes of this flush or none. {@link CrashSafeFile} ensures this.
+ *
+ * <p>Before the flush, changes are only in memory. So a full or broken disk causes an error only in {@link #flush}, and
+ * never inside MVStore.
+ */
+final class CrashSafeMvStoreFile extends SingleFileStore {
+
+    private CrashSafeMvStoreFile() {
+        super(Map.of());
+    }
+
+    /**
+     * Opens the database file.
+     *
+     * @throws MVStoreException if the file cannot be opened
+     */
+    static CrashSafeMvStoreFile open(String fileName) {
+        CrashSafeMvStoreFile store = new CrashSafeMvStoreFile();
+        store.open(fileName, false, null);
+        return store;
+    }
+
+    /**
+     * Does nothing. MVStore calls this method between two writes, so that the first write reaches the disk first. The
+     * order does not matter here, because {@link #flush} writes all changes together.
+     */
+    @Override
+    public void sync() {}
+
+    /**
+     * Writes all changes since the last flush to the disk, so that they survive a crash.
+     *
+     * @throws UncheckedIOException if the disk is full or broken. The changes stay in memory, and the next flush tries
+     *     to write them again.
+     */
+    void flush() {
+        try {
+            super.sync();
+        } catch (MVStoreException e) {
+            IOException cause = e.getCause() instanceof IOException disk ? disk : new IOException(e);
+            throw new UncheckedIOException(
+                    "cannot write item file " + getFileName() + ": " + cause.getMessage(), cause);
+        }
+    }
+
+    @Override
+    protected void writeCleanShutdown() {
+        super.writeCleanShutdown();
+        flush();
+    }
+}

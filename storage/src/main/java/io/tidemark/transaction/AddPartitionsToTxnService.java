@@ -1,0 +1,46 @@
+package io.tidemark.transaction;
+
+import io.tidemark.partition.PartitionErrorConverter;
+import io.tidemark.partition.PartitionFinder;
+import io.tidemark.partition.PartitionFinder.Found;
+import io.tidemark.producer.ProducerEpoch;
+import io.tidemark.producer.ProducerTransaction;
+import io.tidemark.record.KafkaError;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.topic.TopicPartition;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Adds partitions to an open transaction before the producer writes to them, like Kafka's AddPartitionsToTxn. */
+public final class AddPartitionsToTxnService {
+    private final PartitionFinder partitions;
+    private final TransactionCoordinator coordinator;
+
+    public AddPartitionsToTxnService(PartitionFinder partitions, TransactionCoordinator coordinator) {
+        this.partitions = partitions;
+        this.coordinator = coordinator;
+    }
+
+    /**
+     * Adds all partitions or none. If one partition does not exist, the existing ones get OPERATION_NOT_ATTEMPTED.
+     *
+     * @return one answer for each partition, in the order of the list
+     */
+    public List<ResultOrError<TopicPartition>> add(
+            String transactionalId, ProducerEpoch producer, List<TopicPartition> added) {
+        List<ResultOrError<Found>> answers = added.stream()
+                .map(partition -> PartitionErrorConverter.guard(partition, () -> partitions.findWritable(partition)))
+                .toList();
+        List<Found> found = new ArrayList<>();
+        answers.forEach(answer -> answer.map(found::add));
+        ResultOrError<ProducerTransaction> addedTo = found.size() < answers.size()
+                ? ResultOrError.failure(KafkaError.OPERATION_NOT_ATTEMPTED, "Another partition does not exist.")
+                : coordinator.addPartitions(transactionalId, producer, found, true);
+        List<ResultOrError<TopicPartition>> results = new ArrayList<>();
+        for (int i = 0; i < added.size(); i++) {
+            TopicPartition partition = added.get(i);
+            results.add(answers.get(i).then(each -> addedTo.map(transaction -> partition)));
+        }
+        return results;
+    }
+}

@@ -1,0 +1,77 @@
+package io.tidemark.transaction;
+
+import io.tidemark.layout.TransactionItem;
+import io.tidemark.layout.TransactionState;
+import io.tidemark.producer.TransactionalId;
+import io.tidemark.store.ConditionalWriteResult;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * Handles transactional ids for maintenance: aborts transactions after their timeout, writes missing markers, and
+ * deletes unused transactional ids. Thread-safe.
+ */
+public final class ExpiredTransactionCleaner {
+    private final TransactionalIdStore store;
+    private final TransactionFinalizer completion;
+    private final ProducerIdAllocator producerIds;
+
+    ExpiredTransactionCleaner(
+            TransactionalIdStore store, TransactionFinalizer completion, ProducerIdAllocator producerIds) {
+        this.store = store;
+        this.completion = completion;
+        this.producerIds = producerIds;
+    }
+
+    /**
+     * Result of checking one transactional id.
+     *
+     * @param changed whether the check has changed anything
+     * @param next when to check the id again; empty if the transactional id does not exist any more
+     */
+    public record Checked(boolean changed, Optional<Instant> next) {}
+
+    /** Returns when maintenance must check this transactional id next. The result is valid until the item changes. */
+    public static Instant nextCheck(TransactionItem item) {
+        return TransactionExpiryRules.nextCheck(item);
+    }
+
+    /**
+     * Checks whether one transactional id needs maintenance. If so, aborts its open transaction, writes missing
+     * markers, or deletes the transactional id.
+     *
+     * @return empty if another process changed the item at the same time; check the id again later
+     * @throws RuntimeException if a store does not answer or an item is unreadable; check the id again later
+     */
+    public Optional<Checked> check(TransactionalId id, Instant now) {
+        Optional<TransactionItem> stored = store.read(id);
+        if (stored.isEmpty()) {
+            return Optional.of(new Checked(false, Optional.empty()));
+        }
+        TransactionItem item = stored.get();
+        if (!TransactionExpiryRules.isDue(item, now)) {
+            return Optional.of(new Checked(false, Optional.of(TransactionExpiryRules.nextCheck(item))));
+        }
+        if (item.state() instanceof TransactionState.Prepare) {
+            return Optional.of(finish(item));
+        }
+        if (item.state() instanceof TransactionState.Ongoing open) {
+            return abort(item, open);
+        }
+        return store.delete(item) ? Optional.of(new Checked(true, Optional.empty())) : Optional.empty();
+    }
+
+    private Optional<Checked> abort(TransactionItem item, TransactionState.Ongoing open) {
+        TransactionItem aborted =
+                EndTransactionRules.end(item, open, false, item.next().next(producerIds::take));
+        if (store.replace(Optional.of(item), aborted)
+                instanceof ConditionalWriteResult.Applied<TransactionItem> applied) {
+            return Optional.of(finish(applied.item()));
+        }
+        return Optional.empty();
+    }
+
+    private Checked finish(TransactionItem item) {
+        return new Checked(true, completion.finish(item).map(TransactionExpiryRules::nextCheck));
+    }
+}

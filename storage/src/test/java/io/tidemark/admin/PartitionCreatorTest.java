@@ -1,0 +1,116 @@
+package io.tidemark.admin;
+
+import static io.tidemark.admin.TopicAdminEnvironment.error;
+import static io.tidemark.admin.TopicAdminEnvironment.given;
+import static io.tidemark.admin.TopicAdminEnvironment.request;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.layout.PartitionHead;
+import io.tidemark.record.KafkaError;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.simulation.FaultInjector;
+import io.tidemark.simulation.FaultInjector.Stop;
+import io.tidemark.store.StoreUnavailableException;
+import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicName;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class PartitionCreatorTest {
+    private static final TopicName ORDERS = new TopicName("orders");
+
+    /**
+     * Number of store calls that a request needs to add 3 partitions: read the topic and the time, write 3 partition
+     * heads, look for subscriptions, read the time, and write the topic.
+     */
+    private static final int GROW_CALLS = 8;
+
+    private final TopicAdminEnvironment env = new TopicAdminEnvironment(1);
+    private final TopicAdmin topics = env.topics();
+
+    @Test
+    void addedPartitionsHaveEmptyHeads() {
+        given(topics.create(request("orders", 2)));
+        env.passes(Duration.ofHours(1));
+
+        Topic grown = given(topics.grow(ORDERS, 5, false));
+
+        assertThat(grown.partitionCount()).isEqualTo(5);
+        assertThat(env.stored("orders")).contains(grown);
+        PartitionHead added = PartitionHead.empty(env.now().minusSeconds(300).toEpochMilli());
+        assertThat(env.head(grown.partition(4))).isEqualTo(added);
+        env.assertConsistent("orders", "grown");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {Integer.MIN_VALUE, -1, 0, 1, 2, NewTopic.MAX_PARTITIONS + 1})
+    void addingPartitionsIsRefusedIfNewCountIsTooLowOrTooHigh(int count) {
+        given(topics.create(request("orders", 2)));
+
+        assertThat(error(topics.grow(ORDERS, count, false))).isEqualTo(KafkaError.INVALID_PARTITIONS);
+        assertThat(error(topics.grow(new TopicName("other"), 5, false)))
+                .isEqualTo(KafkaError.UNKNOWN_TOPIC_OR_PARTITION);
+    }
+
+    @Test
+    void addingPartitionsWithValidateOnlyChangesNothing() {
+        Topic topic = given(topics.create(request("orders", 2)));
+
+        assertThat(given(topics.grow(ORDERS, 5, true)).partitionCount()).isEqualTo(5);
+        assertThat(env.stored("orders")).contains(topic);
+        assertThat(env.heads(topic.withPartitions(5))).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @EnumSource(Stop.class)
+    void addingPartitionsCanBeRepeatedAfterACrash(Stop stop) {
+        for (int call = 1; call <= GROW_CALLS; call++) {
+            TopicAdminEnvironment crashed = crashedWhileGrowing(call, stop);
+            String description = stop + " call " + call;
+            crashed.passes(Duration.ofDays(1));
+
+            ResultOrError<Topic> again = crashed.topics().grow(ORDERS, 5, false);
+
+            if (call == GROW_CALLS && stop == Stop.AFTER) {
+                assertThat(error(again)).as(description).isEqualTo(KafkaError.INVALID_PARTITIONS);
+            } else {
+                // The retry must update floorMs (the oldest upload time that a partition accepts). The sweep does not
+                // update it in partitions orphaned by the crash.
+                long floorMs = crashed.now().minusSeconds(300).toEpochMilli();
+                assertThat(crashed.head(given(again).partition(2)).floorMs())
+                        .as(description)
+                        .isEqualTo(floorMs);
+            }
+            crashed.assertConsistent("orders", description);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(Stop.class)
+    void deletingTopicRemovesPartitionsOrphanedByACrash(Stop stop) {
+        for (int call = 1; call <= GROW_CALLS; call++) {
+            TopicAdminEnvironment crashed = crashedWhileGrowing(call, stop);
+            Topic topic = crashed.stored("orders").orElseThrow().withPartitions(5);
+
+            given(crashed.topics().delete(ORDERS));
+
+            assertThat(crashed.heads(topic)).as(stop + " call " + call).isZero();
+        }
+    }
+
+    private static TopicAdminEnvironment crashedWhileGrowing(int call, Stop stop) {
+        TopicAdminEnvironment env = new TopicAdminEnvironment(call);
+        given(env.topics().create(request("orders", 2)));
+        FaultInjector stopping = new FaultInjector().stopAt(call, stop);
+        try {
+            env.topics(stopping).grow(ORDERS, 5, false);
+        } catch (StoreUnavailableException stopped) {
+            // expected: this exception simulates a crash of the process
+        }
+        assertThat(stopping.triggered()).as("stopped at call " + call).isTrue();
+        return env;
+    }
+}

@@ -1,0 +1,162 @@
+package io.tidemark.maintenance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.layout.BatchReferencePage;
+import io.tidemark.layout.PartitionHead;
+import io.tidemark.layout.TimeIndexEntry;
+import io.tidemark.simulation.FaultInjector;
+import io.tidemark.simulation.InterceptedItemStore;
+import io.tidemark.store.ItemKey;
+import io.tidemark.store.ItemStore;
+import io.tidemark.store.ItemUpdate;
+import io.tidemark.store.ItemValue;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Tests what happens to the time index when pages are merged into a segment: one new entry must replace the entries of
+ * these pages. The log has ten pages, and the fourth to the sixth are merged.
+ */
+final class TimeIndexEntryMergerTest {
+    private static final int PAGES = 10;
+    private static final int FIRST = 3;
+    private static final int LAST = 5;
+
+    private final LogWithStoreCallCounter log = new LogWithStoreCallCounter(0, PAGES);
+    private final List<TimeIndexEntry> before = log.entries(1);
+
+    private void merge(ItemStore items) {
+        new TimeIndexEntryMerger(items).merge(log.env.partition, log.head(), merged());
+    }
+
+    private List<BatchReferencePage> merged() {
+        List<BatchReferencePage> merged = new ArrayList<>();
+        for (int page = FIRST; page <= LAST; page++) {
+            merged.add(page(page));
+        }
+        return merged;
+    }
+
+    private BatchReferencePage page(int page) {
+        ItemKey key = BatchReferencePage.key(log.env.partition, LogWithStoreCallCounter.begin(page));
+        return BatchReferencePage.decode(key, log.plain().get(key).orElseThrow());
+    }
+
+    private void lose(int page) {
+        log.plain()
+                .delete(TimeIndexEntry.key(log.env.partition, 1, LogWithStoreCallCounter.timestampMs(page)), List.of());
+    }
+
+    /**
+     * Returns the time index that is expected after the merge: the old entries of the other pages, and this entry for
+     * the merged pages.
+     */
+    private List<TimeIndexEntry> expectedWith(TimeIndexEntry mergedEntry) {
+        List<TimeIndexEntry> expected = new ArrayList<>(before.subList(0, FIRST));
+        expected.add(mergedEntry);
+        expected.addAll(before.subList(LAST + 1, PAGES));
+        return expected;
+    }
+
+    private static TimeIndexEntry mergedEntry(int highest, int lowest) {
+        return new TimeIndexEntry(
+                LogWithStoreCallCounter.timestampMs(highest),
+                LogWithStoreCallCounter.begin(lowest),
+                LogWithStoreCallCounter.timestampMs(lowest - 1),
+                0);
+    }
+
+    @Test
+    void mergeReplacesTimeIndexEntriesOfAllPagesByOne() {
+        merge(log.plain());
+
+        assertThat(log.entries(1)).isEqualTo(expectedWith(mergedEntry(LAST, FIRST)));
+
+        merge(log.plain());
+        assertThat(log.entries(1))
+                .as("a second merge changes nothing")
+                .isEqualTo(expectedWith(mergedEntry(LAST, FIRST)));
+    }
+
+    @Test
+    void mergedEntryPointsToTheFirstIndexedPage() {
+        lose(FIRST);
+
+        merge(log.plain());
+
+        assertThat(log.entries(1)).isEqualTo(expectedWith(mergedEntry(LAST, FIRST + 1)));
+    }
+
+    @Test
+    void mergeIgnoresTheTimestampOfAnUnindexedPage() {
+        lose(LAST);
+
+        merge(log.plain());
+
+        assertThat(log.entries(1)).isEqualTo(expectedWith(mergedEntry(LAST - 1, FIRST)));
+    }
+
+    @Test
+    void mergeKeepsTimeIndexIfPagesHaveOnlyOneEntry() {
+        lose(FIRST);
+        lose(FIRST + 1);
+
+        assertThat(log.costOf(() -> merge(log.items())).itemWrites().requests()).isZero();
+        assertThat(log.entries(1)).isEqualTo(expectedWith(before.get(LAST)));
+    }
+
+    /**
+     * Another process changes the time index during the merge, so the merge cannot write its new entry. Then the merge
+     * must not delete any old entry.
+     */
+    @Test
+    void mergeKeepsOldTimeIndexEntriesIfNewEntryIsRejected() {
+        TimeIndexEntry changed = new TimeIndexEntry(
+                LogWithStoreCallCounter.timestampMs(LAST),
+                LogWithStoreCallCounter.begin(1),
+                LogWithStoreCallCounter.timestampMs(0),
+                0);
+        merge(new InterceptedItemStore(log.plain(), new FaultInjector().beforeCall(2, () -> log.put(1, changed))));
+
+        List<TimeIndexEntry> expected = new ArrayList<>(before);
+        expected.set(LAST, changed);
+        assertThat(log.entries(1)).isEqualTo(expected);
+    }
+
+    @Test
+    void mergeSendsNoTimeIndexQueriesIfPartitionHasNoTimeIndex() {
+        log.set(ItemUpdate.builder().set(PartitionHead.INDEX, ItemValue.of(0)));
+
+        assertThat(log.costOf(() -> merge(log.items())).itemReads().queries()).isZero();
+    }
+
+    /**
+     * Merges three pages with very different timestamps. About 300 time index entries of other pages lie between these
+     * timestamps. The merge must not read those entries.
+     */
+    @Test
+    void mergeOfThreePagesReadsAtMostFourTimeIndexEntries() {
+        LogWithStoreCallCounter longer = new LogWithStoreCallCounter(0, 300);
+        List<BatchReferencePage> merged = List.of(
+                longer.page(LogWithStoreCallCounter.timestampMs(2)),
+                longer.page(LogWithStoreCallCounter.timestampMs(301)),
+                longer.page(LogWithStoreCallCounter.timestampMs(302)));
+
+        long returned = longer.costOf(() ->
+                        new TimeIndexEntryMerger(longer.items()).merge(longer.env.partition, longer.head(), merged))
+                .itemReads()
+                .returned();
+
+        assertThat(returned).isLessThanOrEqualTo(merged.size() + 1);
+        assertThat(longer.entries(1))
+                .hasSize(301)
+                .last()
+                .isEqualTo(new TimeIndexEntry(
+                        LogWithStoreCallCounter.timestampMs(302),
+                        LogWithStoreCallCounter.begin(301),
+                        LogWithStoreCallCounter.timestampMs(299),
+                        0));
+    }
+}
