@@ -309,11 +309,12 @@ public final class Tidemark {
         return transactions.describe(transactionalId);
     }
 
-    /**
-     * Lists transactional ids in alphabetical order. One call returns only a part of the list.
-     *
-     * @param after the cursor from the previous answer; empty for the first call
-     */
+    /** Runs the action for every transactional id, in no particular order. */
+    public void forEachTransaction(Consumer<TransactionDescription> action) {
+        transactions.forEach(action);
+    }
+
+    /** Returns one page of the sorted transactional ids. {@code after} is the token from the previous page, if any. */
     public ResultOrError<TransactionDescription.Page> transactions(Optional<String> after) {
         return transactions.list(after);
     }

@@ -15,7 +15,6 @@ import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,9 +23,6 @@ import java.util.stream.IntStream;
 /** HTTP operations for the cluster, its topics and their partitions. */
 final class TopicRoutes {
     private static final int CREATED = 201;
-
-    /** Approximate maximum number of topics in one response. The response has a link to the remaining topics. */
-    private static final int MAX_LISTED = 1_000;
 
     private final HandlerDependencies service;
     private final TopicReplyJson resources;
@@ -58,19 +54,14 @@ final class TopicRoutes {
     }
 
     private ApiReply listTopics(ApiRequest request) {
-        List<Topic> topics = new ArrayList<>();
         Optional<String> token = request.query().text("page_token");
         if (token.map(TopicName::parse)
                 .filter(ResultOrError.Failure.class::isInstance)
                 .isPresent()) {
             throw HttpErrorException.badRequest("The page_token is not valid: use the one from the previous page.");
         }
-        do {
-            TopicListPage page = service.tidemark().topics().list(token);
-            topics.addAll(page.topics());
-            token = page.next();
-        } while (token.isPresent() && topics.size() < MAX_LISTED);
-        return ApiReply.json(200, resources.topics(topics, token));
+        TopicListPage page = service.tidemark().topics().list(token);
+        return ApiReply.json(200, resources.topics(page.topics(), page.next()));
     }
 
     private ApiReply createTopic(ApiRequest request) {

@@ -5,10 +5,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A part of the list of all topics: the answer to one list request.
+ * One page of the topic list.
  *
- * @param topics the topics in this part. The list may be empty even if more topics follow.
- * @param next cursor for the next request; empty if no more topics follow
+ * @param next page token for the next request; empty on the last page
  */
 public record TopicListPage(List<Topic> topics, Optional<String> next) {
     public TopicListPage {

@@ -7,7 +7,6 @@ import io.tidemark.record.ResultOrError;
 import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemQueryResult;
-import io.tidemark.store.ItemRangeQuery;
 import io.tidemark.store.ItemStore;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.Topic;
@@ -24,7 +23,7 @@ import java.util.stream.IntStream;
  * Thread-safe.
  */
 final class UncachedTopicReader {
-    static final int PAGE_SIZE = 500;
+    static final int PAGE_SIZE = 1_000;
     static final int MAX_CONCURRENT_WRITES = 32;
 
     private final ItemStore items;
@@ -64,21 +63,28 @@ final class UncachedTopicReader {
     }
 
     TopicListPage page(Optional<String> after) {
-        ItemQueryResult page = items.query(TopicItem.range(after, PAGE_SIZE));
-        return new TopicListPage(liveTopics(page.entries()), page.next().flatMap(ItemRangeQuery::after));
+        return read(after, PAGE_SIZE);
     }
 
     List<Topic> all() {
-        List<ItemQueryResult.Entry> entries = new ArrayList<>();
-        new ItemIterator(items, TopicItem.range(Optional.empty(), PAGE_SIZE)).forEachRemaining(entries::add);
-        return liveTopics(entries);
+        return read(Optional.empty(), Integer.MAX_VALUE).topics();
     }
 
-    private static List<Topic> liveTopics(List<ItemQueryResult.Entry> entries) {
-        return entries.stream()
-                .map(entry -> TopicItem.decode(entry.key(), entry.item()).topic())
-                .filter(topic -> !topic.deleting())
-                .toList();
+    /** Reads up to {@code limit} topics. Skips topics that are being deleted. */
+    private TopicListPage read(Optional<String> after, int limit) {
+        ItemIterator entries = new ItemIterator(items, TopicItem.range(after, PAGE_SIZE));
+        List<Topic> topics = new ArrayList<>();
+        while (entries.hasNext()) {
+            ItemQueryResult.Entry entry = entries.next();
+            Topic topic = TopicItem.decode(entry.key(), entry.item()).topic();
+            if (!topic.deleting()) {
+                topics.add(topic);
+            }
+            if (topics.size() == limit) {
+                return new TopicListPage(topics, Optional.of(entry.key().sortKey()));
+            }
+        }
+        return new TopicListPage(topics, Optional.empty());
     }
 
     /**

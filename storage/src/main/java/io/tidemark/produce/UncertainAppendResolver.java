@@ -7,6 +7,7 @@ import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.store.ConditionalWriteResult;
+import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemQueryResult;
 import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.RuntimeEnvironment;
@@ -29,9 +30,9 @@ final class UncertainAppendResolver {
     private static final int PAGES_PER_QUERY = 64;
 
     /**
-     * Maximum number of queries to find one batch. Only a process that was suspended for very long reaches this limit.
+     * Maximum number of pages to search for one batch. Only a process that was suspended for very long reaches this limit.
      */
-    private static final int MAX_QUERIES = 32;
+    private static final int MAX_PAGES = 2_048;
 
     private static final Duration RETRY_PAUSE = Duration.ofMillis(50);
 
@@ -102,25 +103,22 @@ final class UncertainAppendResolver {
     /** Searches the {@link BatchReferencePage}s for the batch, from the newest page back to offset {@code from}. */
     private Result searchPages(PartitionId partition, BatchReference reference, PartitionHead head, long from) {
         long searchedTo = head.offsets().sealed();
-        for (int query = 0; query < MAX_QUERIES && searchedTo > from; query++) {
-            List<ItemQueryResult.Entry> found = heads.items()
-                    .query(BatchReferencePage.below(partition, searchedTo, PAGES_PER_QUERY))
-                    .entries();
-            if (found.isEmpty()) {
+        if (searchedTo <= from) {
+            return new Result.NotAppended();
+        }
+        ItemIterator pages =
+                new ItemIterator(heads.items(), BatchReferencePage.below(partition, searchedTo, PAGES_PER_QUERY));
+        for (int read = 0; read < MAX_PAGES && searchedTo > from && pages.hasNext(); read++) {
+            ItemQueryResult.Entry entry = pages.next();
+            BatchReferencePage page = BatchReferencePage.decode(entry.key(), entry.item());
+            if (page.lastOffset() + 1 != searchedTo) {
                 return new Result.Unclear();
             }
-            for (int i = 0; i < found.size() && searchedTo > from; i++) {
-                BatchReferencePage page = BatchReferencePage.decode(
-                        found.get(i).key(), found.get(i).item());
-                if (page.lastOffset() + 1 != searchedTo) {
-                    return new Result.Unclear();
-                }
-                Optional<Result> here = find(page.placed(), reference, head);
-                if (here.isPresent()) {
-                    return here.get();
-                }
-                searchedTo = page.baseOffset();
+            Optional<Result> found = find(page.placed(), reference, head);
+            if (found.isPresent()) {
+                return found.get();
             }
+            searchedTo = page.baseOffset();
         }
         return searchedTo <= from ? new Result.NotAppended() : new Result.Unclear();
     }

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -147,8 +148,13 @@ public final class TransactionCoordinator {
                         "The transactional id \"" + id + "\" does not exist or has expired."));
     }
 
+    /** Runs the action for every transactional id, in no particular order. */
+    public void forEach(Consumer<TransactionDescription> action) {
+        store.forEach(item -> action.accept(TransactionDescription.of(item)));
+    }
+
     /**
-     * Handles Kafka's ListTransactions. Returns one page of the list, ordered by transactional id.
+     * Returns one page of the sorted transactional ids.
      *
      * @param after token from the previous page; empty to get the first page
      */

@@ -21,6 +21,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.PriorityQueue;
+import java.util.function.Consumer;
 
 /**
  * Reads and writes the items of transactional ids. Each transactional id has one item, with the state of its
@@ -86,6 +87,13 @@ final class TransactionalIdStore {
             addNext(sources, first.rest());
         }
         return found;
+    }
+
+    void forEach(Consumer<TransactionItem> action) {
+        for (ItemRangeQuery range : TransactionItem.ranges(ITEMS_PER_QUERY)) {
+            new ItemIterator(items, range)
+                    .forEachRemaining(entry -> action.accept(TransactionItem.decode(entry.key(), entry.item())));
+        }
     }
 
     private static void addNext(PriorityQueue<Source> sources, ItemIterator rest) {

@@ -3,10 +3,10 @@ package io.tidemark.server.kafka.transaction;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import io.tidemark.Tidemark;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.transaction.TransactionDescription;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -56,17 +56,12 @@ public final class ListTransactionsApi {
         response.setUnknownStateFilters(asked.stateFilters().stream()
                 .filter(state -> !STATES.contains(state))
                 .toList());
-        Optional<String> after = Optional.empty();
-        do {
-            ResultOrError<TransactionDescription.Page> answer = tidemark.transactions(after);
-            TransactionDescription.Page page = ((ResultOrError.Success<TransactionDescription.Page>) answer).value();
-            for (TransactionDescription transaction : page.transactions()) {
-                if (matches(asked, transaction) && matches(ids, transaction.transactionalId())) {
-                    response.transactionStates().add(state(transaction));
-                }
+        tidemark.forEachTransaction(transaction -> {
+            if (matches(asked, transaction) && matches(ids, transaction.transactionalId())) {
+                response.transactionStates().add(state(transaction));
             }
-            after = page.next();
-        } while (after.isPresent());
+        });
+        response.transactionStates().sort(Comparator.comparing(TransactionState::transactionalId));
         return new ListTransactionsResponse(response);
     }
 
