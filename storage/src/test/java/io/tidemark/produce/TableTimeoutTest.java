@@ -7,21 +7,20 @@ import io.tidemark.Tidemark;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.record.StoredRecord;
+import io.tidemark.simulation.FaultInjector;
+import io.tidemark.simulation.FaultInjector.Loss;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.StoreCall.Kind;
-import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.simulation.VirtualTime;
 import io.tidemark.store.RuntimeEnvironment;
-import io.tidemark.store.StoreUnavailableException;
-import io.tidemark.store.StoreUnavailableException.Effect;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /** Tests a one-minute outage in which writes to the table time out, while 64 producers append. */
@@ -31,9 +30,11 @@ final class TableTimeoutTest {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
 
     private final TopicEnvironment env = TopicEnvironment.inMemory(1);
+    private final Random random = new Random(5);
     private final VirtualTime time = new VirtualTime();
-    private final Tidemark process =
-            env.process(new LateWrites(), new RuntimeEnvironment(env.clock(), new Random(17), time, Runnable::run));
+    private final Tidemark process = env.process(
+            new FaultInjector().loseIf(this::timeOutDuringOutage),
+            new RuntimeEnvironment(env.clock(), new Random(17), time, Runnable::run));
 
     private final Set<Long> acknowledged = new HashSet<>();
     private final Set<KafkaError> errors = new HashSet<>();
@@ -93,21 +94,13 @@ final class TableTimeoutTest {
     }
 
     /** During the simulated outage, the reply to each write is lost. A random half of these writes takes effect. */
-    private final class LateWrites implements StoreInterceptor {
-        private final Random random = new Random(5);
-
-        @Override
-        public <T> T intercept(StoreCall call, Supplier<T> action) {
-            boolean isWrite = call.kind() == Kind.PUT || call.kind() == Kind.UPDATE;
-            if (!isWrite || !late) {
-                time.sleep(USUAL_CALL);
-                return action.get();
-            }
-            time.sleep(CALL_TIMEOUT);
-            if (random.nextBoolean()) {
-                T unused = action.get();
-            }
-            throw new StoreUnavailableException(Effect.UNKNOWN, "the table has not answered in time");
+    private Optional<Loss> timeOutDuringOutage(StoreCall call) {
+        boolean isWrite = call.kind() == Kind.PUT || call.kind() == Kind.UPDATE;
+        if (!isWrite || !late) {
+            time.sleep(USUAL_CALL);
+            return Optional.empty();
         }
+        time.sleep(CALL_TIMEOUT);
+        return Optional.of(random.nextBoolean() ? Loss.LOST_REPLY : Loss.NO_EFFECT_UNKNOWN);
     }
 }

@@ -9,6 +9,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -66,6 +67,7 @@ public final class FaultInjector implements StoreInterceptor {
     private final List<Rule> rules = new CopyOnWriteArrayList<>();
     private final AtomicBoolean triggered = new AtomicBoolean();
     private volatile boolean isLocal;
+    private volatile Consumer<LateCall> delayer = this::addLateCall;
 
     private record Fault(Loss loss, int delayCalls) {
         Fault(Loss loss) {
@@ -206,6 +208,17 @@ public final class FaultInjector implements StoreInterceptor {
         rules.clear();
     }
 
+    /** Calls {@code choice} for each store call, to decide whether and how the call fails. */
+    public FaultInjector loseIf(Function<StoreCall, Optional<Loss>> choice) {
+        return add((call, number) -> choice.apply(call).map(Fault::new));
+    }
+
+    /** Hands delayed store calls to a scheduler, which decides when they take effect. */
+    public FaultInjector delayWith(Consumer<Supplier<?>> scheduler) {
+        delayer = late -> scheduler.accept(late.action());
+        return this;
+    }
+
     /** Makes all delayed store calls take effect now, in the order in which the process sent them. */
     public void applyLateCalls() {
         applyLateCalls(Integer.MAX_VALUE);
@@ -272,7 +285,7 @@ public final class FaultInjector implements StoreInterceptor {
             Object unused = action.get();
         }
         if (fault.delayCalls() > 0) {
-            addLateCall(new LateCall(number + fault.delayCalls(), action));
+            delayer.accept(new LateCall(number + fault.delayCalls(), action));
         }
         if (fault.loss() == Loss.NO_EFFECT) {
             return new StoreUnavailableException(Effect.NONE, "blocked " + call);

@@ -5,10 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.layout.ServerRegistrationItem;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreCall;
-import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.store.ConditionWaiter;
-import io.tidemark.store.StoreUnavailableException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -16,7 +15,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Supplier;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
@@ -44,21 +42,13 @@ final class ExpiredServerHeartbeatIT {
     private static final short END_VERSION = 5;
     private static final int TIMEOUT_MS = 600_000;
 
-    /** Makes all heartbeats of a server fail. */
-    private static final class NoHeartbeats implements StoreInterceptor {
-        @Override
-        public <T> T intercept(StoreCall call, Supplier<T> action) {
-            if (call.kind() == StoreCall.Kind.UPDATE && call.isFor(ServerRegistrationItem.key(1))) {
-                throw new StoreUnavailableException(StoreUnavailableException.Effect.NONE, "no heartbeats");
-            }
-            return action.get();
-        }
-    }
+    private final FaultInjector failingHeartbeats = new FaultInjector()
+            .fail(call -> call.kind() == StoreCall.Kind.UPDATE && call.isFor(ServerRegistrationItem.key(1)));
 
     @Test
     void transactionalRequestsGetRetriableErrorsIfServerHeartbeatIsStale() throws Exception {
         try (TestServer healthy = new TestServer();
-                KafkaServer silent = healthy.another(MultiServerGroupsIT.SHARED, new NoHeartbeats());
+                KafkaServer silent = healthy.another(MultiServerGroupsIT.SHARED, failingHeartbeats);
                 RawClient toSilent = new RawClient(TestServer.port(silent))) {
             assertThat(healthy.process().topics().create(new NewTopic(TOPIC, Optional.of(1), Map.of())))
                     .isInstanceOf(ResultOrError.Success.class);

@@ -163,6 +163,6 @@ public final class ActorScheduler {
         List<DelayedRequest> due =
                 late.stream().filter(request -> request.step <= upTo).toList();
         late.removeAll(due);
-        due.forEach(request -> observed(request.request));
+        due.forEach(request -> request.request.get());
     }
 }

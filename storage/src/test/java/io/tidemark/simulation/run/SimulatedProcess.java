@@ -135,7 +135,7 @@ public final class SimulatedProcess {
     }
 
     /** The in-memory state of a process, which is lost when the process crashes. */
-    private record Running(StoreFaultInterceptor faults, RuntimeEnvironment environment, Tidemark tidemark) {}
+    private record Running(ScheduledStoreAccess faults, RuntimeEnvironment environment, Tidemark tidemark) {}
 
     /** Starts the process, and starts it again after a crash. All clients of the process share this object. */
     private static final class Host {
@@ -170,7 +170,7 @@ public final class SimulatedProcess {
         private Running start() {
             int maxSkewMs = Math.toIntExact(faults.maxSkew().toMillis());
             Duration skew = Duration.ofMillis(random.nextInt(2 * maxSkewMs) - maxSkewMs);
-            StoreFaultInterceptor interceptor = new StoreFaultInterceptor(scheduler, random, faults);
+            ScheduledStoreAccess interceptor = new ScheduledStoreAccess(scheduler, random, faults);
             RuntimeEnvironment environment =
                     new RuntimeEnvironment(Clock.offset(env.clock(), skew), random, interceptor, executor());
             return new Running(interceptor, environment, env.process(interceptor, environment));

@@ -1,36 +1,42 @@
 package io.tidemark.simulation.run;
 
+import io.tidemark.simulation.FaultInjector;
+import io.tidemark.simulation.FaultInjector.Loss;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.StoreUnavailableException;
-import io.tidemark.store.StoreUnavailableException.Effect;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Injects random failures and delays into the store calls of one simulated process. Each call first waits for the
- * {@link ActorScheduler}. Actors can share an instance, because only one actor runs at a time.
- *
- * <p>Unlike {@link io.tidemark.simulation.FaultInjector}, this class lets calls of other processes overtake a delayed
- * call.
+ * Connects one simulated process to the {@link ActorScheduler}. Each store call waits for its turn, and then goes
+ * through a {@link FaultInjector}. One of three injected faults also crashes the process.
  */
-final class StoreFaultInterceptor implements StoreInterceptor, RuntimeEnvironment.Sleeper {
+final class ScheduledStoreAccess implements StoreInterceptor, RuntimeEnvironment.Sleeper {
     private static final int MAX_LATE_STEPS = 200;
     private static final int MAX_STALL_STEPS = 300;
+    private static final List<Loss> WRITE_FAULTS =
+            List.of(Loss.NO_EFFECT, Loss.NO_EFFECT_UNKNOWN, Loss.LATE, Loss.LATE, Loss.LOST_REPLY);
 
     private final ActorScheduler scheduler;
     private final Random random;
     private final SimulatedProcess.FaultRates faults;
+    private final FaultInjector injector;
     private boolean crashed;
     private int failures;
 
-    StoreFaultInterceptor(ActorScheduler scheduler, Random random, SimulatedProcess.FaultRates faults) {
+    ScheduledStoreAccess(ActorScheduler scheduler, Random random, SimulatedProcess.FaultRates faults) {
         this.scheduler = scheduler;
         this.random = random;
         this.faults = faults;
+        this.injector = new FaultInjector()
+                .loseIf(this::chooseFault)
+                .delayWith(write -> scheduler.later(1 + random.nextInt(MAX_LATE_STEPS), write));
     }
 
     /** Returns the number of store calls that have failed. */
@@ -62,38 +68,25 @@ final class StoreFaultInterceptor implements StoreInterceptor, RuntimeEnvironmen
         if (crashed) {
             throw new ProcessCrash();
         }
+        try {
+            return injector.intercept(call, () -> scheduler.observed(action));
+        } catch (StoreUnavailableException e) {
+            if (crashed) {
+                throw new ProcessCrash();
+            }
+            throw e;
+        }
+    }
+
+    private Optional<Loss> chooseFault(StoreCall call) {
         if (faults.oneIn() == 0 || random.nextInt(faults.oneIn()) > 0) {
-            return scheduler.observed(action);
+            return Optional.empty();
         }
         failures++;
         crashed = random.nextInt(3) == 0;
-        boolean effect = call.isWrite() && hasUnknownEffect(action);
-        if (crashed) {
-            throw new ProcessCrash();
+        if (!call.isWrite()) {
+            return Optional.of(Loss.NO_EFFECT);
         }
-        throw new StoreUnavailableException(effect ? Effect.UNKNOWN : Effect.NONE, "lost " + call);
-    }
-
-    /**
-     * Chooses at random whether a failed write is lost, applied now, or applied later. Returns true if the error must
-     * report the outcome as unknown.
-     */
-    private boolean hasUnknownEffect(Supplier<?> action) {
-        switch (random.nextInt(5)) {
-            case 0 -> {
-                return false;
-            }
-            case 1 -> {
-                return true;
-            }
-            case 2, 3 -> {
-                scheduler.later(1 + random.nextInt(MAX_LATE_STEPS), action);
-                return true;
-            }
-            default -> {
-                scheduler.observed(action);
-                return true;
-            }
-        }
+        return Optional.of(WRITE_FAULTS.get(random.nextInt(WRITE_FAULTS.size())));
     }
 }
