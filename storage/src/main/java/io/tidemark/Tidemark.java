@@ -59,8 +59,8 @@ import java.util.function.Supplier;
  * store such as S3. Stores small batches and all other data in an item store such as DynamoDB. Thread-safe. Several
  * instances and processes may use the same stores at the same time.
  *
- * <p>Operations on records return one answer for each partition or record: a value or a Kafka error. If a store does
- * not answer, the error is KAFKA_STORAGE_ERROR. If it is unknown whether the records were appended, the error is
+ * <p>Operations on records return one result for each partition or record: a value or a Kafka error. If a store does
+ * not respond, the error is KAFKA_STORAGE_ERROR. If it is unknown whether the records were appended, the error is
  * REQUEST_TIMED_OUT.
  */
 public final class Tidemark {
@@ -134,20 +134,20 @@ public final class Tidemark {
      * Appends each batch to its partition. First writes one object with all batches. Then commits each batch by
      * updating the head, which is the item with the state of the partition.
      *
-     * @return one answer for each batch, in the order of the request
+     * @return one result for each batch, in the order of the request
      */
     public List<ResultOrError<BatchAppendResult>> produce(ProduceRequest request) {
         return announce(request, append.produce(request));
     }
 
     /**
-     * Reserves the append order for batches, but does not append them yet. This keeps the batches in order if a client
-     * has several requests in flight.
+     * Queues batches, but does not append them yet. This keeps the batches in order if a client has several requests in
+     * flight.
      *
      * @param requests the requests, in arrival order. Their batches share one object, and can be committed together.
      * @param source identifies the sender, such as a connection. The order is kept per sender.
      * @return a supplier that appends the batches, and returns the results of each request. Always call it. Otherwise
-     *     the reserved batches block later ones.
+     *     the queued batches block later ones.
      */
     public Supplier<List<List<ResultOrError<BatchAppendResult>>>> beginProduce(
             List<ProduceRequest> requests, Object source) {
@@ -181,7 +181,7 @@ public final class Tidemark {
      * <p>If some records are invalid, the valid ones are still appended. But an idempotent request appends all of its
      * records or none.
      *
-     * @return one answer for each record, in the order of the request
+     * @return one result for each record, in the order of the request
      */
     public List<ResultOrError<RecordAppendResult>> produceRecords(ProduceRecordsRequest request) {
         List<ResultOrError<RecordAppendResult>> answers = appendRecords.produce(request);
@@ -198,9 +198,9 @@ public final class Tidemark {
     }
 
     /**
-     * Returns the length of the longest tail that this process has seen since the last call of this method. The tail of
-     * a partition is the list of its newest batches. Sealing moves this list into a separate item, so growing values
-     * mean that sealing is too slow. The value covers all requests of this process.
+     * Returns and resets a metric: the length of the longest tail that this process has seen. The tail is the list of
+     * newest batches in a partition's head item. Growing values mean that tails are moved to separate items ("sealed")
+     * too slowly.
      */
     public int takeSealLag() {
         return tails.takeLongestTail();
@@ -209,7 +209,7 @@ public final class Tidemark {
     /**
      * Finds offsets by timestamp, or special offsets such as the earliest and the latest, like Kafka's ListOffsets.
      *
-     * @return one answer for each entry, in the order of the request
+     * @return one result for each entry, in the order of the request
      */
     public List<ResultOrError<FoundOffset>> listOffsets(ListOffsetsRequest request) {
         return listOffsets.list(request);
@@ -230,7 +230,7 @@ public final class Tidemark {
      *
      * @param maxSizeBytes maximum size of all batches together. Only the first partition that has records may exceed
      *     this size.
-     * @return one answer for each request, in the order of the requests
+     * @return one result for each request, in the order of the requests
      */
     public List<FetchResult> fetch(List<FetchRequest> requests, int maxSizeBytes) {
         return multiPartitionFetch.fetch(requests, maxSizeBytes);
@@ -286,7 +286,7 @@ public final class Tidemark {
      * Adds partitions to the transaction of a producer, like Kafka's AddPartitionsToTxn. Producers since Kafka 4.0 do
      * not call this, because each append also adds its partition to the transaction.
      *
-     * @return one answer for each partition, in the order of the list. If one partition does not exist, no partition is
+     * @return one result for each partition, in the order of the list. If one partition does not exist, no partition is
      *     added, and the existing ones get OPERATION_NOT_ATTEMPTED.
      */
     public List<ResultOrError<TopicPartition>> addToTransaction(

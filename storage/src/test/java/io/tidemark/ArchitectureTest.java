@@ -98,7 +98,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void everyClassThatIsAllowedToUseClockOrRandomnessExists() {
+    void allowListForClockAndRandomnessHasOnlyExistingClasses() {
         assertThat(UNPREDICTABLE_BY_DESIGN.keySet()).allSatisfy(name -> Class.forName(name));
     }
 

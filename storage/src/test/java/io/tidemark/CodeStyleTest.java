@@ -71,7 +71,7 @@ class CodeStyleTest {
     }
 
     @Test
-    void namesContainingDatabaseOrMetadataAreNotRejectedAsVague() {
+    void classNamedDatabaseOrMetadataIsAccepted() {
         assertThat(violatedRules("class Database { Metadata metadata; class Metadata {} }"))
                 .isEmpty();
     }

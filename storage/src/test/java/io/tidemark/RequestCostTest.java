@@ -51,7 +51,7 @@ final class RequestCostTest {
     private int produced;
 
     @Test
-    void costOfAppendAndLookupAndFetchDoesNotGrowWithLogSize() {
+    void requestsCostNoMoreAsTheLogGrows() {
         for (int length : LENGTHS) {
             while (produced < length) {
                 append();
@@ -64,7 +64,7 @@ final class RequestCostTest {
     }
 
     @Test
-    void appendCostsWriteUnitsForItsObjectAndForThePartitionHead() {
+    void eachAppendWritesOnlyItsDataAndThePartitionHead() {
         value(TopicEnvironment.produce(process, 0, ofSize(100)));
 
         StoreUsage usual = cost(() -> value(TopicEnvironment.produce(process, 0, ofSize(900))));
@@ -235,10 +235,7 @@ final class RequestCostTest {
         return 1_000L * (batch ^ 3);
     }
 
-    /**
-     * Lets this number of idempotent producers append in turn. Returns the average number of write units for each
-     * append.
-     */
+    /** Returns the average write units per append, when idempotent producers append round-robin. */
     private double writeUnitsPerAppend(int producers) {
         TopicName topic = new TopicName("producers-" + producers);
         env.create(topic, 1);

@@ -105,7 +105,7 @@ final class PartitionCreator {
     /**
      * Creates the head of a new partition, which rejects batches uploaded before {@code floorMs}.
      *
-     * <p>If a crashed request has left a head, raises its {@link PartitionHead#FLOOR} instead. Otherwise, the partition
+     * <p>If a head remains from a crashed request, makes that head reject such batches too. Otherwise, the partition
      * could accept a batch whose object the orphan sweep has deleted.
      */
     private void putHead(PartitionId partition, long floorMs) {
@@ -131,7 +131,7 @@ final class PartitionCreator {
             for (int i = current.partitionCount(); i < grown.partitionCount(); i++) {
                 subscriptions.createCursor(subscription, grown.partition(i), () -> 0);
                 if (!subscription.paused()) {
-                    // the cursor may be left over from an earlier attempt, when the subscription was still paused
+                    // An earlier attempt may have left a paused cursor, so resume it.
                     subscriptions.resume(subscription, grown.partition(i));
                 }
                 subscriptions.wake(grown.partition(i));
@@ -140,8 +140,8 @@ final class PartitionCreator {
     }
 
     /**
-     * Makes concurrent CreatePartitions requests retry, by incrementing the topic's revision. The retry sees all
-     * subscriptions that were stored before this call.
+     * Makes concurrent CreatePartitions requests retry, by incrementing the topic's revision. Call this after storing a
+     * subscription. Otherwise, the subscription could have no cursor in a new partition.
      *
      * @return the current topic, or UNKNOWN_TOPIC_OR_PARTITION if it was deleted
      */

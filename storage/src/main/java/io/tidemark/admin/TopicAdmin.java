@@ -102,8 +102,8 @@ public final class TopicAdmin {
     }
 
     /**
-     * Forces concurrent {@link #grow} calls on this topic to retry. Call this after storing a subscription. Otherwise
-     * they could miss the subscription, and create no cursors for the new partitions.
+     * Forces concurrent {@link #grow} calls on this topic to retry. Call this method after storing a subscription.
+     * Otherwise {@code grow} could add partitions without creating the subscription's cursors for them.
      *
      * @return the topic with its current number of partitions, or UNKNOWN_TOPIC_OR_PARTITION
      */
@@ -134,7 +134,7 @@ public final class TopicAdmin {
     /** Returns the topic with its configs, or UNKNOWN_TOPIC_OR_PARTITION. */
     public ResultOrError<Topic> describe(TopicName name) {
         ResultOrError<Topic> answer = store.findLive(name).map(TopicItem::topic);
-        // remember the id, because clients first ask for the topic by name, and then use its id
+        // cache the topic id, because the client's next requests will use the id instead of the name
         answer.map(byIdFinder::add);
         return answer;
     }
@@ -159,7 +159,7 @@ public final class TopicAdmin {
     /**
      * Returns the next part of the list of all topics. The list is sorted by name, and '.' is sorted like '_'.
      *
-     * @param after {@link TopicListPage#next} of the previous answer; empty for the first request
+     * @param after {@link TopicListPage#next} of the previous response; empty for the first request
      */
     public TopicListPage list(Optional<String> after) {
         TopicListPage page = store.page(after);

@@ -41,8 +41,8 @@ final class TopicCreator {
     static final Duration MAX_TIME = Duration.ofMinutes(15);
 
     /**
-     * Allowed clock skew: a new partition accepts batches whose upload time is up to this long before its creation.
-     * Without this margin, new partitions would reject the first batches of a process whose clock is slow.
+     * Allowed clock skew between processes. Without this margin, a new partition would reject batches from a process
+     * with a slow clock as too old.
      */
     static final Duration FLOOR_MARGIN = Duration.ofMinutes(5);
 

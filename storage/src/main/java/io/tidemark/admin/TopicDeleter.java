@@ -66,7 +66,7 @@ final class TopicDeleter {
         });
     }
 
-    /** Deletes the heads and the item of a topic that is already marked as deleting. */
+    /** Finishes the deletion of a topic that is already marked as deleting. */
     void finish(Topic deleting) {
         putPurgeEntry(deleting);
         remove(deleting);

@@ -26,8 +26,8 @@ public enum AuditRule {
             "Reads of these offsets return KAFKA_STORAGE_ERROR. Restore the table to a time before the problem, or"
                     + " delete the records up to the end of the gap."),
     /**
-     * At most the newest page and the newest segment are unknown to the partition head. These two are allowed, because
-     * a page or segment is written before the head is updated.
+     * The partition head covers every stored page and segment. The newest page and the newest segment are exempt,
+     * because they are written before the head is updated.
      */
     NO_UNEXPECTED_ITEM(
             "A page or segment exists that the head does not include. Readers ignore it, but a later seal or merge may"

@@ -8,12 +8,12 @@ import java.util.Set;
  * Says which data an audit checks, and how thoroughly.
  *
  * @param deep if true, reads and checks every batch; if false, only checks that the objects of the batches exist
- * @param maxOrphanAge age at which an unreferenced object is reported; segment objects get one extra day. No such
- *     object is reported if an orphan sweep has started within the last {@code maxOrphanAge}.
+ * @param maxOrphanAge the audit reports orphan objects of this age or older (one day more for segment objects). It
+ *     reports no orphans if the last orphan sweep started less than {@code maxOrphanAge} ago.
  * @param topics the topics to check; if empty, all stored data is checked
  */
 public record AuditScope(boolean deep, Duration maxOrphanAge, Set<TopicName> topics) {
-    /** Age at which an unreferenced object should be gone: the orphan sweep starts daily, and takes up to a day. */
+    /** Two days, because the deletion of orphan objects starts once a day and can take a day. */
     public static final Duration DEFAULT_MAX_ORPHAN_AGE = Duration.ofDays(2);
 
     public AuditScope {

@@ -25,8 +25,9 @@ import java.util.Optional;
 /**
  * Counts orphans: objects that no item refers to. Not thread-safe.
  *
- * <p>Orphans are normal. For example, a merge copies batches into a segment, and then no item needs the old objects.
- * The next sweep deletes them. So the audit reports old orphans as a problem only if no sweep has started recently.
+ * <p>Orphans are normal. For example, a merge copies batches into a segment, and then no item needs the old objects. A
+ * periodic cleanup, the {@code OrphanObjectSweep}, deletes orphans. So the audit reports old orphans as a problem only
+ * if no sweep has started recently.
  */
 final class OrphanObjectAudit {
     private static final int OBJECTS_PER_LIST = 1_000;

@@ -116,7 +116,8 @@ record PartitionAudit(
     }
 
     /**
-     * Reports a gap if {@code next} is not between {@code first} and {@code last}. Returns the next offset to check.
+     * Reports a gap if the offset range {@code first} to {@code last} does not contain the expected offset
+     * {@code next}. Returns the new expected offset.
      */
     private long checkNext(long next, long first, long last, String kind) {
         if (first > next) {
@@ -181,10 +182,7 @@ record PartitionAudit(
         findings.add(AuditRule.NO_UNEXPECTED_ITEM, partition.name(), "the " + kind + " at offset " + offset);
     }
 
-    /**
-     * Checks that the saved progress of an unfinished compaction can be read. An unreadable cursor blocks all further
-     * compaction of the partition.
-     */
+    /** Checks that the {@link CompactionCursor} can be decoded. A corrupt cursor blocks compaction of the partition. */
     private void checkCompactionCursor() {
         ItemKey key = CompactionCursor.key(partition.id());
         items.get(key).ifPresent(item -> findings.decode(where(key), () -> CompactionCursor.decode(key, item)));

@@ -25,8 +25,8 @@ final class TimeIndexAudit {
 
     private final List<TimeIndexEntry> byOffset;
     /**
-     * Suffix minimums of {@code previousMaxMs} in {@link #byOffset}: the values 5, 3, 8 give 3, 3, 8. Lets
-     * {@link #check} stop as soon as no later entry can be wrong.
+     * Element {@code i} is the lowest {@code previousMaxMs} in {@link #byOffset} from index {@code i} on. For example,
+     * 5, 3, 8 gives 3, 3, 8. Lets {@link #check} stop early.
      */
     private final long[] lowestPreviousMax;
 
@@ -68,12 +68,12 @@ final class TimeIndexAudit {
     }
 
     /**
-     * Reports the index entries whose {@code previousMaxMs} is too low for one batch, or for a block of batches.
+     * Reports the time-index entries whose {@code previousMaxMs} is too low for a range of batches.
      *
-     * <p>Skips entries that point into the block, because the block's largest timestamp may come after their offset.
+     * <p>Skips entries that point into the range, because the largest timestamp may come after their offset.
      *
      * @param firstOffset base offset of the first batch
-     * @param lastOffset base offset of the last batch; may also be a higher offset in the same block
+     * @param lastOffset base offset of the last batch; may also be a higher offset in the same range
      * @param maxTimestampMs largest timestamp of the batches
      */
     void check(long firstOffset, long lastOffset, long maxTimestampMs) {

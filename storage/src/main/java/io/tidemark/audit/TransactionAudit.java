@@ -45,10 +45,7 @@ final class TransactionAudit {
         this.findings = findings;
     }
 
-    /**
-     * Creates the check for one partition. Loads the aborted transactions. Checks the offsets of the aborted and the
-     * open transactions.
-     */
+    /** Creates the audit of one partition, and checks the offsets of its open and aborted transactions. */
     static TransactionAudit load(ItemStore items, PartitionUnderAudit partition, AuditReportBuilder findings) {
         TransactionAudit check = new TransactionAudit(partition, findings);
         check.checkHead();
@@ -94,7 +91,7 @@ final class TransactionAudit {
     /**
      * Checks that an aborted transaction starts before its marker, and not below {@code stableOffset}.
      *
-     * @param stableOffset the highest last stable offset of the earlier aborts. No transaction was still open below it.
+     * @param stableOffset the highest last stable offset recorded in any earlier {@link AbortedTransaction}
      */
     private void checkAborted(AbortedTransaction transaction, long stableOffset) {
         aborted.put(transaction.markerOffset(), transaction);

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The servers that clients can reach. All of them use the same stores. Thread-safe. */
+/** Registry of the Kafka-protocol servers that share the same stores. Thread-safe. */
 public final class ServerRegistry {
     private static final int PAGE_SIZE = 100;
 
@@ -33,8 +33,7 @@ public final class ServerRegistry {
     }
 
     /**
-     * Adds a server. If another server has the same address, replaces that server and takes its node id, because only
-     * one process can use an address.
+     * Registers a server. If its address is already registered, replaces the old registration and reuses the node id.
      *
      * @param start identifies this server process; a value that was never used before
      */

@@ -14,10 +14,7 @@ import java.util.Set;
  * compacted part of the log, because earlier passes have already removed their records. Used by one thread.
  */
 final class AbortedTransactionLoader {
-    /**
-     * Maximum number of aborted transactions in memory. If there are more, the pass ends at a lower offset, and a later
-     * pass handles the rest.
-     */
+    /** Maximum number of aborted transactions in memory. At this limit, compaction stops early and continues later. */
     private static final int MAX_LOADED = 100_000;
 
     private static final int ITEMS_PER_QUERY = 500;
@@ -38,8 +35,8 @@ final class AbortedTransactionLoader {
     }
 
     /**
-     * Loads the aborted transactions that have records from {@code from} to {@code to}. Also reads markers after
-     * {@code to}, because the marker of a transaction can come long after its records.
+     * Loads the aborted transactions that overlap the offsets {@code from} to {@code to}, even if their abort markers
+     * come much later.
      *
      * @return the offset up to which all aborted transactions are loaded; at most {@code to}
      */
@@ -49,7 +46,7 @@ final class AbortedTransactionLoader {
             ItemQueryResult.Entry entry = entries.next();
             AbortedTransaction aborted = AbortedTransaction.decode(entry.key(), entry.item());
             loaded.add(aborted);
-            // Every aborted transaction that is still unread starts at or above this offset.
+            // All aborted transactions that start below this offset are now loaded.
             long stableOffset = aborted.stableOffset();
             boolean isFull = loaded.size() >= MAX_LOADED && stableOffset > from;
             if (stableOffset >= to || isFull) {
@@ -59,10 +56,7 @@ final class AbortedTransactionLoader {
         return to;
     }
 
-    /**
-     * Returns the offset at which the compaction pass must end. Records after this offset may belong to aborted
-     * transactions that were not loaded.
-     */
+    /** Returns the offset at which compaction must stop, because later aborted transactions may not be loaded. */
     long end() {
         return end;
     }
@@ -77,8 +71,8 @@ final class AbortedTransactionLoader {
     }
 
     /**
-     * Deletes each {@link AbortedTransaction} whose abort marker compaction has removed. Its records are already gone.
-     * Checks only markers from {@code firstOffset} to {@code lastOffset}.
+     * Deletes the {@link AbortedTransaction} items that are obsolete, because compaction has removed their records and
+     * abort markers. Checks only markers from {@code firstOffset} to {@code lastOffset}.
      */
     void deleteWithoutMarker(OutdatedRecordRemover filter, long firstOffset, long lastOffset) {
         if (isEmpty) {

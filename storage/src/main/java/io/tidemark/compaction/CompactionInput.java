@@ -25,8 +25,7 @@ public record CompactionInput(Topic topic, PartitionId partition, PartitionHead 
     }
 
     /**
-     * Returns the offset at which compaction must end. From there on, data is not in segments yet, or a transaction is
-     * open.
+     * Returns the offset at which compaction must stop: the end of the segments, or the last stable offset if lower.
      */
     long compactableTo() {
         return Math.min(head.offsets().merged(), head.lastStableOffset());

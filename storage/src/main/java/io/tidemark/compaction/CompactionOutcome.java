@@ -4,7 +4,7 @@ import io.tidemark.layout.PartitionHead;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Result of {@link LogCompaction#run}, which compacts one partition if this is due. */
+/** Result of {@link LogCompaction#run}, which compacts one partition if needed. */
 public sealed interface CompactionOutcome {
 
     /**
@@ -15,23 +15,17 @@ public sealed interface CompactionOutcome {
     record NotDue(Optional<Instant> next) implements CompactionOutcome {}
 
     /**
-     * The compaction pass is complete.
+     * Compaction has finished.
      *
-     * @param head the head of the partition after the pass
-     * @param more whether some segments are still not compacted. Either the pass had no time or memory for them, or
-     *     {@code min.compaction.lag.ms} has not passed for them yet.
+     * @param head the partition head after the compaction
+     * @param more whether uncompacted segments remain, because of time or memory limits or
+     *     {@code min.compaction.lag.ms}
      */
     record Passed(PartitionHead head, boolean more) implements CompactionOutcome {}
 
-    /**
-     * The maintenance run reached its time limit during the compaction pass. The next maintenance run continues the
-     * pass.
-     */
+    /** Compaction stopped at the time limit. The next maintenance run resumes it. */
     record Unfinished() implements CompactionOutcome {}
 
-    /**
-     * The compaction pass has stopped, because another process has changed or deleted the same segments. The next
-     * maintenance run tries again.
-     */
+    /** Compaction stopped because another process changed or deleted its segments. The next maintenance run retries. */
     record Overtaken(String reason) implements CompactionOutcome {}
 }

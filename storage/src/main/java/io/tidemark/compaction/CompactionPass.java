@@ -87,8 +87,8 @@ final class CompactionPass {
     }
 
     /**
-     * Reads the record keys of the segments that are not compacted yet. Stops when the memory for keys is full or the
-     * time is over. Always reads at least one segment, so that every pass makes progress.
+     * Reads the record keys of uncompacted segments, until {@code keys} is full or the deadline passes. Checks the
+     * deadline only after a segment, so that every compaction makes progress.
      */
     private void readKeys(KeyOffsetTableBuilder keys, long from, AbortedTransactionLoader aborted, Instant until) {
         RemovableTransactionTracker transactions = aborted.newTracker(Set.of());
@@ -162,9 +162,9 @@ final class CompactionPass {
     }
 
     /**
-     * Returns the exception to throw if the object of a segment is missing. If the segment's item has changed too,
-     * another process has replaced or removed the segment. This is normal, and the pass only stops. If the item is
-     * unchanged, the segment is damaged.
+     * Returns the exception for a segment whose object is missing. If the segment's item still points to that object,
+     * the segment is damaged. Otherwise another process has replaced or removed the segment, and this compaction just
+     * stops.
      */
     private RuntimeException overtakenOrDamaged(LogSegment segment, DataMovedException missing) {
         boolean isUnchanged = items.get(key(segment))

@@ -8,20 +8,20 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The offsets at which a compaction pass starts or resumes. A pass is one compaction of a partition, and can take
- * several maintenance runs.
+ * The offsets at which the compaction of a partition starts or resumes. One compaction can take several maintenance
+ * runs.
  *
- * @param mapTo end (exclusive) of the offsets whose keys are read into the key map
- * @param next offset from which outdated records are still to be removed
+ * @param mapTo compaction collects the record keys below this offset
+ * @param next offset at which the removal of outdated records continues
  * @param openProducers ids of the producers whose transaction is open at the offset {@code next}
- * @param isContinued whether the pass resumes the work of an earlier maintenance run
+ * @param isContinued whether an earlier maintenance run started this compaction
  */
 record CompactionPassOffsets(long mapTo, long next, Set<Long> openProducers, boolean isContinued) {
     /**
      * Returns where to resume an unfinished compaction, or else where to start a new one.
      *
-     * <p>A resumed compaction must not extend its key map beyond the saved end offset. The segments that are already
-     * rewritten were never checked against the additional keys, so outdated records would survive there.
+     * <p>A resumed compaction must keep its saved end offset. Otherwise it would read more keys, and their outdated
+     * records would survive in the segments that are already rewritten.
      *
      * @param cursor the saved progress; ignored if another compaction has completed since it was saved
      */

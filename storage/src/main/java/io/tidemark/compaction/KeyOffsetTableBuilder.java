@@ -40,14 +40,14 @@ final class KeyOffsetTableBuilder {
         return end;
     }
 
-    /** Ends the map's offset range at {@code offset}, exclusive. Used when compaction runs out of time. */
+    /** Excludes {@code offset} and all later offsets from this compaction pass. Called when time runs out. */
     void endAt(long offset) {
         end = Math.min(end, offset);
     }
 
     /**
-     * Adds the record keys of a segment, until the memory is full. Ignores the records of aborted transactions, because
-     * compaction removes them anyway.
+     * Adds the record keys of a segment, until the map reaches its size limit. Ignores the records of aborted
+     * transactions, because compaction removes them anyway.
      */
     void add(PartitionId partition, LogSegment segment, BatchLoader batches, RemovableTransactionTracker transactions) {
         for (List<LogSpan> piece : BatchLoader.chunks(partition, List.of(segment), from)) {

@@ -48,7 +48,7 @@ public final class LogCompaction {
     }
 
     /**
-     * Runs one compaction pass over the partition, if a pass is due.
+     * Compacts the partition, if it needs compaction.
      *
      * @throws StoreUnavailableException if the store does not answer, or if a segment or its object is missing
      */
@@ -106,8 +106,8 @@ public final class LogCompaction {
     }
 
     /**
-     * Handles a missing segment. If the log start has moved meanwhile, another process deleted the segment, and the
-     * result is {@code Overtaken}. Otherwise the partition is damaged, and this method throws.
+     * Handles a missing segment. Returns {@code Overtaken} if the log start has moved, which means that another process
+     * deleted the segment. Throws if the log start is unchanged, because the partition is then damaged.
      */
     private CompactionOutcome overtakenOrDamaged(CompactionInput task, DataMovedException missing) {
         long logStart = task.head().offsets().low();

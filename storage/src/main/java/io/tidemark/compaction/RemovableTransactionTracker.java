@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Finds the data of transactions that a compaction pass can remove: batches of aborted transactions, and markers whose
- * transactions have no batches left. The pass must read the log in offset order. Used by one thread.
+ * Finds the aborted batches and obsolete transaction markers that compaction can remove. A marker is obsolete if its
+ * transaction has no batches left. Call the methods in offset order. Used by one thread.
  */
 final class RemovableTransactionTracker {
     /**
@@ -26,8 +26,7 @@ final class RemovableTransactionTracker {
     private final Set<Long> openProducers;
 
     /**
-     * @param openProducers ids of the producers whose transaction is open at the first offset that the compaction pass
-     *     reads
+     * @param openProducers ids of the producers with an open transaction at the offset where compaction starts reading
      */
     RemovableTransactionTracker(List<AbortedTransaction> known, Set<Long> openProducers) {
         this.openProducers = new HashSet<>(openProducers);
@@ -46,8 +45,8 @@ final class RemovableTransactionTracker {
     }
 
     /**
-     * Records that the batch's transaction is not empty, so that compaction keeps its marker. Must also be called for
-     * batches that compaction removes.
+     * Marks the batch's transaction as non-empty, so that compaction keeps its marker. Must also be called for batches
+     * that compaction removes.
      */
     void addBatch(StoredBatch batch) {
         if (batch.isTransactional()) {
@@ -56,8 +55,7 @@ final class RemovableTransactionTracker {
     }
 
     /**
-     * Ends the transaction of the marker's producer. Returns true if the transaction had batches, so compaction must
-     * keep the marker.
+     * Ends the marker's transaction, and returns whether it had batches. If it had, compaction must keep the marker.
      */
     boolean endWithMarker(StoredBatch marker) {
         return marker.producerId().map(openProducers::remove).orElse(false);

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The range of offsets that the next compaction pass must compact. Also decides whether this pass is due. Does no I/O.
+ * The range of offsets to compact next. Also decides whether compaction should start now. Does no I/O.
  *
  * <p>Source in Kafka: {@code LogCleanerManager.cleanableOffsets} and {@code LogToClean}; for
  * {@code max.compaction.lag.ms}, KIP-354.
@@ -18,8 +18,8 @@ import java.util.stream.Stream;
  * @param to end of the range, exclusive; equal to {@code from} if there is nothing to compact
  * @param cleanSizeBytes size of the segments that are already compacted
  * @param dirtySizeBytes size of the segments in the range
- * @param blockedUntil when {@code min.compaction.lag.ms} ends for the first segment after the range; empty if no
- *     segment has to wait for it
+ * @param blockedUntil when the first segment after the range is old enough for {@code min.compaction.lag.ms}; empty if
+ *     that config blocks no segment
  */
 record UncompactedRange(long from, long to, long cleanSizeBytes, long dirtySizeBytes, Optional<Instant> blockedUntil) {
     /**
@@ -81,9 +81,9 @@ record UncompactedRange(long from, long to, long cleanSizeBytes, long dirtySizeB
     }
 
     /**
-     * Returns when a compaction pass may become due even if no client appends. This is when
-     * {@code min.compaction.lag.ms} or {@code max.compaction.lag.ms} has passed for a segment. Returns empty if there
-     * is no such time.
+     * Returns when to check again whether the partition needs compaction, even without new appends. That is when a
+     * segment reaches {@code min.compaction.lag.ms} or {@code max.compaction.lag.ms}. Returns empty if there is no such
+     * time.
      */
     Optional<Instant> nextCheck(TopicConfig config, Optional<Long> oldestMs) {
         Optional<Instant> maxLagOver = oldestMs.filter(oldest -> dirtySizeBytes > 0)

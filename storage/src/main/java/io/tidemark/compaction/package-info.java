@@ -5,11 +5,11 @@
  *
  * <ol>
  *   <li>Read the record keys that are not compacted yet into a map of limited size.
- *   <li>Read all segments in offset order, and write those again that contain outdated records.
- *   <li>Move the offset {@code cleaned} in the head. Everything below it is now compacted.
+ *   <li>Read all segments in offset order. Rewrite each segment that contains outdated records.
+ *   <li>Advance the offset {@code cleaned} in the partition head. Everything below it is now compacted.
  * </ol>
  *
- * <p>If the time of a maintenance run is over, the next run continues the pass.
+ * <p>If a maintenance run reaches its time limit, the next run continues the pass.
  *
  * <p>If another process changes a segment during the pass, the pass stops. Otherwise, the pass could remove a tombstone
  * while an older record with the same key still exists. Readers would then see the old record again.

@@ -43,7 +43,7 @@ public final class ConcurrentWriteBatcher<Q, R> {
     public record Limits<Q>(int parallel, ToIntFunction<Q> size, int maxSize) {}
 
     /**
-     * Creates a group commit.
+     * Creates a batcher.
      *
      * @param waiter waits until the given future is complete
      * @param commit commits a group of requests, and returns their results in the same order. Each result is a
@@ -56,7 +56,7 @@ public final class ConcurrentWriteBatcher<Q, R> {
         this.commit = commit;
     }
 
-    /** Creates a group commit that runs one commit at a time, with groups of any size. */
+    /** Creates a batcher that runs one commit at a time, with no limit on the requests per commit. */
     public ConcurrentWriteBatcher(Function<List<Q>, List<Supplier<R>>> commit) {
         this(new Limits<>(1, request -> 0, 0), CompletableFuture::join, commit);
     }

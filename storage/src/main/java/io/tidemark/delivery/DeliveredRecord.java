@@ -23,7 +23,7 @@ public record DeliveredRecord(
     /** Maximum JSON size of one byte of a header value. Each byte is an array element, such as {@code -128,}. */
     private static final int HEADER_BYTE_BYTES = 5;
 
-    /** Longest JSON escape of a character in the name of a header, such as {@code \}{@code u0001}. */
+    /** Maximum JSON size of one character of a header name. The longest form is a Unicode escape. */
     private static final int NAME_CHAR_BYTES = 6;
 
     /** Returns an upper limit for the size of this record in the JSON payload that is sent to the function. */

@@ -9,7 +9,7 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * Stores and reads {@link DeliveryReminder}s. Thread-safe.
+ * Stores and reads {@link DeliveryReminder}s, the timers that trigger a check for undelivered records. Thread-safe.
  *
  * <p>A process skips writing a reminder that it has already stored. This is safe, because a reminder is never deleted
  * before its scheduled time.
@@ -50,7 +50,7 @@ final class DeliveryReminderStore {
         items.delete(reminder.key(), List.of());
     }
 
-    /** Returns the reminders that are due, the oldest first. */
+    /** Returns the reminders whose scheduled time has been reached, oldest first. */
     ItemIterator due(Instant now) {
         return new ItemIterator(items, DeliveryReminder.due(now, ITEMS_PER_QUERY));
     }

@@ -20,12 +20,12 @@ import java.util.Optional;
  */
 record DeliveryRetryPolicy(Subscription subscription) {
     /**
-     * Maximum number of consecutive dead letters. At this limit, the function itself is probably broken. So delivery
-     * keeps retrying the next failing record, and does not make it a dead letter.
+     * Maximum number of consecutive records sent to the dead-letter topic. At this limit, the function itself is
+     * probably broken, so delivery keeps retrying the next failing record.
      */
     static final int MAX_DEAD_IN_A_ROW = 10;
 
-    /** Pause between two calls while delivery waits at a record that the function cannot handle. */
+    /** Retry delay while delivery is blocked by a record that keeps failing. */
     static final Duration WAITING_PAUSE = Duration.ofMinutes(15);
 
     /**
@@ -67,8 +67,8 @@ record DeliveryRetryPolicy(Subscription subscription) {
     }
 
     /**
-     * Decides what to do with a record that is too large to send to the function. The function has not failed, so this
-     * dead letter does not count for {@link #MAX_DEAD_IN_A_ROW}.
+     * Decides what to do with a record that is too large to send to the function. The record does not count towards
+     * {@link #MAX_DEAD_IN_A_ROW}, because the function has not failed.
      */
     Decision forTooLarge(SubscriptionCursor cursor, DeliveredRecord record, Instant now) {
         String error = "the record at offset " + record.record().offset() + " is too large for an event";
@@ -83,7 +83,7 @@ record DeliveryRetryPolicy(Subscription subscription) {
         return cursor.at(next).with(State.ACTIVE, new Attempts(batchSize, 0, 0, Instant.EPOCH, 0, ""));
     }
 
-    /** Returns the cursor after a call that did not reach the function. The same records are sent again later. */
+    /** Returns the new cursor after the function was unavailable. The same records are retried after a backoff. */
     SubscriptionCursor afterRefusal(SubscriptionCursor cursor, Answer.Unavailable answer, Instant now) {
         Attempts before = cursor.attempts();
         int refusals = before.refusals() + 1;
@@ -120,9 +120,7 @@ record DeliveryRetryPolicy(Subscription subscription) {
     }
 
     /**
-     * Decides what happens to a record that has no tries left. Normally, it becomes a dead letter. Delivery waits at
-     * the record instead if dead letters are disabled, {@link #MAX_DEAD_IN_A_ROW} is reached, or the cursor is already
-     * WAITING.
+     * Handles a record that has no retries left. The record either goes to the dead-letter topic or blocks delivery.
      */
     private Decision givenUp(SubscriptionCursor cursor, DeliveredRecord record, int tries, String error, Instant now) {
         int inARow = cursor.attempts().deadInARow();

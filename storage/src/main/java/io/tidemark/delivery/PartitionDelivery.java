@@ -35,14 +35,14 @@ import org.slf4j.LoggerFactory;
  */
 final class PartitionDelivery {
     /**
-     * Duration of a lease. It is longer than the time limit of the subscribed function, so the lease cannot expire
-     * during a call.
+     * Duration of a lease. It exceeds the timeout of the subscribed function, so the lease cannot expire during an
+     * invocation.
      */
     static final Duration LEASE = SubscriberInvoker.CALL_LIMIT.plusSeconds(30);
 
     /**
-     * Longest retry delay that a delivery run waits for while it keeps its lease. For a longer delay, the run stores a
-     * {@link DeliveryReminder} and ends.
+     * Longest backoff that is spent sleeping while holding the lease. For a longer backoff, delivery stops and
+     * schedules the retry with a {@link DeliveryReminder}.
      */
     private static final Duration MAX_PAUSE = Duration.ofSeconds(5);
 
@@ -92,7 +92,7 @@ final class PartitionDelivery {
             return;
         }
         if (subscription.get().paused()) {
-            // Pause the cursor too. It can still be active if adding the partition raced with pausing the subscription.
+            // Pause the cursor too. It may still be active if its partition was added during the pause request.
             SubscriptionCursor paused =
                     cursor.get().with(State.PAUSED, cursor.get().attempts());
             subscriptions.replace(id, cursor, paused);
@@ -147,8 +147,8 @@ final class PartitionDelivery {
         }
 
         /**
-         * Sends the next records to the function, and returns the new cursor. Returns empty if delivery must stop for
-         * now.
+         * Sends the next records to the subscribed function, and returns the new cursor. Returns empty if delivery must
+         * stop for now.
          *
          * @param cursor the cursor as it was last read; another process may have changed it since
          */

@@ -16,7 +16,7 @@ import java.util.Optional;
  *
  * @param records empty if the offsets up to {@code end} have no committed records
  * @param end the offset after these records. Delivery continues there.
- * @param stable the offset at which delivery must stop for now, because later records are not committed yet
+ * @param stable exclusive limit for delivery: the last stable offset, or {@link SubscriptionCursor#until} if lower
  * @param isTooLarge true if the only record is too large to send to the function
  */
 record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, boolean isTooLarge) {

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Calls the functions of subscriptions. Thread-safe. */
+/** Invokes the functions that subscribe to topics. Thread-safe. */
 @FunctionalInterface
 public interface SubscriberInvoker {
     /** How long a function may run. */
@@ -20,13 +20,13 @@ public interface SubscriberInvoker {
     int MAX_EVENT_BYTES = 6 * 1024 * 1024;
 
     /**
-     * Calls a function with these records, and waits for its answer. Does not repeat the call.
+     * Invokes a function with these records, and waits for its response. Does not retry.
      *
      * @param function the ARN or the URL of the function
      */
     Answer call(String function, List<DeliveredRecord> records);
 
-    /** The answer of a function, or the reason why the function has not answered. */
+    /** The response of a function, or the reason why the function has not responded. */
     sealed interface Answer {
 
         /** The function has handled all records. */
@@ -40,9 +40,9 @@ public interface SubscriberInvoker {
         record Failed(Optional<Integer> firstFailed, String error) implements Answer {}
 
         /**
-         * The function was not called, or its answer was lost. This does not count as a failure of the function.
+         * The function was not invoked, or its response was lost. This does not count as a failure of the function.
          *
-         * @param mayRun whether the function may have been called and may still run
+         * @param mayRun whether the function may still be running
          */
         record Unavailable(String error, boolean mayRun) implements Answer {}
     }

@@ -6,13 +6,13 @@ import java.util.Optional;
 /**
  * A request to create or change a subscription. The values come from the client and are not checked yet.
  *
- * @param function the ARN of a Lambda function; on the local server a URL
+ * @param function the ARN of a Lambda function, or a URL on the local server
  * @param start where delivery begins: a time in epoch milliseconds, or one of the constants of
  *     {@link io.tidemark.layout.Subscription.Settings}. By default, only new records are delivered.
- * @param batchSize maximum number of records in one call
- * @param tries maximum number of tries for a failing record
- * @param deadLetters whether records that the function cannot handle are stored in another topic. Otherwise delivery
- *     waits at such a record.
+ * @param batchSize maximum number of records in one invocation
+ * @param tries maximum number of attempts for a failing record
+ * @param deadLetters whether records that the function cannot handle are stored in another topic. Otherwise such a
+ *     record blocks delivery.
  */
 public record SubscriptionRequest(
         TopicName topic,

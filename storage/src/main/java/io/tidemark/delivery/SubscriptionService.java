@@ -56,7 +56,7 @@ public final class SubscriptionService {
     private final RuntimeEnvironment environment;
 
     /**
-     * The parts of the log that subscriptions use.
+     * The services through which subscriptions access the log.
      *
      * @param produce appends dead letters
      */
@@ -88,8 +88,7 @@ public final class SubscriptionService {
     }
 
     /**
-     * Creates a subscription, or changes its settings. If a crash has interrupted the creation, the same request
-     * completes it. Otherwise, repeating a request changes nothing.
+     * Creates a subscription, or changes its settings. Idempotent: after a crash, a retry completes the creation.
      *
      * @param maxPartitions how many partitions all subscriptions together may have
      */
@@ -193,7 +192,7 @@ public final class SubscriptionService {
                 }));
     }
 
-    /** Pauses a subscription. A call of the function that has already begun is not interrupted. */
+    /** Pauses a subscription. Does not interrupt a running invocation of its function. */
     public ResultOrError<Subscription> pause(TopicName topic, String name) {
         return change(
                 topic,
@@ -229,10 +228,7 @@ public final class SubscriptionService {
                         })));
     }
 
-    /**
-     * Returns a copy of the cursor without its failure counts. If delivery waits because of a failure, it becomes
-     * active again.
-     */
+    /** Returns a copy of the cursor with its failure counts reset. The copy is active unless the cursor is paused. */
     private static SubscriptionCursor cleared(SubscriptionCursor cursor) {
         return cursor.with(cursor.state() == State.PAUSED ? State.PAUSED : State.ACTIVE, Attempts.NONE);
     }
@@ -318,7 +314,7 @@ public final class SubscriptionService {
     /**
      * Delivers the records of one partition to the function of a subscription, until there are no more.
      *
-     * @param deadline after this time, this method does not call the function again
+     * @param deadline no new invocation starts after this time
      */
     public void deliver(SubscribedPartition partition, SubscriberInvoker invoker, WriteStartDeadline deadline) {
         delivery.run(partition, invoker, deadline);

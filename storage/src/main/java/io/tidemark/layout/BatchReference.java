@@ -22,8 +22,8 @@ import java.util.List;
  * <ol>
  *   <li>16 bytes: the object id. A transaction marker has no object: its 16 bytes are the time of the marker (48 bits),
  *       the producer id and the epoch of the marker.
- *   <li>1 byte: the kind. The kinds are: 0 batch without transaction, 1 transactional batch, 2 commit marker, 3 abort
- *       marker. If the topic uses LogAppendTime: 4 commit marker, 5 abort marker.
+ *   <li>1 byte: the kind. 0 = non-transactional batch, 1 = transactional batch, 2 = commit marker, 3 = abort marker.
+ *       Topics with LogAppendTime use 4 and 5 instead of 2 and 3.
  *   <li>four numbers of variable length: byte position in the object, size, last offset delta, and the largest record
  *       timestamp minus the time in the first 6 bytes.
  * </ol>

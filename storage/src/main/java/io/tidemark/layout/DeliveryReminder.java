@@ -18,7 +18,7 @@ import java.time.Instant;
  * @param at when the timer fires; a multiple of {@link #STEP}
  */
 public record DeliveryReminder(Instant at, SubscribedPartition partition) {
-    /** Polling interval for reminders. The time of a reminder is rounded up to a multiple of this interval. */
+    /** Polling interval for these timers. Each firing time is rounded up to a multiple of the interval. */
     public static final Duration STEP = Duration.ofMinutes(1);
 
     private static final String PARTITION_KEY = "W";
@@ -26,16 +26,14 @@ public record DeliveryReminder(Instant at, SubscribedPartition partition) {
     private static final String SEPARATOR = "#";
     private static final int PARTS = 4;
 
-    /** Creates a reminder that is due at this time, or less than one {@link #STEP} later. */
+    /** Creates a timer that fires at {@code time}, rounded up to a multiple of {@link #STEP}. */
     public static DeliveryReminder notBefore(Instant time, SubscribedPartition partition) {
         long stepMs = STEP.toMillis();
         long steps = Math.floorDiv(Math.max(0, time.toEpochMilli()) + stepMs - 1, stepMs);
         return new DeliveryReminder(Instant.ofEpochMilli(steps * stepMs), partition);
     }
 
-    /**
-     * Returns the query for all reminders that are due at the time {@code now} or were due before, the oldest first.
-     */
+    /** Returns the query for the timers that fire at or before {@code now}, oldest first. */
     public static ItemRangeQuery due(Instant now, int limit) {
         return ItemRangeQuery.ascending(
                 PARTITION_KEY, LOWEST, PartitionItemKeys.sortable(now.toEpochMilli()) + "~", limit);
@@ -52,7 +50,7 @@ public record DeliveryReminder(Instant at, SubscribedPartition partition) {
                         partition.subscription().value()));
     }
 
-    /** Returns an item with only the layout version. All values of the reminder are in the key. */
+    /** Returns an item with only the layout version. The time and the partition are stored in the key. */
     public Item encode() {
         return new ItemBuilder().build();
     }

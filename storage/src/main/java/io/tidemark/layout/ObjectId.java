@@ -54,8 +54,8 @@ public record ObjectId(Bytes bytes) {
     }
 
     /**
-     * Returns the id to use for an object of this size, and for all references to it. If the object is small enough for
-     * the DynamoDB table, the returned id has its highest bit set.
+     * Returns this id, marked as {@link #isSmall small} if an object of this size belongs in DynamoDB. Use the returned
+     * id for the object and for all references to it.
      */
     public ObjectId forSize(int sizeBytes) {
         if (sizeBytes > SmallObjectItem.MAX_SIZE_BYTES) {
@@ -71,13 +71,13 @@ public record ObjectId(Bytes bytes) {
         return (bytes.at(0) & SMALL) != 0;
     }
 
-    /** Returns the object id in the key of a batch object. Returns empty for any other key. */
+    /** Parses the object id from a batch object's key. Returns empty for any other key. */
     public static Optional<ObjectId> ofKey(String key) {
         return parse(key.substring(key.lastIndexOf('/') + 1))
                 .filter(id -> id.objectKey().equals(key));
     }
 
-    /** Returns the object id in the key of a small object. Returns empty for any other key. */
+    /** Parses the object id from a small object's key. Returns empty for any other key. */
     static Optional<ObjectId> ofSmallKey(String key) {
         // The first ULID character shows whether the object is small. Check it before the slow parsing of the key.
         boolean isSmall = key.length() >= ULID_CHARS && key.charAt(key.length() - ULID_CHARS) >= FIRST_SMALL_DIGIT;
@@ -119,12 +119,12 @@ public record ObjectId(Bytes bytes) {
         return slicePrefix(slice()) + "/" + ulid();
     }
 
-    /** Returns the slice (the key prefix) of this id, as a number from 0 to {@link #SLICES} - 1. */
+    /** Returns the last byte of this id (0 to 255), which determines the prefix of the object's key. */
     public int slice() {
         return Byte.toUnsignedInt(bytes.at(SIZE_BYTES - 1));
     }
 
-    /** Returns the key prefix of the objects in one slice ({@code data/<hex>}), without a slash at the end. */
+    /** Returns the key prefix {@code data/<hex>} for a number from {@link #slice}. The prefix has no trailing slash. */
     public static String slicePrefix(int slice) {
         return KEY_PREFIX + HexFormat.of().toHexDigits((byte) slice);
     }

@@ -13,7 +13,7 @@ import java.util.List;
  * the sort key {@code sweep}.
  *
  * <p>The sweep keeps the ids of referenced objects in memory. If they do not all fit, it checks one range of key
- * prefixes at a time. Each key prefix has a number, its {@linkplain ObjectId#SLICES slice}.
+ * prefixes at a time. A {@linkplain ObjectId#SLICES slice} is the number of a key prefix.
  *
  * <p>A lost or stale cursor is harmless: maintenance always reloads the referenced ids before it deletes anything.
  *

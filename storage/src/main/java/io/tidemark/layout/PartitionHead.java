@@ -19,8 +19,7 @@ import java.util.Optional;
  * @param tail references to the newest batches, in offset order and without gaps. The first of these batches begins at
  *     {@link Offsets#sealed}.
  * @param guards fencing values, which make outdated appends fail
- * @param sizeBytes upper limit for the total size of all batches. The batches can be smaller, because compaction does
- *     not reduce this value.
+ * @param sizeBytes total size of all batches. Can be too high, because compaction does not reduce this value.
  * @param producers the state of each idempotent producer, by producer id
  */
 public record PartitionHead(
@@ -141,12 +140,12 @@ public record PartitionHead(
         return ProducerStateCodec.newestOffset(producerId);
     }
 
-    /** Returns where the head item stores the first offset of this open transaction. */
+    /** Returns the path of the attribute that holds the first offset of an open transaction. */
     public static AttributePath openTransaction(ProducerTransaction transaction) {
         return OpenTransactions.openPath(transaction);
     }
 
-    /** Returns the path of the attribute that holds the abort marker's offset while this transaction is aborting. */
+    /** Returns the path of the attribute that holds an abort marker's offset until the abort is complete. */
     public static AttributePath abortingTransaction(ProducerTransaction transaction) {
         return OpenTransactions.abortingPath(transaction);
     }

@@ -34,7 +34,7 @@ public record PendingTopicPurge(TopicId topic, TopicName name, int partitionCoun
     private static final AttributePath CAUSE = AttributePath.of("cause");
     private static final AttributePath SINCE = AttributePath.of("since");
 
-    /** Why the topic may have orphaned items. The item contains the name of the constant in lower case. */
+    /** Why the topic may have orphaned items. Stored as the constant's name in lower case. */
     public enum Cause {
         /**
          * A process is creating the topic, or has crashed while creating it. After the topic is created, the process
@@ -63,14 +63,14 @@ public record PendingTopicPurge(TopicId topic, TopicName name, int partitionCoun
         return new ItemKey(PARTITION_KEY, SORT_PREFIX + topic);
     }
 
-    /** Returns the query for the entries of all topics that may have orphaned items, sorted by topic id. */
+    /** Returns the query for all pending purges, sorted by topic id. */
     public static ItemRangeQuery range(int limit) {
         return ItemRangeQuery.ascending(PARTITION_KEY, SORT_PREFIX, SORT_PREFIX + HIGHEST_SUFFIX, limit);
     }
 
     /**
-     * Returns conditions that are true only while the stored entry is the same as this entry. They become false if
-     * another process deletes the topic, because this replaces the entry.
+     * Returns conditions that fail if the stored item has changed, for example because another process deleted the
+     * topic.
      */
     public List<ItemCondition> unchangedConditions() {
         return List.of(

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The item of a small batch object, which is stored in the table instead of the bucket. This is cheaper and faster than
- * an object in the bucket. {@link ObjectId#isSmall} says where an object is stored.
+ * A small batch object, stored as a DynamoDB item because that is cheaper and faster than S3. {@link ObjectId#isSmall}
+ * says where an object is stored.
  *
  * <p>The item has the partition key {@code D#<0..15>}. Its sort key is the object key without {@code data/}. So the
  * items have the same order as the object keys.
@@ -30,13 +30,13 @@ public final class SmallObjectItem {
 
     private SmallObjectItem() {}
 
-    /** Returns the key of the item for this object key. Returns empty if the object is stored in the bucket. */
+    /** Converts an object key to an item key. Returns empty if the object is stored in S3, not in an item. */
     public static Optional<ItemKey> key(String objectKey) {
         return ObjectId.ofSmallKey(objectKey)
                 .map(id -> new ItemKey(PARTITION_KEY_PREFIX + id.slice() / SHARDS, sortKey(objectKey)));
     }
 
-    /** Returns the key of the object that is stored in the item with this key. */
+    /** Converts an item key back to the object key. */
     public static String objectKey(ItemKey key) {
         return ObjectId.KEY_PREFIX + key.sortKey();
     }

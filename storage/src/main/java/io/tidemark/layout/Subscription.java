@@ -49,7 +49,7 @@ public record Subscription(
      * @param function the ARN of a Lambda function; on the local server a URL
      * @param start where delivery begins, as in Kafka's ListOffsets: a time in epoch milliseconds, -1 for the end of
      *     the log, or -2 for its beginning
-     * @param batchSize maximum number of records in one call of the function
+     * @param batchSize maximum number of records in one invocation of the function
      * @param tries maximum number of tries for a failing record
      */
     public record Settings(String function, long start, int batchSize, int tries) {
@@ -84,7 +84,7 @@ public record Subscription(
         return List.of(ItemFormatVersion.currentCondition(), ItemCondition.equal(STAMP, ItemValue.of(stamp)));
     }
 
-    /** Returns the update that gives the stored subscription these settings, and changes nothing else. */
+    /** Returns the update that stores only the function, batch size, number of tries and dead-letter topic. */
     public ItemUpdate settingsUpdate() {
         ItemUpdate.Builder update = ItemUpdate.builder()
                 .set(FUNCTION, ItemValue.of(settings.function()))

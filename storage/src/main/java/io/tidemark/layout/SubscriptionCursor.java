@@ -16,8 +16,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The progress of a subscription in one partition. The item has the partition key of the partition, and the sort key
- * {@code V#<name>}.
+ * The progress of a subscription in one partition. The item has the same partition key as the {@link PartitionHead},
+ * and the sort key {@code V#<name>}.
  *
  * <p>Each change replaces the whole item. The change fails if another process has changed the item since it was read.
  *
@@ -55,7 +55,7 @@ public record SubscriptionCursor(
     private static final String DEAD = "dead";
     private static final String UNTIL = "until";
 
-    /** Says whether records are delivered. The item contains the name of the constant in lower case. */
+    /** The delivery state. Stored as the constant's name in lower case. */
     public enum State {
         ACTIVE,
         /** A user has paused the subscription. */
@@ -95,13 +95,15 @@ public record SubscriptionCursor(
      * Totals since the subscription was created.
      *
      * @param skipped number of offsets that were deleted before they were delivered
-     * @param deadLetters number of dead letters
+     * @param deadLetters number of records sent to the dead-letter topic
      */
     public record Totals(long skipped, long deadLetters) {}
 
     /**
-     * Returns the cursor of a new subscription, positioned at the offset {@code next}. A dead-letter redrive
-     * subscription delivers nothing until a redrive request raises the cursor's end offset, {@code until}.
+     * Returns the cursor of a new subscription, positioned at the offset {@code next}.
+     *
+     * <p>If the subscription redrives dead letters, {@link #until} also starts at {@code next}. So nothing is delivered
+     * before the first redrive request.
      */
     public static SubscriptionCursor first(Subscription subscription, long next) {
         return new SubscriptionCursor(
@@ -131,10 +133,7 @@ public record SubscriptionCursor(
         return new SubscriptionName(key.sortKey().substring(PREFIX.length()));
     }
 
-    /**
-     * Returns the offset at which delivery must stop for now. Later records are not committed yet, or are at or after
-     * {@code until}.
-     */
+    /** Returns the exclusive end offset for delivery: the last stable offset, or {@link #until} if that is lower. */
     public long end(PartitionHead head) {
         return Math.min(head.lastStableOffset(), until.orElse(Long.MAX_VALUE));
     }

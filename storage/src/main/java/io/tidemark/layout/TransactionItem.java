@@ -83,7 +83,7 @@ public record TransactionItem(
     }
 
     /**
-     * Returns the queries that together find all transactional ids: one query for each partition key.
+     * Returns one query per shard. Together, the queries find all transactional ids.
      *
      * @param limit maximum number of items that one query returns
      */

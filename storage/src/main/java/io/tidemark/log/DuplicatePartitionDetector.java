@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Finds partitions that a request contains more than once, and builds the error for their entries. */
+/** Finds partitions that occur more than once in a request, and builds the error for these duplicates. */
 final class DuplicatePartitionDetector {
     private DuplicatePartitionDetector() {}
 

@@ -85,8 +85,8 @@ record FetchBatchCollector(FetchRequest request, PartitionSnapshot snapshot) {
     }
 
     /**
-     * Chooses the spans (batches or segment blocks) to read. The first span is always read completely, because the
-     * requested offset can be anywhere in it. More spans are added up to the size limit.
+     * Chooses the batches and segment blocks to read, up to the size limit. The first one is always read completely,
+     * because the requested offset can be anywhere in it.
      */
     private List<LogSpan> spansToRead(long from, long end) {
         List<LogSpan> chosen = new ArrayList<>();

@@ -20,20 +20,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the batches for an expected fetch in the background, while the consumer handles its last answer. Thread-safe.
+ * Reads the batches for an expected fetch in the background, while the consumer handles the previous response.
+ * Thread-safe.
  *
- * <p>Prefetching does not change the answers. Each fetch still reads the head, to get the current offsets. Compacted
+ * <p>Prefetching does not change the responses. Each fetch still reads the head, to get the current offsets. Compacted
  * topics are not prefetched, because their batches can change.
  */
 public final class FetchPrefetcher {
 
-    /** Maximum number of prefetched answers in memory. At this limit, no more prefetches start. */
+    /** Maximum number of prefetched responses in memory. At this limit, no more prefetches start. */
     static final int MAX_ANSWERS = 32;
 
-    /** Maximum size of a prefetched answer. It is Kafka's default for {@code max.partition.fetch.bytes}. */
+    /** Maximum size of a prefetched response. It is Kafka's default for {@code max.partition.fetch.bytes}. */
     static final int MAX_ANSWER_BYTES = 1 << 20;
 
-    /** A prefetched answer expires after this time. */
+    /** A prefetched response expires after this time. */
     static final Duration MAX_AGE = Duration.ofSeconds(30);
 
     private static final Logger LOG = LoggerFactory.getLogger(FetchPrefetcher.class);
@@ -68,10 +69,7 @@ public final class FetchPrefetcher {
         this.environment = environment;
     }
 
-    /**
-     * Returns whether the stores are on this machine. With local stores, a fetch with a prefetched answer needs no
-     * network call.
-     */
+    /** Returns whether the stores are on this machine. If so, serving prefetched batches needs no network call. */
     public boolean hasLocalStores() {
         return hasLocalStores;
     }
@@ -117,7 +115,7 @@ public final class FetchPrefetcher {
                 || !(fetch.fetch(request, partition) instanceof FetchedBatches answer)) {
             return Optional.empty();
         }
-        // Discard an answer that reaches the end of the log, because the next append would make it stale.
+        // Discard a response that reaches the end of the log, because the next append would make it stale.
         if (reachesEnd(request, answer) || answer.sizeBytes() > MAX_ANSWER_BYTES) {
             return Optional.empty();
         }
@@ -136,7 +134,7 @@ public final class FetchPrefetcher {
                 FetchResult.FailedFetch::new);
     }
 
-    /** Returns the prefetched answer with the current offsets. Returns empty if the caller must read the batches. */
+    /** Returns the prefetched response with the current offsets. Returns empty if the caller must read the batches. */
     private Optional<FetchResult> answer(FetchRequest request, Prefetch prefetch) {
         // Cancel a prefetch that has not started. Waiting for it could deadlock if all executor threads wait here.
         if (!prefetch.claimed().getAndSet(true)) {
@@ -180,7 +178,7 @@ public final class FetchPrefetcher {
         prefetches.remove(request, prefetch);
     }
 
-    /** Frees the memory of expired answers. Call this regularly. */
+    /** Frees the memory of expired responses. Call this regularly. */
     public synchronized void removeExpired() {
         Instant now = environment.clock().instant();
         prefetches.values().removeIf(prefetch -> !now.isBefore(prefetch.expiry()));

@@ -68,7 +68,7 @@ public record FetchedBatches(
         return visible;
     }
 
-    /** Returns the answer for a partition without new batches. */
+    /** Returns the result for a partition without new batches. */
     public static FetchedBatches none(PartitionOffsets offsets, long offset) {
         return new FetchedBatches(
                 offsets.highWatermark(),

@@ -8,7 +8,7 @@ import java.util.Optional;
  * A ListOffsets request of Kafka (API key 2) for several partitions. If the request names a partition twice, both
  * entries get INVALID_REQUEST. The other partitions are answered normally.
  *
- * @param includeTimestamps whether the answers for "earliest" and "latest" also contain the timestamp of the first or
+ * @param includeTimestamps whether the results for "earliest" and "latest" also contain the timestamp of the first or
  *     last record. Kafka never returns these timestamps. Each of them costs one more read.
  */
 public record ListOffsetsRequest(IsolationLevel isolation, boolean includeTimestamps, List<Entry> partitions) {

@@ -68,7 +68,7 @@ public final class ListOffsetsService {
         this.executor = executor;
     }
 
-    /** Returns one answer for each entry, in the order of the request. */
+    /** Returns one result for each entry, in the order of the request. */
     public List<ResultOrError<FoundOffset>> list(ListOffsetsRequest request) {
         return list(
                 request,
@@ -142,13 +142,10 @@ public final class ListOffsetsService {
         }
 
         /**
-         * Returns {@code found}, or throws if compaction may have removed the correct match. The search is then retried
-         * with a new snapshot.
+         * Returns {@code found}, or throws to force a retry if compaction may have removed the correct match. See
+         * {@link PartitionSnapshot#requireNoneCompactedAbove} for an example.
          *
-         * <p>Example: this reader sees only offsets below 10. Compaction removes offset 5, because offset 12 has the
-         * same key. The search then finds neither record.
-         *
-         * <p>Check this even if the topic does not seem to be compacted: the cached topic config may be stale.
+         * <p>Do not skip this check for uncompacted topics: the cached {@code cleanup.policy} may be stale.
          */
         private Optional<OffsetAndTimestamp> checked(Optional<OffsetAndTimestamp> found, long timestampMs) {
             boolean isCertain = found.filter(match -> match.timestampMs() >= timestampMs && match.offset() < end())
@@ -161,8 +158,8 @@ public final class ListOffsetsService {
         }
 
         /**
-         * Builds the answer from the record that the search has found. If the reader may not see this record yet, the
-         * answer is "no match". As in Kafka, there is no second search for an earlier record.
+         * Returns the record's offset, or {@code NO_MATCH} if the record is not visible to the reader yet. Like Kafka,
+         * does not fall back to an earlier record.
          */
         private FoundOffset visible(Optional<OffsetAndTimestamp> found) {
             return found.filter(match -> match.offset() < end())

@@ -53,7 +53,10 @@ public final class MultiPartitionFetcher {
         return answers;
     }
 
-    /** Returns how many of the first requests to run in parallel within {@code left} bytes; at least 1. */
+    /**
+     * Returns how many requests from the start of the list can run in parallel; at least 1. Their size limits together
+     * must fit into {@code left} bytes.
+     */
     private static int countFitting(List<FetchRequest> requests, long left) {
         int count = 1;
         long size = requests.get(0).maxSizeBytes();

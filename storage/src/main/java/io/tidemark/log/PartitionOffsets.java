@@ -7,9 +7,7 @@ package io.tidemark.log;
  */
 public record PartitionOffsets(long logStartOffset, long lastStableOffset, long highWatermark) {
 
-    /**
-     * Returns the end of the log for readers with this isolation level. At this offset, they must wait for new records.
-     */
+    /** Returns the last stable offset for READ_COMMITTED, and the high watermark otherwise. */
     public long end(IsolationLevel isolation) {
         return isolation == IsolationLevel.READ_COMMITTED ? lastStableOffset : highWatermark;
     }

@@ -75,7 +75,7 @@ final class TimestampLookup {
      * Finds the first record with the largest timestamp by scanning each {@link LogSpan}. Used when the maximum stored
      * in the partition head belongs to a deleted record.
      *
-     * <p>If the first span is partly deleted, its stored maximum may be stale too. So its records are read instead.
+     * <p>Reads the records of a partly deleted {@code LogSpan}, because its stored maximum may be stale too.
      */
     private Optional<OffsetAndTimestamp> maximumOfAllSpans() {
         Optional<OffsetAndTimestamp> inFirstSpan = Optional.empty();

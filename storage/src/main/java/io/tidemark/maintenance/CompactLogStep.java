@@ -7,10 +7,7 @@ import io.tidemark.compaction.CompactionOutcome.Overtaken;
 import io.tidemark.compaction.CompactionOutcome.Passed;
 import io.tidemark.compaction.LogCompaction;
 
-/**
- * Maintenance step that compacts a partition: it keeps only the newest record of each key. Afterwards, the offset
- * {@code cleaned} in the head says up to where the partition is compacted. Thread-safe.
- */
+/** Maintenance step that compacts a partition, keeping only the newest record of each key. Thread-safe. */
 final class CompactLogStep implements MaintenanceStep {
     private final LogCompaction compaction;
 

@@ -108,9 +108,9 @@ final class DeleteOldItemsStep implements MaintenanceStep {
     }
 
     /**
-     * Deletes the time-index entries at or below the log start offset. Lookups fall back to the log start anyway.
+     * Deletes the time-index entries at or below the log start offset.
      *
-     * <p>The entries are sorted by timestamp, not by offset, so the scan continues up to the largest deleted timestamp.
+     * <p>The index is sorted by timestamp, not by offset. So the scan must cover all timestamps of the deleted records.
      */
     private void removeIndexEntries(PartitionId partition, PartitionHead head, Removed removed) {
         int limit = Math.min(removed.count() + 1, ITEMS_PER_QUERY);

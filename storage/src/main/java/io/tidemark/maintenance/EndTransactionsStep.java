@@ -19,8 +19,8 @@ final class EndTransactionsStep {
     }
 
     /**
-     * Handles one transactional id. If this fails, adds the failure to the report and does not throw it. The
-     * transactional id then stays in the maintenance queue, and the next run tries again.
+     * Runs this step for one transactional id. Failures are added to the report instead of being thrown. After a
+     * failure, the id stays in the maintenance queue for the next run.
      */
     void run(TransactionMaintenanceEntry entry, Instant now, MaintenanceReportBuilder report) {
         try {

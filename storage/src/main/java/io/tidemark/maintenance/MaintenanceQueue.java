@@ -91,10 +91,7 @@ final class MaintenanceQueue {
         replaceBy(entry, next.map(time -> new TransactionMaintenanceEntry(entry.id(), time)));
     }
 
-    /**
-     * Moves the entry of an unfinished partition behind all other due entries, so that the next maintenance run handles
-     * those first.
-     */
+    /** Reschedules an unfinished partition, so that the next maintenance run handles other waiting partitions first. */
     void postpone(PartitionMaintenanceEntry entry, Instant now) {
         PartitionMaintenanceEntry later = PartitionMaintenanceEntry.notAfter(entry.topic(), entry.partition(), now);
         if (later.at().isAfter(entry.at())) {

@@ -10,8 +10,8 @@ import java.util.Optional;
  * Results of one maintenance run.
  *
  * @param partitionsVisited number of partitions that were handled
- * @param leftDue number of partitions and transactions that are left for the next run, because the time was over
- * @param done for each step, how often it has committed a change
+ * @param leftDue number of partitions and transactions that this run had no time for
+ * @param done number of committed changes per step
  * @param skipped steps that changed nothing, because another run or a client changed the same data first; the next run
  *     repeats these steps
  * @param failed steps that failed
@@ -34,7 +34,7 @@ public record MaintenanceReport(
      * @param sinceLastRun time between the starts of the last scheduled run and of this run. After a restart, the value
      *     can be up to ten minutes too high, because not every run stores its start time. Empty if there was no earlier
      *     run, or if an operator requested this run.
-     * @param merge how long the oldest sealed batches have waited for a merge, among the partitions of this run
+     * @param merge how long the oldest pages have waited to be merged into a segment, among the partitions of this run
      */
     public record Lags(Optional<Duration> sinceLastRun, Optional<Duration> merge) {}
 

@@ -109,7 +109,7 @@ final class MaintenanceReportBuilder {
         swept = Optional.of(result);
     }
 
-    /** Records since when a partition has been waiting for a merge. The report keeps the earliest time. */
+    /** Reports the time at which a partition began to wait for a merge. The report keeps the earliest time. */
     synchronized void unmergedSince(Instant time) {
         if (oldestUnmerged.isEmpty() || time.isBefore(oldestUnmerged.get())) {
             oldestUnmerged = Optional.of(time);

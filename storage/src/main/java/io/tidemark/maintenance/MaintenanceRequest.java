@@ -10,8 +10,7 @@ import java.util.Set;
  * @param budget after this time, the run starts no new work; at most one minute less than
  *     {@link MaintenanceRunner#MAX_RUN_TIME}
  * @param steps the steps to run; if empty, all steps run
- * @param topics the run handles all partitions of these topics, even if they are not due; if empty, it handles
- *     everything that is due
+ * @param topics topics to maintain now, regardless of their schedule; if empty, the run follows the maintenance queue
  */
 public record MaintenanceRequest(Duration budget, Set<MaintenanceStepName> steps, Set<TopicName> topics) {
     public MaintenanceRequest {
@@ -24,7 +23,7 @@ public record MaintenanceRequest(Duration budget, Set<MaintenanceStepName> steps
         return steps.isEmpty() && topics.isEmpty();
     }
 
-    /** Returns the request of a scheduled run: all steps, for everything that is due. */
+    /** Returns a request to run all steps for the queue entries whose scheduled time has come. */
     public static MaintenanceRequest due(Duration budget) {
         return new MaintenanceRequest(budget, Set.of(), Set.of());
     }

@@ -30,8 +30,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Runs maintenance for all partitions and transactional ids that are due. Afterwards, deletes the items of deleted
- * topics (the purge) and unused objects (the sweep).
+ * Runs maintenance for the partitions and transactional ids whose scheduled time has come. Then purges deleted topics,
+ * and deletes orphan objects.
  *
  * <p>Several maintenance runs may overlap. If two of them try to commit the same change, only one succeeds.
  * Thread-safe.

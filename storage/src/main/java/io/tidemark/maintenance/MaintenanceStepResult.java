@@ -11,7 +11,8 @@ sealed interface MaintenanceStepResult {
      * The maintenance step had nothing to do.
      *
      * @param next when the step will have work again, if known
-     * @param unmergedSince when the oldest sealed batches began to wait for a merge; set only by {@link MergePagesStep}
+     * @param unmergedSince since when the oldest batches in pages have been waiting for a merge; set only by
+     *     {@link MergePagesStep}
      */
     record Idle(Optional<Instant> next, Optional<Instant> unmergedSince) implements MaintenanceStepResult {
         Idle(Optional<Instant> next) {

@@ -74,10 +74,7 @@ final class ParkIdleProducersStep implements MaintenanceStep {
         return nextExpiration.map(MaintenanceStepResult::idleUntil).orElseGet(MaintenanceStepResult::idle);
     }
 
-    /**
-     * Deletes expired producer states, unless the next scan for them is not due yet. Returns when to call this method
-     * again.
-     */
+    /** Deletes expired producer states, if it is time for the next scan. Returns when to scan again. */
     private Optional<Instant> deleteExpired(MaintenanceStepInput job) {
         Optional<Instant> next = nextReads.get(job.partition());
         if (next.filter(job.now()::isBefore).isPresent()) {

@@ -24,8 +24,8 @@ final class PartitionMaintenanceRunner {
     private static final int MAX_ROUNDS = 1_000;
 
     /**
-     * Steps that delete segments or pages. {@link RebuildTimeIndexStep} reads this data, so it always runs before these
-     * steps, even if the operator did not request it.
+     * Steps that delete segments or pages. Requesting one of them also runs {@link RebuildTimeIndexStep} first, because
+     * the rebuild must read the data before it is deleted.
      */
     private static final Set<MaintenanceStepName> AFTER_INDEX =
             Set.of(MaintenanceStepName.REMOVE, MaintenanceStepName.MERGE);
@@ -115,7 +115,7 @@ final class PartitionMaintenanceRunner {
     /**
      * Result of one or more maintenance steps for a partition.
      *
-     * @param job the partition with its head after the steps
+     * @param job input for the next step, with the updated partition head
      * @param next when the partition needs maintenance again, if known
      * @param finished false if work is left for the next maintenance run
      */
@@ -203,8 +203,8 @@ final class PartitionMaintenanceRunner {
     }
 
     /**
-     * Returns the fields of the head that change when data of the partition is deleted or rewritten. Appends and seals
-     * do not change these fields.
+     * Returns the fields of the head that change when data of the partition is deleted or rewritten. Appending batches
+     * or moving them to a page does not change these fields.
      */
     private static List<Long> positions(PartitionHead head) {
         PartitionHead.Offsets offsets = head.offsets();

@@ -27,11 +27,11 @@ import org.slf4j.LoggerFactory;
  * Maintenance step that builds a new version of a partition's time index, and then switches to it atomically.
  * Thread-safe.
  *
- * <p>It runs if there is no index yet, or before the record with the largest timestamp is deleted. A page is indexed
- * only if it sets a new maximum timestamp. Without a rebuild, a deleted record from the year 2100 would keep new pages
- * out of the index, and lookups would become slow.
+ * <p>Runs if there is no index yet, or before the record with the largest timestamp is deleted. Example: a record has a
+ * timestamp in the year 2100. Later pages are not indexed, because they do not raise the maximum timestamp. If the
+ * record were deleted without a rebuild, lookups in those pages would be slow.
  *
- * <p>If compaction removes that record, there is no rebuild, because detecting this would need a full scan.
+ * <p>Compaction never triggers a rebuild: detecting that it removed such a record would need a full scan.
  */
 final class RebuildTimeIndexStep implements MaintenanceStep {
     /**

@@ -65,10 +65,10 @@ final class RetentionStep implements MaintenanceStep {
     }
 
     /**
-     * The log start that {@code retention.ms} requires now.
+     * Result of applying {@code retention.ms} to the log.
      *
-     * @param low the new log start
-     * @param next when the log start must move again, because the oldest remaining data becomes too old
+     * @param low the new log start offset
+     * @param next when the oldest remaining data expires
      */
     private record TimePlan(long low, Optional<Instant> next) {}
 
@@ -121,8 +121,8 @@ final class RetentionStep implements MaintenanceStep {
     /**
      * Enforces {@code retention.bytes}: deletes the oldest data, but keeps at least {@code limitBytes}.
      *
-     * <p>The log size in the head is only an upper bound. If the bound suggests a deletion, this method scans the log
-     * for the exact size, and corrects the head.
+     * <p>The log size in the head is only an upper bound. So before deleting anything, this method scans the log for
+     * the exact size. It also stores the exact size in the head.
      */
     private MaintenanceStepResult deleteBySize(MaintenanceStepInput job, long limitBytes, Optional<Instant> next) {
         PartitionHead head = job.head();

@@ -37,8 +37,8 @@ final class TopicAndObjectCleanup {
     private volatile Instant nextCheck = Instant.MIN;
 
     /**
-     * Remaining forced orphan sweeps, which free space after a topic deletion or a merge. One sweep is not enough,
-     * because it skips recent objects. Always 0 if other processes share the stores.
+     * How many more maintenance runs must delete orphan objects, to free space after topic deletion or a merge. One
+     * run is not enough, because it skips recent objects. Always 0 if other processes share the stores.
      */
     private volatile int sweepsLeft;
 
@@ -54,7 +54,7 @@ final class TopicAndObjectCleanup {
     }
 
     /**
-     * Runs the purge and the sweep, if they are due or an operator has requested them.
+     * Cleans up deleted topics and orphan objects, on schedule or when an operator requests it.
      *
      * @param requested the steps that an operator has requested; empty in a scheduled run
      */

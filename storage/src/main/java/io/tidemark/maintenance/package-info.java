@@ -3,8 +3,8 @@
  *
  * <p>Steps are idempotent. After a crash at any point, the next maintenance run repeats the step.
  *
- * <p>Each step commits with one conditional update of the partition head. It conflicts only with changes to the same
- * fields, so it does not conflict with appends. If two processes race on a step, the loser skips the step.
+ * <p>Each step commits with one conditional update of the partition head. The condition ignores unrelated fields, so
+ * appends cause no conflicts. If two processes race on a step, the loser skips the step.
  */
 @NullMarked
 package io.tidemark.maintenance;

@@ -17,11 +17,12 @@ import java.util.stream.Collectors;
  * The aborted transactions that a READ_COMMITTED reader must skip, from a given offset on.
  *
  * <p>Load the partition head first, then this list, then the segments and pages. Otherwise, aborted records could be
- * returned as committed. The order is safe because maintenance deletes an {@link AbortedTransaction} only after the
- * segment or page with its marker. A reader with an incomplete list therefore finds data missing, and retries.
+ * returned as committed. Maintenance first deletes the segment or page with the abort marker, and only then the
+ * {@link AbortedTransaction}. So a reader that misses an aborted transaction also misses that segment or page, and
+ * retries.
  *
- * <p>Batches in the tail are loaded with the head, so they are never missing. This class checks instead that each abort
- * marker in the tail has its transaction in the list.
+ * <p>The order does not protect the tail (the newest batch references), which is loaded with the head. So this class
+ * checks that the list has a transaction for each abort marker in the tail.
  *
  * @param transactions the aborted transactions that end at or above the reader's offset and begin below {@code end}, in
  *     the order of their markers
@@ -44,7 +45,8 @@ public record AbortedTransactionList(List<AbortedTransaction> transactions, long
             stored.nextPage().forEach(entry -> found.add(AbortedTransaction.decode(entry.key(), entry.item())));
             if (stored.hasNextPage() && !found.isEmpty()) {
                 AbortedTransaction last = found.get(found.size() - 1);
-                // The list is complete up to last.stableOffset(). End the fetch there, to avoid more queries.
+                // All aborted transactions that begin below last.stableOffset() are loaded. End the fetch at that
+                // offset, to avoid more queries.
                 if (last.stableOffset() > offset) {
                     checkTail(head, found, offset, last.markerOffset());
                     return new AbortedTransactionList(found, Math.min(lastStable, last.stableOffset()));
@@ -56,8 +58,8 @@ public record AbortedTransactionList(List<AbortedTransaction> transactions, long
     }
 
     /**
-     * Checks that each abort marker in the tail has its transaction in {@code found}. Checks only the offsets
-     * {@code from} to {@code to}. Skips aborts in progress, because the reader stops before their records.
+     * Checks that {@code found} has a transaction for each abort marker in the tail, within the given offset range.
+     * Skips aborts in progress, because the reader stops before their records.
      *
      * @throws DataMovedException if an aborted transaction is missing
      */

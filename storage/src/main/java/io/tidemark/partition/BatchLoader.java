@@ -109,9 +109,7 @@ public final class BatchLoader {
         return Stream.of(new ObjectRange(source.objectKey(), source.position(), sizeBytes));
     }
 
-    /**
-     * Splits {@code content}, the bytes that were read for {@code adjacent}, into batches and adds them to the list.
-     */
+    /** Splits the result of one ranged GET into batches, and adds them to {@code batches}. */
     private static void addBatches(List<StoredBatch> batches, List<LogSpan> adjacent, Optional<Bytes> content) {
         String key = ((Source.Stored) adjacent.get(0).source()).objectKey();
         Bytes bytes = content.orElseThrow(() -> new DataMovedException("object " + key + " is gone"));

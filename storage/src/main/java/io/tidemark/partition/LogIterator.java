@@ -49,10 +49,7 @@ public final class LogIterator<T extends SegmentOrPage> implements Iterator<T> {
     /** Size of the batches in the last page that was read; 0 before the first page. */
     private long lastPageBytes;
 
-    /**
-     * Offset ranges of the log parts. Segments cover {@code from} to {@code merged}, pages continue up to
-     * {@code sealed}, and the tail up to {@code end}.
-     */
+    /** Offset ranges: segments hold [from, merged), pages hold [merged, sealed), and the tail holds [sealed, end). */
     private record Bounds(long from, long merged, long sealed, long end) {}
 
     private LogIterator(

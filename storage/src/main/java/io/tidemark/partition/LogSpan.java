@@ -26,7 +26,7 @@ public record LogSpan(Source source, int sizeBytes, long baseOffset, long lastOf
         /**
          * The bytes are in an object.
          *
-         * @param position where the span begins in the object, in bytes
+         * @param position position of the first byte in the object
          */
         record Stored(String objectKey, long position, Content content) implements Source {}
 
@@ -41,7 +41,7 @@ public record LogSpan(Source source, int sizeBytes, long baseOffset, long lastOf
         /** One batch. Its base offset is stored as 0, because it was not known when the object was written. */
         BATCH,
 
-        /** Consecutive batches of a segment. Unlike {@link #BATCH}, they are stored with their base offsets. */
+        /** Consecutive batches of a segment, stored with their real base offsets. */
         BLOCK,
 
         /** A truncated {@link #BLOCK}, which may end in the middle of a batch. */
@@ -89,10 +89,7 @@ public record LogSpan(Source source, int sizeBytes, long baseOffset, long lastOf
         return spans;
     }
 
-    /**
-     * Returns whether this span is a block of a segment, or the beginning of a block. A block can contain several
-     * batches.
-     */
+    /** Returns whether this is a {@link Content#BLOCK} or a {@link Content#CUT_BLOCK}. */
     public boolean isBlock() {
         return source instanceof Source.Stored stored && stored.content() != Content.BATCH;
     }

@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
  */
 final class MaintenanceScheduler {
     /**
-     * Time from an append until maintenance checks the partition. By then, the tail is old enough to be sealed
-     * ({@link TailSealer}).
+     * Delay from an append until maintenance checks the partition. By then, the tail is old enough for
+     * {@link TailSealer} to move it into a page.
      */
     private static final Duration DELAY = Duration.ofMinutes(10);
 

@@ -25,27 +25,23 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /**
- * Parks idle producers: moves the state of each idle producer from the head into its own item. This keeps the head
- * small, because the cost of each append depends on the size of the head. Without parking, the head would grow, because
- * Kafka's clients get a new producer id at each start. Thread-safe.
+ * Evicts ("parks") idle producers from the {@link PartitionHead}, each into its own {@link ParkedProducerItem}.
+ * Otherwise the head would grow with every client restart, and appends would cost more. Thread-safe.
  *
- * <p>A parked producer can append again. If an append does not find its producer in the head, it reads the producer's
- * item. The append uses {@link PartitionHead.Guards#parked} to detect that this read may be stale.
+ * <p>When an evicted producer appends again, its state is read from its item. {@link PartitionHead.Guards#parked} shows
+ * whether that state may be stale.
  */
 public final class ParkedProducerStore {
     /** Idle producers are moved out of the head when it holds more than this many producers. */
     public static final int PARK_IDLE_ABOVE = 8;
 
-    /**
-     * If the head has more than this number of producers, active producers are parked too. The producers that have not
-     * appended for the longest time are parked first.
-     */
+    /** If the head holds more producers than this, even active ones are evicted, least recently used first. */
     static final int PARK_ANY_ABOVE = 64;
 
     /** A producer is idle if it has not appended for more than this time. */
     public static final Duration IDLE_TIME = Duration.ofMinutes(2);
 
-    /** Maximum number of producers that one head update parks, because the size of an update expression is limited. */
+    /** Maximum number of producers evicted per head update. DynamoDB limits the size of an update expression. */
     static final int MAX_AT_ONCE = 25;
 
     private static final ConditionalWriteResult<PartitionHead> NOTHING =
@@ -69,7 +65,7 @@ public final class ParkedProducerStore {
     }
 
     /**
-     * Repeats {@link #parkSome} until no more producers need parking, or until a head update has a conflict.
+     * Repeats {@link #parkSome} until no producer is left to evict, or until a head update has a conflict.
      *
      * @return the head after the last update
      */
@@ -83,9 +79,9 @@ public final class ParkedProducerStore {
     }
 
     /**
-     * Parks at most {@link #MAX_AT_ONCE} idle producers, with one update of the head.
+     * Evicts at most {@link #MAX_AT_ONCE} producers from the head, in one update.
      *
-     * @return the result of the update; empty if no producer is idle
+     * @return the result of the update; empty if there is no producer to evict
      */
     public Optional<ConditionalWriteResult<PartitionHead>> parkSome(
             PartitionId partition, PartitionHead head, Instant now) {
@@ -97,19 +93,19 @@ public final class ParkedProducerStore {
         return Optional.of(heads.update(partition, removal(head, idle)));
     }
 
-    /** Returns the state of a parked producer. Returns empty if the producer is not parked. */
+    /** Reads the producer's state from its {@link ParkedProducerItem}. Returns empty if there is no such item. */
     public Optional<ProducerState> read(PartitionId partition, long producerId) {
         ItemKey key = ParkedProducerItem.key(partition, producerId);
         return items.get(key).map(item -> ParkedProducerItem.decode(key, item).state());
     }
 
-    /** Returns whether the head holds so many producers that maintenance must check it again later for idle ones. */
+    /** Returns whether some producers will have to be evicted from the head once they are idle. */
     public static boolean mayBecomeIdle(PartitionHead head) {
         return head.producers().size()
                 > PARK_IDLE_ABOVE + head.transactions().open().size();
     }
 
-    /** Returns the producers to park next. A producer with an open transaction is never parked. */
+    /** Returns the producers to evict next. A producer with an open transaction is never evicted. */
     private List<ParkedProducerItem> idle(PartitionHead head, Instant now) {
         List<Map.Entry<Long, ProducerState>> longestIdleFirst = head.producers().entrySet().stream()
                 .filter(producer ->
@@ -136,8 +132,8 @@ public final class ParkedProducerStore {
     }
 
     /**
-     * Returns the priority for parking: the producer's idle time in minutes. A producer id computed from an idempotency
-     * key gets the highest priority, because such a producer appends only once.
+     * Returns the eviction priority: the producer's idle time in minutes. A producer created for an idempotency key
+     * appends only once, so it gets the highest priority.
      */
     private static int rank(long producerId, ProducerState state, Instant now) {
         return IdempotencyKey.isProducerId(producerId) ? Integer.MAX_VALUE : state.idleMinutes(now);

@@ -68,8 +68,8 @@ public final class SizeRoutingObjectStore implements ObjectStore {
     }
 
     /**
-     * Creates the item of a small object. If the store does not answer, tries again. The first try may have created the
-     * item, although its reply was lost. So if the item already exists with the same content, returns true.
+     * Stores a small object as an item, and retries if the store does not respond. An existing item with the same
+     * content counts as success, because an earlier attempt may have created it.
      */
     private boolean putItem(ItemKey key, Bytes content) {
         Item item = SmallObjectItem.encode(content);
@@ -142,7 +142,7 @@ public final class SizeRoutingObjectStore implements ObjectStore {
                 .toList();
     }
 
-    /** Reads the ranges with one store call. If there are several, all must belong to small objects. */
+    /** Reads either one range of any object, or several ranges of small objects, with one store call. */
     private Map<ObjectRange, Optional<Bytes>> read(List<ObjectRange> request) {
         if (request.size() == 1) {
             ObjectRange range = request.get(0);

@@ -18,7 +18,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Seals tails: moves the batch references from the tail, a list in the head, into a page. This takes two steps:
+ * Moves batch references from the tail (a list in the partition head) into a {@link BatchReferencePage}. This is called
+ * sealing, and takes two steps:
  *
  * <ol>
  *   <li>Write the batch references of the tail into a page, and write an entry of the time index.

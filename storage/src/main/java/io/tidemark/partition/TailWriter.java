@@ -86,7 +86,7 @@ public final class TailWriter {
         }
     }
 
-    /** Lets another thread seal the tail. Does nothing if a seal is already running. */
+    /** Runs {@link #seal} in the background. No-op if a background task already runs for this partition. */
     private void startBackgroundSeal(PartitionId partition, PartitionHead head) {
         CompletableFuture<Boolean> ended = new CompletableFuture<>();
         if (backgroundSeals.putIfAbsent(partition, ended) != null) {
@@ -94,7 +94,7 @@ public final class TailWriter {
         }
         environment.runInBackground(() -> {
             try {
-                // Use the newest head, because another seal may have shortened the tail.
+                // Use the newest cached head. The tail may have been moved into a page in the meantime.
                 PartitionHead newest =
                         heads.cached(partition).map(CachedHead::head).orElse(head);
                 if (newest.tail().size() >= SEAL_LENGTH) {
@@ -107,7 +107,7 @@ public final class TailWriter {
         });
     }
 
-    /** Waits until the background seal of a partition has ended. Returns false if none is running. */
+    /** Waits for the partition's background {@link #seal} task to finish. Returns false if none is running. */
     public boolean awaitBackgroundSeal(PartitionId partition) {
         Optional<CompletableFuture<Boolean>> running = Optional.ofNullable(backgroundSeals.get(partition));
         running.ifPresent(environment.sleeper()::await);

@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Says what to do next with a batch. This depends on the batch and on the head of its partition. */
+/** The next action for a batch, such as append or reject, given the state of its partition head. */
 sealed interface AppendDecision {
     /** Maximum number of batches in the tail. Further appends wait until the batches have moved to a page. */
     int MAX_TAIL_LENGTH = BatchReferencePage.MAX_REFERENCES;
@@ -24,8 +24,9 @@ sealed interface AppendDecision {
     int MAX_PRODUCERS = 1_000;
 
     /**
-     * Retriable error for a batch that reuses a sequence number of an earlier transaction. It filters out delayed
-     * duplicates: a client retries only a new batch, and Tidemark accepts the retry.
+     * Retriable error for a batch that reuses a sequence number of an earlier transaction. If the batch is new, the
+     * client retries, and Tidemark accepts the retry. If it is a delayed duplicate, no retry comes, so it is never
+     * appended.
      */
     KafkaErrorDetails USED_SEQUENCE = new KafkaErrorDetails(
             KafkaError.NOT_LEADER_OR_FOLLOWER,
@@ -50,7 +51,7 @@ sealed interface AppendDecision {
      * The change that an idempotent append makes to the {@link ProducerState} in the partition head.
      *
      * @param before the state before the append; empty if the head does not contain the producer
-     * @param next the sequence number after this batch, and the older batches that are still remembered
+     * @param next the sequence number after this batch, and the earlier batches to keep for duplicate detection
      * @param begun the transaction, if this is its first batch in the partition
      */
     record ProducerChange(
@@ -73,7 +74,7 @@ sealed interface AppendDecision {
         }
     }
 
-    /** Do not append the batch, because it is a duplicate. Answer with the offset of the stored batch. */
+    /** Do not append the batch, because it is a duplicate. Return the offset of the stored batch. */
     record Duplicate(long baseOffset) implements AppendDecision {}
 
     record Reject(KafkaErrorDetails details) implements AppendDecision {}
@@ -154,8 +155,8 @@ sealed interface AppendDecision {
     }
 
     /**
-     * Returns a verdict to append the batch if it reuses a sequence number of an earlier transaction; otherwise empty.
-     * Some older clients reuse sequence numbers.
+     * Detects a batch that reuses a sequence number of an earlier transaction, as some older clients do. Returns how to
+     * append such a batch; empty for any other batch.
      */
     private static Optional<SequenceRules.Verdict.Next> reuse(
             ProducerState known, PendingBatch batch, PartitionHead head) {

@@ -128,17 +128,16 @@ final class AppendPlan {
                 .setFrom(PartitionHead.producerOffset(id), PartitionHead.HIGH, newest.offsetsBefore()));
         long high = seen.head().offsets().high();
         if (mayBeParked) {
-            // A producer looks new, because it was not in the head. Meanwhile, another process may have added it and
-            // then parked it (moved its state to a separate item). Parking raises PARKED above "high", so this update
-            // fails.
+            // A producer was not in the head, so it was treated as new. Meanwhile, another process may have added the
+            // producer and evicted it to a ParkedProducerItem. This condition makes the update fail in that case.
             update.when(ItemCondition.atMost(PartitionHead.PARKED, high));
         }
         if (needsExactOffsets) {
-            // This update has several batches of one producer, and stores precomputed offsets in the producer's state.
-            // A concurrent append would make these offsets wrong, so the high watermark must be unchanged.
+            // Require an unchanged high watermark. Otherwise a concurrent append would invalidate the offsets that were
+            // precomputed for a producer with several batches.
             update.when(ItemCondition.atMost(PartitionHead.HIGH, high));
         }
-        // all batches in the plan have the same leader, so use the leader of the first batch
+        // Fence a server that has lost leadership. All batches in the plan carry the same leader token.
         batches.get(0)
                 .lead()
                 .ifPresent(lead -> update.when(ItemCondition.equal(PartitionHead.LEAD, ItemValue.of(lead))));

@@ -36,8 +36,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the I/O stages of an append; {@link BatchProduceService} lists all stages. Each stage skips the batches that already have a
- * result. Thread-safe.
+ * Runs the I/O stages of an append; {@link BatchProduceService} lists all stages. Each stage skips the batches that
+ * already have a result. Thread-safe.
  */
 final class AppendStages {
     private static final Logger LOG = LoggerFactory.getLogger(AppendStages.class);
@@ -92,7 +92,7 @@ final class AppendStages {
         this.objects = new BatchObjectWriter(objects, heads, environment, this::appendTogether);
     }
 
-    /** Appends batches in this order. When this method returns, each batch has an answer. */
+    /** Appends batches in this order. When this method returns, each batch has a result. */
     void run(List<PendingBatch> batches) {
         for (PendingBatch batch : batches) {
             if (usedSequences.get(UsedSequence.of(batch)).isPresent()) {
@@ -233,8 +233,8 @@ final class AppendStages {
     }
 
     /**
-     * Makes one attempt to append the batches of the first partition in the list. Batches that get no result here are
-     * appended later, by the thread of their request.
+     * Tries once to append the batches that have the same partition as {@code stored.get(0)}. Any batch left without a
+     * result is appended later, by its own request thread.
      */
     private void appendTogether(List<PendingBatch> stored) {
         PartitionId partition = stored.get(0).partition();
@@ -247,7 +247,7 @@ final class AppendStages {
         }
     }
 
-    /** Handles one batch's outcome of a group commit. Catches errors, so that the other batches are not affected. */
+    /** Handles the outcome of one batch. Catches errors, so that other batches in the group commit are not affected. */
     private void handleWithoutRetry(PendingBatch batch, Supplier<Outcome> outcome) {
         try {
             batch.guard(() -> {
@@ -322,18 +322,15 @@ final class AppendStages {
         }
     }
 
-    /**
-     * Schedules maintenance, and seals the tail if it is long. In a group commit, this is a no-op for all batches but
-     * the first.
-     */
+    /** Schedules maintenance, and moves a long tail into a page. Runs once per group commit, for its first batch. */
     private void finishAppend(Outcome.Appended appended, PendingBatch batch) {
         if (appended.added() == 0) {
             return;
         }
         TopicName topic = batch.name().topic();
         if (isLate(batch)) {
-            // Past the deadline: skip sealing, which a later append can do. Do not skip scheduling maintenance: later
-            // appends find a non-empty tail and will not schedule it.
+            // Past the deadline, leave a long tail for a later append to seal. But still schedule maintenance: only an
+            // append to an empty tail does that, so later appends will not.
             tails.scheduleIfBegun(topic, batch.partition(), appended.head(), appended.added());
         } else {
             tails.appended(topic, batch.partition(), appended.head(), appended.added());

@@ -5,7 +5,7 @@ import io.tidemark.record.KafkaErrorDetails;
 import java.util.Optional;
 
 /**
- * The answer for an appended batch. The batch is durable, and all readers can see it.
+ * The result for an appended batch. The batch is durable, and all readers can see it.
  *
  * @param baseOffset the offset of the first record
  * @param lastOffset the offset of the last record
@@ -15,10 +15,7 @@ import java.util.Optional;
  */
 public record BatchAppendResult(long baseOffset, long lastOffset, Optional<Long> logAppendTimeMs, long logStartOffset) {
 
-    /**
-     * The error if it is unknown whether the batch was appended. After any other error, the batch was certainly not
-     * appended.
-     */
+    /** Error for a batch that may or may not have been appended. Any other error means that it was not appended. */
     public static final KafkaErrorDetails OUTCOME_UNKNOWN = new KafkaErrorDetails(
             KafkaError.REQUEST_TIMED_OUT,
             "It is not known whether the batch was appended. An idempotent producer can safely send it again. Any other"

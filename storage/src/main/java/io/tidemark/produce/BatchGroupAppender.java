@@ -133,8 +133,8 @@ final class BatchGroupAppender {
         private int fullTails;
 
         /**
-         * Maximum number of batches per producer in one head update. With more than one, any concurrent append makes
-         * the update fail. So the limit drops to 1 after the first conflict.
+         * Maximum number of batches per producer in one head update. Drops to 1 after the first conflict. An update
+         * with several batches of one producer conflicts with every concurrent append.
          */
         private int maxPerProducer = ProducerState.MAX_BATCHES;
 
@@ -230,7 +230,7 @@ final class BatchGroupAppender {
             }
         }
 
-        /** Finds out whether a head update with a lost reply has taken effect. */
+        /** Checks whether a head update was applied, after its response was lost. */
         private void findOut(List<PendingBatch> sent, PartitionHead before) {
             boolean isLate = sent.stream().allMatch(batch -> batch.deadline().hasPassed(environment.clock()));
             UncertainAppendResolver.Result result = isLate

@@ -44,8 +44,8 @@ final class BatchObjectWriter {
     private final ConcurrentWriteBatcher<List<PendingBatch>, Optional<KafkaErrorDetails>> puts;
 
     /**
-     * @param appendTogether appends the batches of several requests that share an object, so that each request does not
-     *     have to queue again for its append. Only called with a local store.
+     * @param appendTogether callback that appends all batches of a written object, so that their requests need not
+     *     queue again. Only used with a local store.
      */
     BatchObjectWriter(
             ObjectStore objects,
@@ -97,8 +97,10 @@ final class BatchObjectWriter {
     }
 
     /**
-     * Returns a new object id whose timestamp is now, or just above the highest known {@code floorMs} if that is later.
-     * Partitions reject objects older than their {@code floorMs}, so a lagging clock would otherwise fail appends.
+     * Returns a new object id, normally with the current time.
+     *
+     * <p>A partition rejects objects that are older than its minimum time, {@code floorMs}. If the local clock lags,
+     * the id therefore gets a time just above the highest known minimum.
      */
     private ObjectId newId() {
         long timeMs = Math.max(environment.clock().millis(), heads.highestFloorMs() + 1);

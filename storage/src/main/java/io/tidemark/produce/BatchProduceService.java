@@ -53,7 +53,7 @@ public final class BatchProduceService {
         this.environment = environment;
     }
 
-    /** Appends each batch to its partition. Returns the answers in the order of the request. */
+    /** Appends each batch to its partition. Returns the results in the order of the request. */
     public List<ResultOrError<BatchAppendResult>> produce(ProduceRequest request) {
         return begin(validate(request), Optional.empty()).get();
     }
@@ -97,8 +97,8 @@ public final class BatchProduceService {
 
     /**
      * Rejects a transactional batch if the request has no transactional id, as Kafka does. Also rejects a producer id
-     * that is reserved for idempotency keys, because all later batches of such a producer would be treated as
-     * duplicates.
+     * from the range reserved for {@link IdempotencyKey}s. Otherwise every batch after the producer's first would be
+     * dropped as a duplicate.
      */
     static ResultOrError<ValidatedBatch> checkProducer(
             Optional<String> transactionalId, boolean hasIdempotencyKey, ValidatedBatch batch) {
@@ -122,7 +122,7 @@ public final class BatchProduceService {
     /**
      * Adds the valid batches to the queues of their producers, so that the batches of each producer keep their order.
      *
-     * @return a function that appends the batches, and returns the answers in the order of the request. It must be
+     * @return a function that appends the batches, and returns the results in the order of the request. It must be
      *     called, because later batches of the same producers wait for these batches.
      */
     Supplier<List<ResultOrError<BatchAppendResult>>> begin(

@@ -14,13 +14,13 @@ import java.time.Duration;
  * seal the tail, so most processes wait a moment.
  */
 final class FullTailBackoff {
-    /** Tries 1 and 2 seal the tail with a probability of 1 in 10, and otherwise wait. */
+    /** In its first attempts, only one process in this many seals the tail. The other processes wait. */
     private static final int ONE_SEALS_IN = 10;
 
-    /** Tries 3 to 6 always seal the tail. */
+    /** After this many attempts, every process seals the tail, until {@link #TRIES_BEFORE_HALF_SEAL} applies. */
     private static final int TRIES_BEFORE_ALL_SEAL = 2;
 
-    /** Tries 7 and later seal with a probability of 1 in 2, so that competing processes do not keep colliding. */
+    /** After this many attempts, a process seals with a 50% chance, so that processes do not keep colliding. */
     private static final int TRIES_BEFORE_HALF_SEAL = 6;
 
     private static final int MAX_PAUSE_DOUBLINGS = 5;

@@ -70,15 +70,16 @@ final class PendingBatch {
     /**
      * A transaction that the transaction coordinator has confirmed as open.
      *
-     * @param turn the value of {@link PartitionHead.Guards#turn} before the coordinator call
+     * @param turn the head's fencing counter ({@link PartitionHead.Guards#turn}) before the coordinator call
      * @param highWatermark the high watermark before the coordinator call
      */
     private record ConfirmedTransaction(ProducerTransaction transaction, long turn, long highWatermark) {
         /**
          * Returns whether the transaction may have ended in this partition since the coordinator call.
          *
-         * <p>Ending a transaction increments {@link PartitionHead.Guards#turn} or stores a newer producer epoch. That
-         * epoch may be lost if producers were moved out of the head meanwhile, because their items expire.
+         * <p>Ending a transaction either increments the fencing counter or bumps the producer's epoch. Evicting the
+         * producer from the head can hide an epoch bump, because evicted state expires. So a recent eviction also
+         * counts as a possible end.
          */
         boolean mayHaveEnded(PartitionHead now) {
             return now.guards().turn() != turn || now.guards().parked() > highWatermark;
@@ -130,16 +131,16 @@ final class PendingBatch {
         return client.deadline();
     }
 
-    /**
-     * Returns the leader id that the head must contain to accept this batch; empty if the batch comes from a client.
-     */
+    /** Returns the leader's fencing token, which must match the one in the head. Empty for a client's batch. */
     Optional<String> lead() {
         return client.leader().map(ProduceRequest.Leader::lead);
     }
 
     /**
-     * Returns the logical time when the batch arrived, or when the coordinator last confirmed its transaction. A head
-     * read before this time may be stale: never use it to reject the batch or to report a duplicate.
+     * Returns the logical time ({@code PartitionHeadStore.nextMoment}) before which a read of the head may be stale.
+     * Never use such a head to reject the batch or to report a duplicate.
+     *
+     * <p>The time is set when the batch arrives, and whenever the coordinator confirms its transaction.
      */
     long staleUntil() {
         return staleUntil;
@@ -169,8 +170,7 @@ final class PendingBatch {
     }
 
     /**
-     * Returns whether the cached {@link #parkedState} is still valid. Call this only if the head does not contain the
-     * producer.
+     * Returns whether the cached {@link ParkedState} is still valid. Call this only if the producer is not in the head.
      */
     boolean knowsParkedState(PartitionHead head) {
         return head.guards().parked() <= parked.validUpTo();
@@ -181,9 +181,9 @@ final class PendingBatch {
     }
 
     /**
-     * Caches the producer state that was read from its {@code ParkedProducerItem}.
+     * Caches the state from the producer's {@code ParkedProducerItem}.
      *
-     * @param before the partition head, read before that item
+     * @param before the partition head; must have been read before the producer's item
      */
     void setParkedState(PartitionHead before, Optional<ProducerState> state) {
         parked = new ParkedState(before.offsets().high(), state);
@@ -198,9 +198,10 @@ final class PendingBatch {
     }
 
     /**
-     * Returns whether the batch may be appended to this transaction. The first call with {@code isCurrent} binds the
-     * batch to one transaction. Otherwise, a delayed batch could join the producer's next transaction: clients before
-     * Kafka 4.0 reuse their epoch.
+     * Returns whether the batch may be appended to this transaction.
+     *
+     * <p>A batch stays bound to the first transaction for which {@code isCurrent} was true. Otherwise a delayed batch
+     * could join the producer's next transaction. With clients before Kafka 4.0, both transactions have the same epoch.
      *
      * @param isCurrent whether the transaction was open after the batch arrived
      */
@@ -250,7 +251,7 @@ final class PendingBatch {
         return answer;
     }
 
-    /** Sets the answer for the client. From now on, the next batch of the same producer may be appended. */
+    /** Sets the result for the client. From now on, the next batch of the same producer may be appended. */
     void answer(ResultOrError<BatchAppendResult> newAnswer) {
         answer = Optional.of(newAnswer);
         Optional<KafkaErrorDetails> refusal = newAnswer instanceof ResultOrError.Failure<BatchAppendResult> refused
@@ -259,18 +260,18 @@ final class PendingBatch {
         place.ifPresent(taken -> taken.leave(refusal));
     }
 
-    /** Answers with this error, or with {@code OUTCOME_UNKNOWN} if the batch may already be in the log. */
+    /** Fails the batch with this error, or with {@code OUTCOME_UNKNOWN} if the batch may already be in the log. */
     void fail(KafkaErrorDetails error) {
         answer(ResultOrError.failure(outcomeUnknown ? BatchAppendResult.OUTCOME_UNKNOWN : error));
     }
 
-    /** Runs an action for this batch. If it throws an exception, the batch gets the error as its answer. */
+    /** Runs an action for this batch. If the action throws an exception, the batch fails. */
     void guard(Runnable action) {
         ResultOrError<Boolean> done = PartitionErrorConverter.guard(name, () -> {
             action.run();
             return ResultOrError.of(true);
         });
-        // a batch that already has an answer keeps it, even if a later step fails
+        // a batch that already has a result keeps it, even if a later step fails
         if (done instanceof ResultOrError.Failure<Boolean> failed && answer.isEmpty()) {
             fail(failed.details());
         }
@@ -282,7 +283,7 @@ final class PendingBatch {
                 && place.filter(ProducerBatchOrderEnforcer.Place::isFirst).isPresent();
     }
 
-    /** Answers with the offsets of the batch in the log. */
+    /** Sets a successful result, with the batch's offsets in the log. */
     void appendedAt(long baseOffset, PartitionHead head) {
         answer(ResultOrError.of(new BatchAppendResult(
                 baseOffset,

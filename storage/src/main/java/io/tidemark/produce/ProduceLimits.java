@@ -9,8 +9,8 @@ public final class ProduceLimits {
     public static final int MAX_APPENDED_INFLATED_BYTES = 64 << 20;
 
     /**
-     * Maximum total size of the key, value and headers of a single record. No client could read a larger record: it
-     * would not fit into an answer, which can have 6,000,000 bytes and contains the record in base64.
+     * Maximum total size of the key, value and headers of a single record. In base64, the record must fit into a
+     * response of 6,000,000 bytes.
      */
     public static final int MAX_RECORD_BYTES = 4_400_000;
 

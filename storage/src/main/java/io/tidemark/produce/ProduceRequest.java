@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Record batches to append, at most one for each partition. Each partition gets its own answer.
+ * Record batches to append, at most one for each partition. Each partition gets its own result.
  *
  * @param transactionalId the transactional id of the producer; transactional batches need it
  * @param addsPartitions whether the request adds its partitions to the transaction. False for clients before Kafka 4.0,

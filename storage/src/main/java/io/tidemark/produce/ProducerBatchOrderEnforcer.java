@@ -76,8 +76,8 @@ final class ProducerBatchOrderEnforcer {
         }
 
         /**
-         * Returns whether this batch can join {@code batches} in one head update. Its predecessor in the queue must
-         * either be in {@code batches}, or have finished without a retriable error.
+         * Returns whether this batch can be appended together with {@code batches}. If the previous batch is
+         * unfinished, it must be in {@code batches}. If it has finished, it must have no retriable error.
          */
         boolean mayFollow(List<PendingBatch> batches) {
             if (isFirst()) {
@@ -89,8 +89,8 @@ final class ProducerBatchOrderEnforcer {
         }
 
         /**
-         * Marks this batch as ready for the head update, after waiting for its predecessor to be ready. Both can then
-         * share one update.
+         * Waits until the previous batch is ready for the head update, then marks this batch as ready. The two batches
+         * can then share one update.
          */
         void followPrevious(Consumer<CompletableFuture<?>> waiter) {
             previous.map(Progress::ready).ifPresent(waiter);

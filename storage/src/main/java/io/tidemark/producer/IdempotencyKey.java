@@ -8,9 +8,8 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
 /**
- * The key that a client sends with a request, so that it can safely repeat the request. The records of such a request
- * get a producer id that is computed from the key. So a partition recognises a repeated request like a duplicate of an
- * idempotent producer.
+ * Key that a client sends with a request to make retries safe. Tidemark derives a producer id from the key. The
+ * partition then deduplicates retries as it does for an idempotent producer.
  */
 public final class IdempotencyKey {
     public static final int MAX_LENGTH = 255;

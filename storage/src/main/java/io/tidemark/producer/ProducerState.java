@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  *     known.
  */
 public record ProducerState(short epoch, int nextSequence, int minute, List<Batch> batches) {
-    /** Number of batches that are compared to find duplicates. Kafka uses the same number. */
+    /** Number of recent batches that are remembered per producer, to detect duplicates. Same as in Kafka. */
     public static final int MAX_BATCHES = 5;
 
     private static final int MINUTES = 256;

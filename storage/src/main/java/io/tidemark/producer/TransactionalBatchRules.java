@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /**
  * Applies {@link SequenceRules} to a batch. Also rejects the batch if it does not belong to the producer's open
- * transaction in the partition. The producer epoch of the batch shows to which transaction it belongs. Does no I/O.
+ * transaction in the partition. The producer epoch identifies the transaction. Does no I/O.
  *
  * <p>Kafka's implementation is {@code ProducerAppendInfo.appendDataBatch}.
  */

@@ -25,7 +25,7 @@ import org.apache.kafka.common.record.internal.DefaultRecord;
  */
 final class BatchRecordsValidator {
     /**
-     * The maximum number of invalid records that an error answer lists. The error message always contains the total
+     * The maximum number of invalid records that an error response lists. The error message always contains the total
      * number of invalid records.
      */
     static final int MAX_RECORD_ERRORS = 10_000;

@@ -25,7 +25,7 @@ import org.apache.kafka.common.utils.BufferSupplier;
  */
 public final class BatchValidator {
     /**
-     * Upper bound for {@code maxInflatedBytes}. Recompression can triple a record's size (7 bytes to 21), and the
+     * Upper bound for {@code maxInflatedBytes}. Re-encoding for another codec can triple the size of a tiny record. The
      * result must still fit the read limit of {@link StoredBatch}.
      */
     public static final int HIGHEST_LIMIT_BYTES = StoredBatch.MAX_READ_INFLATED_BYTES / 4;
@@ -47,12 +47,11 @@ public final class BatchValidator {
     }
 
     /**
-     * Checks the batch. Returns the batch to store, or an error. Invalid bytes cause an error, never an exception. The
-     * same input always gives the same result.
+     * Validates a batch, and returns the batch to store or an error. Never throws for invalid bytes. The result is
+     * deterministic.
      *
-     * <p>In the returned batch, the base offset and the leader epoch are 0; the checksum does not include these fields.
-     * Other bytes change only if the header has a wrong timestamp or timestamp type, or if the topic needs another
-     * codec.
+     * <p>Sets the base offset and the leader epoch to 0. Changes other bytes only to correct the header's timestamp or
+     * timestamp type, or to apply the topic's codec.
      *
      * @param raw the bytes that the client sent for one partition
      * @param now the time of the append

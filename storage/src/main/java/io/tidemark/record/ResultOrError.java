@@ -3,7 +3,7 @@ package io.tidemark.record;
 import java.util.function.Function;
 
 /**
- * The result of an operation: a value or a Kafka error. A request for several partitions returns one answer for each
+ * The result of an operation: a value or a Kafka error. A request for several partitions returns one result for each
  * partition. So an error in one partition does not affect the other partitions.
  *
  * @param <T> the type of the value
@@ -26,10 +26,7 @@ public sealed interface ResultOrError<T> {
         return new Failure<>(details);
     }
 
-    /**
-     * Runs the next operation if this is a value: calls {@code next} with the value, and returns its answer. If this is
-     * an error, returns the error.
-     */
+    /** Chains another operation, like {@code flatMap}. An error is returned unchanged, without calling {@code next}. */
     default <R> ResultOrError<R> then(Function<T, ResultOrError<R>> next) {
         if (this instanceof Success<T> success) {
             return next.apply(success.value());

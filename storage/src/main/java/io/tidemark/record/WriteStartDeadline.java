@@ -6,8 +6,8 @@ import java.time.Instant;
 import java.util.function.BooleanSupplier;
 
 /**
- * The latest time at which a request may start a commit (the store write that makes a change visible). Leave enough
- * time after the deadline: a request always waits for the commits that it has started.
+ * The latest time at which a request may start a commit (the store write that makes a change visible). Set it well
+ * before the request's timeout, because a request always waits for the commits that it has started.
  *
  * @param isWanted returns false once the client has stopped waiting. The deadline then expires at once.
  */

@@ -7,8 +7,8 @@ import java.util.List;
  * One change in an {@link ItemUpdate} of an item, such as "add 1 to this number". DynamoDB's update expressions have
  * the same kinds of changes.
  *
- * <p>All actions of an update read the item as it was before the update. An action can change an entry of a dictionary
- * only if the dictionary already exists.
+ * <p>All actions of an update read the item as it was before the update. An action can change an entry of a map
+ * attribute only if the map already exists.
  */
 public sealed interface ItemUpdateAction {
 

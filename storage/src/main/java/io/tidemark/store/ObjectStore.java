@@ -25,8 +25,8 @@ public interface ObjectStore {
     int MAX_KEY_LENGTH = 1024;
 
     /**
-     * Maximum length of each name in an object's key, between two slashes. On a local disk, the names become file
-     * names, and most file systems have this limit.
+     * Maximum length of each path element of a key. On a local disk, the elements become file names, and most file
+     * systems have this limit.
      */
     int MAX_NAME_LENGTH = 255;
 

@@ -10,11 +10,11 @@ import java.util.random.RandomGenerator;
 /**
  * The clock, the random numbers and the threads that Tidemark uses. Tests and simulations replace them.
  *
- * @param clock gives the current time, for timestamps and time limits. Whether a write succeeds depends only on its
- *     conditions, never on the time.
- * @param random creates ids and random waiting times. Two processes must never get the same numbers, even if both were
+ * @param clock gives the current time, for timestamps and time limits. The success of a conditional write never depends
+ *     on this clock.
+ * @param random creates ids and random delays. Two processes must never get the same numbers, even if both were
  *     restored from the same snapshot (Lambda SnapStart). A {@code SecureRandom} ensures this.
- * @param sleeper waits before a failed store call is repeated, and for the results of other threads
+ * @param sleeper used for retry backoff, and to wait for other threads
  * @param executor runs the parallel store calls of a request. It must be able to run all of them at the same time.
  */
 public record RuntimeEnvironment(Clock clock, RandomGenerator random, Sleeper sleeper, Executor executor) {

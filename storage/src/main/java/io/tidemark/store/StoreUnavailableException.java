@@ -19,7 +19,7 @@ public final class StoreUnavailableException extends RuntimeException {
     public enum Kind {
         /** The store or the network does not answer. This is temporary. */
         OUTAGE("The store could not be reached. Try again in a moment."),
-        /** The store rejects calls, because it gets too many of them. This is temporary. */
+        /** The store is throttling requests. This is temporary. */
         THROTTLED("The store has too many requests. Try again in a moment."),
         /** The local disk on which the store keeps its data is full or broken. */
         DISK("The disk of the service is full or failed. Free some space on it, then try again."),

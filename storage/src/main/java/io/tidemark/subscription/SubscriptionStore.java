@@ -136,10 +136,7 @@ public final class SubscriptionStore {
         }
     }
 
-    /**
-     * Changes the cursor of a subscription in a partition. If another process changes it first, tries again with the
-     * new cursor. Does nothing if there is no cursor.
-     */
+    /** Updates a subscription's cursor in one partition, retrying on conflicts. No-op if there is no cursor. */
     public void changeCursor(
             Subscription subscription, PartitionId partition, UnaryOperator<SubscriptionCursor> change) {
         SubscribedPartition id = new SubscribedPartition(partition, subscription.name());

@@ -123,7 +123,7 @@ public final class OrphanObjectSweep {
         return !now.isBefore(lastBegin.plus(EVERY)) || lastBegin.isAfter(now.plus(EVERY));
     }
 
-    /** The part of a sweep that one maintenance run does. Used by one thread. */
+    /** The state of a sweep during one maintenance run. Used by one thread. */
     private final class Run {
         private final Instant now;
         private final long floorMs;
@@ -169,8 +169,8 @@ public final class OrphanObjectSweep {
         }
 
         /**
-         * Returns a callback that counts scanned partitions. During the first scan of a sweep, it also restores missing
-         * entries in the maintenance queue.
+         * Returns a callback that counts scanned partitions. At the start of a sweep, the callback also repairs the
+         * maintenance queue.
          */
         private Consumer<ReferencedObjectFinder.CheckedPartition> onChecked(OrphanSweepCursor cursor) {
             if (!cursor.isAtBeginning()) {
@@ -212,10 +212,7 @@ public final class OrphanObjectSweep {
             return Optional.empty();
         }
 
-        /**
-         * Lists the next objects that the sweep must check: first the batch objects in the cursor's range of object
-         * ids, then the objects of segments.
-         */
+        /** Lists the next objects to check. Batch objects in the cursor's id range come first, then segment objects. */
         private List<StoredObject> list(OrphanSweepCursor cursor) {
             String after = cursor.after().isEmpty() ? ObjectId.slicePrefix(cursor.fromSlice()) : cursor.after();
             if (!after.startsWith(ObjectId.KEY_PREFIX)) {

@@ -61,7 +61,7 @@ final class ReferencedObjectFinder {
      * <p>Before scanning a partition, makes it reject batches uploaded before {@code floorMs}. Otherwise, a slow append
      * could commit an object that the sweep then deletes.
      *
-     * @param floorMs the earliest upload time that appends may have from now on
+     * @param floorMs partitions will reject batches that were uploaded before this time
      * @param referenced the set to which the ids are added
      * @param onChecked gets each partition after all its objects were added
      * @return false if the deadline passed before all partitions were handled

@@ -5,13 +5,12 @@ import java.util.Arrays;
 import java.util.function.LongPredicate;
 
 /**
- * Ids of the objects that are still referenced. The sweep (garbage collection) never deletes these objects.
- * Thread-safe.
+ * Ids of the objects that are still referenced, which garbage collection must not delete. Thread-safe.
  *
  * <p>To save memory, only 64 random bits of each id are stored. A collision is harmless: an orphan is kept.
  *
- * <p>Ids are divided by their last byte into {@link ObjectId#SLICES} groups, called slices. The set tracks a range of
- * slices, and narrows the range when it is full.
+ * <p>The set tracks only ids whose last byte ({@link ObjectId#slice}) is in a given range. When the set is full, it
+ * narrows the range and drops the ids outside it.
  */
 public final class ReferencedObjectIds {
     /** Maximum number of object ids in a set. Each id needs 8 bytes of memory. */
@@ -66,12 +65,14 @@ public final class ReferencedObjectIds {
         return Arrays.binarySearch(shortIds, 0, count, shortId(id)) >= 0;
     }
 
-    /** Returns whether the id's last byte is in the range that this set tracks. */
+    /** Returns whether this set tracks the id's {@link ObjectId#slice}. */
     public synchronized boolean covers(ObjectId id) {
         return id.slice() >= fromSlice && id.slice() < toSlice;
     }
 
-    /** Returns the exclusive end of the tracked range. It decreases when the set runs out of space. */
+    /**
+     * Returns the exclusive end of the tracked range of {@link ObjectId#slice} values. It drops when the set is full.
+     */
     public synchronized int toSlice() {
         return toSlice;
     }

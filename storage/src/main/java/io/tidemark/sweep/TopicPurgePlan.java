@@ -34,7 +34,8 @@ enum TopicPurgePlan {
         boolean settled = !now.isBefore(entry.since().plus(SETTLE_TIME));
         Optional<Topic> same = topic.filter(found -> found.id().equals(entry.topic()));
         if (same.isPresent() && !same.get().deleting()) {
-            // Keep a recent entry. A DeleteTopics request may be about to mark the topic as deleting.
+            // Keep a recent purge entry. DeleteTopics writes the entry first, and may be about to mark the topic as
+            // deleting.
             return settled ? DELETE_ENTRY : WAIT;
         }
         return switch (entry.cause()) {

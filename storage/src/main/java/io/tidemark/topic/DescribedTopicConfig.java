@@ -1,7 +1,7 @@
 package io.tidemark.topic;
 
 /**
- * A topic config with its current value, like in the answer of Kafka's DescribeConfigs.
+ * A topic config with its current value, like in the response of Kafka's DescribeConfigs.
  *
  * @param value the current value, without spaces around it, and without duplicates in a list
  * @param source whether the value is the default or was set for the topic

@@ -55,8 +55,8 @@ final class AddPartitionsRules {
 
     /**
      * Checks that the open transaction already contains these partitions. Clients before Kafka 4.0 must add them with
-     * AddPartitionsToTxn before they write. Without this check, a late batch could begin the next transaction of such a
-     * client.
+     * AddPartitionsToTxn before they write. Without this check, a delayed batch from a finished transaction could open
+     * a new transaction.
      */
     static TransactionUpdateDecision verify(
             TransactionalId id,

@@ -24,7 +24,7 @@ public final class AddPartitionsToTxnService {
     /**
      * Adds all partitions or none. If one partition does not exist, the existing ones get OPERATION_NOT_ATTEMPTED.
      *
-     * @return one answer for each partition, in the order of the list
+     * @return one result for each partition, in the order of the list
      */
     public List<ResultOrError<TopicPartition>> add(
             String transactionalId, ProducerEpoch producer, List<TopicPartition> added) {

@@ -32,10 +32,10 @@ public final class TransactionCoordinator {
      */
     public static final Duration DEFAULT_MAX_TIMEOUT = Duration.ofMinutes(15);
 
-    /** Maximum number of transactional ids in one answer of {@link #list}. */
+    /** Maximum number of transactional ids in one page of {@link #list}. */
     private static final int PAGE_SIZE = 100;
 
-    /** Maximum number of partitions in one answer of {@link #list}. Keeps the HTTP response below its limit of 6 MB. */
+    /** Maximum number of partitions in one page of {@link #list}. Keeps the HTTP response below its limit of 6 MB. */
     private static final int MAX_PAGE_PARTITIONS = 10_000;
 
     private final TransactionalIdStore store;
@@ -125,10 +125,7 @@ public final class TransactionCoordinator {
                 .map(item -> new ProducerTransaction(producer, item.number()));
     }
 
-    /**
-     * Commits or aborts a transaction, as Kafka's EndTxn does. When this method returns an answer without an error, the
-     * decision is durable.
-     */
+    /** Commits or aborts a transaction, like Kafka's EndTxn. On success, the decision is durable. */
     public ResultOrError<EndTransactionResult> endTransaction(EndTransactionRequest request) {
         return TransactionalId.parse(request.transactionalId())
                 .then(id -> updater.apply(id, stored -> EndTransactionRules.decide(request, stored, producerIds::take)))

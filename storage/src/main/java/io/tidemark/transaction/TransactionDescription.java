@@ -32,9 +32,9 @@ public record TransactionDescription(
     }
 
     /**
-     * A part of the list of transactional ids.
+     * One page of a listing of transactional ids.
      *
-     * @param next token to get the next part; empty if this is the last part
+     * @param next pagination token for the next page; empty on the last page
      */
     public record Page(List<TransactionDescription> transactions, Optional<String> next) {
         public Page {

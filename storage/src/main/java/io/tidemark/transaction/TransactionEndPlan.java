@@ -20,10 +20,14 @@ import java.util.Optional;
 /**
  * Plans the head updates that end one transaction in one partition. Does no I/O.
  *
- * <p>The update that writes the marker also fences delayed batches of the transaction, by storing the producer's new
- * epoch. Clients before Kafka 4.0 get no new epoch. For them, the update increments {@link PartitionHead.Guards#turn},
- * which fails all appends in flight. If the transaction is not open in the partition, no marker is written, and the
- * update only increments {@code turn}.
+ * <p>Delayed batches of the ended transaction must be fenced:
+ *
+ * <ul>
+ *   <li>Normally, the update that writes the marker also stores the producer's new epoch.
+ *   <li>Clients before Kafka 4.0 keep their epoch. The update increments the fencing counter
+ *       {@link PartitionHead.Guards#turn} instead, which fails all appends in flight.
+ *   <li>If the transaction is not open in the partition, the update increments the counter and writes no marker.
+ * </ul>
  *
  * <p>An abort has three steps:
  *
@@ -44,16 +48,16 @@ record TransactionEndPlan(ProducerTransaction transaction, BatchReference.Marker
 
         record WriteMarker(ItemUpdate update) implements Step {}
 
-        /** Complete the abort: first store the item {@code aborted}, then apply {@code close} to the head. */
+        /** Complete the abort: first store the {@link AbortedTransaction}, then close the transaction in the head. */
         record CloseAborted(AbortedTransaction aborted, ItemUpdate close) implements Step {}
 
         /**
-         * Increment {@link PartitionHead.Guards#turn} to fence delayed batches. No marker is needed, because the
-         * transaction is not open in this partition.
+         * Increment the fencing counter {@link PartitionHead.Guards#turn}, so that delayed appends fail. No marker is
+         * needed, because the transaction is not open in this partition.
          */
         record RaiseTurn(ItemUpdate update) implements Step {}
 
-        /** Seal the tail, because it has no space for the marker. Then try again to write the marker. */
+        /** Make room for the marker by moving the head's batch references into a page. Then retry the marker. */
         record SealTail(PartitionHead head) implements Step {}
 
         record Done() implements Step {}
@@ -132,8 +136,8 @@ record TransactionEndPlan(ProducerTransaction transaction, BatchReference.Marker
                 throw new IllegalStateException("cannot commit transaction " + transaction
                         + ": its abort marker is at offset " + markerOffset.get());
             }
-            // Pass 0 for "unknown" as the last stable offset. Its value at the time of the marker cannot be computed,
-            // because other transactions may have ended since then.
+            // Pass 0 (unknown) as stableOffset. Other transactions may have ended since the marker was written, so the
+            // head no longer shows the last stable offset of that moment.
             return closeAborted(head, markerOffset.get(), 0);
         }
         if (head.transactions().firstOffset(transaction).isEmpty()) {
@@ -141,7 +145,7 @@ record TransactionEndPlan(ProducerTransaction transaction, BatchReference.Marker
                     .filter(state -> state.epoch() > transaction.producer().epoch())
                     .isPresent();
             if (hasNextEpoch) {
-                // late batches of the transaction are already rejected because of their epoch
+                // The head already has a newer producer epoch, which fences delayed batches.
                 return new Step.Done();
             }
             return new Step.RaiseTurn(ItemUpdate.builder()

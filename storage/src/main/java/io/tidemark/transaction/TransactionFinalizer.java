@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Completes a transaction after the decision to commit or abort: writes the marker in each partition, and then stores
- * the final state. Any process can do this at any time, and can safely repeat it. Thread-safe.
+ * the final state. This is idempotent, and any process can do it at any time. Thread-safe.
  */
 final class TransactionFinalizer {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionFinalizer.class);

@@ -58,11 +58,11 @@ final class TransactionTimeoutScheduler {
     }
 
     /**
-     * Schedules another timeout check if the previous check may already have run. Call this after storing the
-     * transaction, because an earlier check would have missed it.
+     * Schedules a new timeout check if the previous check may already have run. Call this after storing the
+     * transaction. Otherwise, a check that ran too early could be the only one.
      *
-     * <p>The new queue entry gets a later time, and so a new key. Otherwise, maintenance could delete the new entry
-     * when it means to delete the old one.
+     * <p>The new queue entry must have a later time than the old entry. Otherwise, both have the same key, and
+     * maintenance could delete the new entry as already handled.
      */
     void rescheduleIfDue(TransactionalId id) {
         Instant latestHandled = environment.clock().instant().plus(MAX_CLOCK_SKEW);

@@ -158,6 +158,6 @@ final class TransactionalIdStore {
         current.ifPresentOrElse(item -> cache.put(id, item), () -> cache.remove(id));
     }
 
-    /** Position of {@link TransactionalIdStore#list} in the query result for one partition key. */
+    /** One of the query results that {@link TransactionalIdStore#list} merges. */
     private record Source(ItemQueryResult.Entry next, ItemIterator rest) {}
 }

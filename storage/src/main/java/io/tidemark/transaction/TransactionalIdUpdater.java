@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes the item of a transactional id. A rule decides what to change, for example {@link EndTransactionRules}. If
- * another process changes the item first, the rule decides again with the new item. Thread-safe.
+ * Updates the stored state of a transactional id with optimistic locking. Rules such as {@link EndTransactionRules}
+ * compute the new state, and are evaluated again after a conflict. Thread-safe.
  */
 final class TransactionalIdUpdater {
     static final int MAX_TRIES = 8;
@@ -50,8 +50,8 @@ final class TransactionalIdUpdater {
     }
 
     /**
-     * Tries {@code rule} on the cached item first, to save a read. A stale item is harmless: writes are conditional,
-     * and a decision without a write is made again with a freshly read item.
+     * Evaluates {@code rule} on the cached item first, to save a read. If the item is stale, the conditional write
+     * fails. If the rule writes nothing, rereads the item and evaluates the rule again.
      */
     private ResultOrError<TransactionItem> tryToApply(
             TransactionalId id, Function<Optional<TransactionItem>, TransactionUpdateDecision> rule) {
@@ -100,9 +100,8 @@ final class TransactionalIdUpdater {
     }
 
     /**
-     * Stores the item of a transactional id. If the item is new or opens a transaction, first adds an entry to the
-     * maintenance queue. The entry lets maintenance abort the transaction after its timeout, or delete the id when it
-     * has expired.
+     * Stores the item of a transactional id. For a new id or a new transaction, schedules maintenance first. Otherwise
+     * a crash could leave a transaction that never times out, or an id that never expires.
      */
     private ConditionalWriteResult<TransactionItem> write(Optional<TransactionItem> expected, TransactionItem item) {
         boolean wasOpen = expected.filter(TransactionalIdUpdater::isOpen).isPresent();
@@ -132,7 +131,7 @@ final class TransactionalIdUpdater {
             timeouts.scheduleNow(item.id());
             return item;
         }
-        // Do not return the item from the store: a newer producer may already have changed its epoch.
+        // Build the result locally. The stored item may already contain the epoch of a newer producer.
         return item.with(item.next(), prepare.complete());
     }
 

@@ -77,8 +77,8 @@ final class PartitionCreatorTest {
             if (call == GROW_CALLS && stop == Stop.AFTER) {
                 assertThat(error(again)).as(description).isEqualTo(KafkaError.INVALID_PARTITIONS);
             } else {
-                // The retry must update floorMs (the oldest upload time that a partition accepts). The sweep does not
-                // update it in partitions orphaned by the crash.
+                // The crash can leave partition heads with a stale floorMs (the oldest upload time that they accept).
+                // Maintenance does not update those heads, so the retry must.
                 long floorMs = crashed.now().minusSeconds(300).toEpochMilli();
                 assertThat(crashed.head(given(again).partition(2)).floorMs())
                         .as(description)

@@ -22,8 +22,7 @@ final class StoreCallScheduler {
     /**
      * Creates a scheduler for one call of {@link #run}.
      *
-     * @param stopOneIn each operation can crash before and after each store call, with a probability of 1 /
-     *     {@code stopOneIn}; 0 for no crashes
+     * @param stopOneIn the crash rate: 20 means a 1 in 20 chance before and after each store call. 0 disables crashes.
      * @param invariant a check that runs after each store call
      */
     StoreCallScheduler(long seed, int stopOneIn, Runnable invariant) {

@@ -30,8 +30,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 
 /**
- * Test environment for creating and deleting topics. After each store call or crash, a test can call
- * {@link #assertConsistent} to check that the stored items fit together.
+ * Test environment for creating and deleting topics. {@link #assertConsistent} checks the invariants of the stored
+ * items.
  */
 final class TopicAdminEnvironment extends TestEnvironment {
     private static final int MAX_PURGE_ENTRIES = 1_000;

@@ -58,7 +58,7 @@ final class TopicCreatorTest {
     }
 
     @Test
-    void createTopicDoesNotCancelCleanupScheduledByConcurrentDeletion() {
+    void createTopicDoesNotCancelCleanupOfConcurrentDeletion() {
         FaultInjector store = new FaultInjector().afterEach(call -> {
             if (call.isFor(TopicItem.key(ORDERS)) && env.stored("orders").isPresent()) {
                 given(env.topics().delete(ORDERS));
@@ -80,14 +80,14 @@ final class TopicCreatorTest {
     }
 
     @Test
-    void createTopicSucceedsIfStoreReplyIsLostButTopicIsStored() {
+    void createTopicSucceedsIfResponseIsLostButTopicIsStored() {
         assertThat(given(createLosing(Loss.LOST_REPLY)).name()).isEqualTo(ORDERS);
         assertThat(env.purgeEntries()).isEmpty();
         env.assertConsistent("orders", "created");
     }
 
     @Test
-    void createTopicFailsIfStoreReplyIsLostAndTopicIsNotStored() {
+    void createTopicFailsIfResponseIsLostAndTopicIsNotStored() {
         assertThatThrownBy(() -> createLosing(Loss.NO_EFFECT_UNKNOWN)).isInstanceOf(StoreUnavailableException.class);
         assertThat(env.stored("orders")).isEmpty();
         env.assertConsistent("orders", "not created");

@@ -69,7 +69,7 @@ final class TransactionAuditTest {
 
     @ParameterizedTest
     @EnumSource
-    void auditReportsAbortThatIsMissingFromListOfAbortedTransactions(Stage stage) {
+    void auditReportsAbortMarkerWhoseItemIsMissing(Stage stage) {
         moveTo(stage);
         env.items().delete(AbortedTransaction.key(partition, 3), List.of());
 

@@ -82,7 +82,7 @@ class InternalTopicWriterTest {
     }
 
     @Test
-    void transactionalBatchWithLostReplyIsStoredOnce() {
+    void transactionalBatchIsStoredOnceIfResponseIsLost() {
         for (Loss loss : Loss.values()) {
             TopicEnvironment other = TopicEnvironment.inMemory(1);
             other.create(OFFSETS.topic(), 1);

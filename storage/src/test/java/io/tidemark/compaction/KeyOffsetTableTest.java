@@ -39,7 +39,7 @@ final class KeyOffsetTableTest {
     }
 
     @Test
-    void keyTableKeepsHighestOffsetOfEachKeyForAnyInsertionOrder() {
+    void keyTableKeepsHighestOffsetOfEachKey() {
         Random random = new Random(3);
         Map<Integer, Long> model = new HashMap<>();
         KeyOffsetTable keys = new KeyOffsetTable(2_000, MIB);

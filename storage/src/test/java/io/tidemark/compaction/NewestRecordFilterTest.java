@@ -14,8 +14,8 @@ final class NewestRecordFilterTest {
 
     @ParameterizedTest(name = "offset {0} of key {1}, {2}: {3}")
     @CsvSource({
-        // Columns: offset, key, kind of record and batch, expected decision. "Mapped" means already read into
-        // compaction's key-to-offset map. In that map, the key "mapped" has offset 50.
+        // Columns: offset, key, kind of record and batch, expected decision. The newest record with the key "mapped" in
+        // the offset map is at offset 50. A "mapped batch" ends below MAPPED_TO.
         "49, mapped, value in a mapped batch, DROP",
         "50, mapped, value in a mapped batch, KEEP",
         "51, mapped, value in a mapped batch, KEEP",

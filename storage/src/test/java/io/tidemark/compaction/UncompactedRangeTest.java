@@ -27,7 +27,7 @@ final class UncompactedRangeTest {
 
     @ParameterizedTest
     @CsvSource({
-        // Inputs: from, before. Expected UncompactedRange: to, cleanSizeBytes, dirtySizeBytes.
+        // Columns: first uncompacted offset; offset limit; expected end of range, clean bytes and dirty bytes.
         "0, 30, 30, 0, 600",
         "10, 30, 30, 100, 500",
         "15, 30, 30, 300, 500",
@@ -101,7 +101,7 @@ final class UncompactedRangeTest {
     }
 
     @Test
-    void nextCheckIsScheduledForTheEarlierLagDeadline() {
+    void compactionIsRecheckedWhenMinOrMaxLagExpires() {
         TopicConfig config = config("max.compaction.lag.ms", "5000");
         UncompactedRange range = new UncompactedRange(10, 20, 1_000, 1, Optional.of(Instant.ofEpochMilli(7_000)));
         assertThat(range.nextCheck(config, Optional.of(1_000L))).contains(Instant.ofEpochMilli(6_001));

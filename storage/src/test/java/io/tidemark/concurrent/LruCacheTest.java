@@ -9,7 +9,7 @@ class LruCacheTest {
     private final LruCache<String, Integer> cache = new LruCache<>(2);
 
     @Test
-    void largeValueReplacesAsManyEntriesAsNecessary() {
+    void largeValueEvictsSeveralEntries() {
         LruCache<Integer, String> texts = new LruCache<>(6, String::length);
         texts.put(0, "clear");
         texts.clear();
@@ -50,7 +50,7 @@ class LruCacheTest {
     }
 
     @Test
-    void mergingANewKeyIntoAFullCacheRemovesAnEntry() {
+    void fullCacheEvictsAnEntryWhenMergeAddsAKey() {
         cache.put("a", 1);
         cache.put("b", 2);
         cache.merge("c", 3, Integer::sum);

@@ -62,7 +62,7 @@ final class DeliveryCostTest {
     }
 
     @Test
-    void idleSubscriptionCostsOneQueryAMinute() {
+    void idleSubscriptionCostsOneQueryPerMinute() {
         env.subscribe();
         env.append(0, "first");
         env.deliver();

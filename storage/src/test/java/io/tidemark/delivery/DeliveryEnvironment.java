@@ -42,10 +42,10 @@ final class DeliveryEnvironment {
     final TopicEnvironment log;
     final Tidemark process;
 
-    /** The record values that the function has received: one list for each call, in the order of the calls. */
+    /** The record values that the function has received: one list per invocation, in order. */
     final List<List<String>> calls = new ArrayList<>();
 
-    /** The time at which each call of the function began, in the order of the calls. */
+    /** The start time of each function invocation, in order. */
     final List<Instant> times = new ArrayList<>();
 
     private final List<PartitionId> changed = new ArrayList<>();
@@ -81,16 +81,15 @@ final class DeliveryEnvironment {
     }
 
     /**
-     * Replaces the function of the subscription. For each call, {@code next} gets the record values and returns the
-     * answer.
+     * Replaces the function of the subscription. For each invocation, {@code next} gets the record values and returns
+     * the response.
      */
     void answer(Function<List<String>, Answer> next) {
         function = next;
     }
 
     /**
-     * Makes the function fail for each batch that contains this value. The answer of the function does not say which
-     * record is bad.
+     * Makes the function fail for each batch that contains this value. The response does not say which record is bad.
      */
     void failFor(String value) {
         answer(values -> values.contains(value) ? failed() : new Answer.Handled());

@@ -73,7 +73,7 @@ final class PartitionDeliveryTest {
     }
 
     @Test
-    void badRecordIsIsolatedAndBecomesADeadLetterAfterFiveTries() {
+    void onlyTheFailingRecordOfABatchBecomesADeadLetter() {
         env.subscribe();
         env.failFor("bad");
         env.append(0, "a", "b", "c", "bad", "e", "f");
@@ -116,7 +116,7 @@ final class PartitionDeliveryTest {
     }
 
     @Test
-    void failedCallOfASlowFunctionIsRepeatedWithinTwoMinutes() {
+    void slowInvocationIsRetriedSoonAfterItFails() {
         env.subscribe();
         env.answer(values -> {
             env.log.passes(Duration.ofMinutes(3));
@@ -216,7 +216,7 @@ final class PartitionDeliveryTest {
     }
 
     @Test
-    void deliveryRunsWithinTwoMinutesIfItsStartRequestIsLost() {
+    void recordsAreDeliveredEvenIfTheStartEventIsLost() {
         env.subscribe();
         env.append(0, "a");
         env.loseStarts();
@@ -243,7 +243,7 @@ final class PartitionDeliveryTest {
     }
 
     @Test
-    void oversizedRecordDoesNotBlockDeliveryAtDeadLetterLimit() {
+    void oversizedRecordIsSkippedEvenIfDeadLetterLimitIsReached() {
         env.subscribe();
         env.answer(values -> DeliveryEnvironment.failed());
         env.append(0, "1", "2", "3", "4", "5", "6", "7", "8", "9", "10");

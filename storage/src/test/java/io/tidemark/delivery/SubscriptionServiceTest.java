@@ -100,7 +100,7 @@ final class SubscriptionServiceTest {
     }
 
     @Test
-    void seekToATimeDeliversLaterRecordsAgain() {
+    void seekingToATimestampRedeliversLaterRecords() {
         env.subscribe();
         env.append(0, "a");
         env.append(1, "b");
@@ -166,7 +166,7 @@ final class SubscriptionServiceTest {
     }
 
     @Test
-    void subscriptionCreatedWhilePartitionsAreAddedGetsTheNewPartitions() {
+    void newSubscriptionIncludesConcurrentlyAddedPartitions() {
         FaultInjector growing = new FaultInjector()
                 .beforeFirst(
                         call -> call.kind() == StoreCall.Kind.UPDATE && call.isFor(TopicItem.key(TOPIC)),

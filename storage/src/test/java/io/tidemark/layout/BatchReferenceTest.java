@@ -106,8 +106,7 @@ final class BatchReferenceTest {
     @Test
     void typicalBatchReferenceHasAtMost30Bytes() {
         ObjectId id = ObjectId.create(Instant.ofEpochMilli(1_790_000_000_000L), new Random(1));
-        // Typical values: the batch has 1 MiB and 10,000 records. Its largest timestamp is one hour older than its
-        // object.
+        // A typical batch: 1 MiB, 10,000 records, and stored one hour after its largest timestamp.
         BatchReference usual = new InObject(id, false, 0, 1 << 20, 9_999, id.timeMs() - 3_600_000);
 
         assertThat(usual.packed().size()).isLessThanOrEqualTo(30);

@@ -30,7 +30,7 @@ final class CompactionCursorTest {
     }
 
     @Test
-    void cursorEncodes1000ProducerIdsInAtMost10000Bytes() {
+    void cursorNeedsAtMostTenBytesPerProducerId() {
         Random random = new Random(1_000);
         Set<Long> producers = new HashSet<>(Set.of(0L, Long.MAX_VALUE));
         while (producers.size() < 1_000) {

@@ -114,7 +114,7 @@ final class SubscriptionTest {
     }
 
     @Test
-    void onlyHeadKeysAreParsedAsPartitionIds() {
+    void subscriptionKeysAreNotMistakenForPartitionHeadKeys() {
         assertThat(PartitionHead.partitionOf(PartitionHead.key(PARTITION.partition())))
                 .contains(PARTITION.partition());
         assertThat(PartitionHead.partitionOf(SubscriptionCursor.key(PARTITION))).isEmpty();

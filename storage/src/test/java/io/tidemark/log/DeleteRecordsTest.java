@@ -26,7 +26,7 @@ final class DeleteRecordsTest {
     private final Tidemark process = env.process();
 
     @Test
-    void deleteRecordsUpToLowerOffsetDoesNotMoveLogStartBack() {
+    void deleteRecordsNeverLowersTheLogStart() {
         append(5);
 
         assertThat(delete(process, 3)).isEqualTo(ResultOrError.of(3L));
@@ -54,7 +54,7 @@ final class DeleteRecordsTest {
     }
 
     @Test
-    void deleteRecordsRejectsOnlyPartitionThatIsListedTwice() {
+    void partitionListedTwiceIsRejectedWithoutAffectingOthers() {
         append(2);
 
         List<ResultOrError<Long>> answers = delete(
@@ -94,7 +94,7 @@ final class DeleteRecordsTest {
     }
 
     @Test
-    void deletingSomeSealedBatchesKeepsTheStoredMaxTimestamp() {
+    void storedMaxTimestampIsKeptWhileASealedBatchRemains() {
         append(16);
 
         delete(process, 15);
@@ -123,7 +123,7 @@ final class DeleteRecordsTest {
     }
 
     @Test
-    void deleteRecordsReturnsHigherLogStartOfConcurrentRequest() {
+    void deleteRecordsReturnsNewLogStartIfConcurrentRequestDeletedMore() {
         append(5);
         FaultInjector faults = new FaultInjector().beforeFirst(StoreCall::isHeadUpdate, () -> delete(process, 5));
 

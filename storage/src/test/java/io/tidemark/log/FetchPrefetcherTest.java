@@ -37,7 +37,7 @@ final class FetchPrefetcherTest {
     private final Tidemark server = env.process(calls);
 
     @Test
-    void fetchAfterPrefetchReadsNoObjectAndReturnsCurrentOffsets() {
+    void fetchReturnsPrefetchedBatchesWithCurrentPartitionOffsets() {
         append(PARTITION, 4);
         prefetch(oneBatch(2));
         append(PARTITION, 1);
@@ -62,7 +62,7 @@ final class FetchPrefetcherTest {
     }
 
     @Test
-    void fetchFromRecreatedTopicReturnsNoPrefetchedRecordsOfOldTopic() {
+    void prefetchedRecordsAreIgnoredAfterTopicIsRecreated() {
         append(PARTITION, 4);
         prefetch(oneBatch(0));
         value(server.topics().delete(PARTITION.topic()));
@@ -168,7 +168,7 @@ final class FetchPrefetcherTest {
     }
 
     @Test
-    void prefetchedAnswerListsAbortedTransactions() {
+    void prefetchedResponseIncludesAbortedTransactions() {
         TransactionWritingProcess writer = new TransactionWritingProcess(env);
         value(writer.write(0, PRODUCER, 0));
         writer.abort(0, PRODUCER);

@@ -61,7 +61,7 @@ final class FetchTest {
     }
 
     @Test
-    void fetchReturnsCompleteBatchesUpToMaximumSizeButAtLeastOne() {
+    void onlyTheFirstFetchedBatchMayExceedTheSizeLimit() {
         append(1, 1, 1);
         int size = fetched(0).batches().get(0).sizeBytes();
 
@@ -118,7 +118,7 @@ final class FetchTest {
     }
 
     @Test
-    void fetchAtLogEndIsEmptyAndFetchPastLogEndFails() {
+    void fetchAcceptsOnlyOffsetsFromLogStartToLogEnd() {
         append(2);
 
         assertThat(fetched(2).batches()).isEmpty();
@@ -155,7 +155,7 @@ final class FetchTest {
     }
 
     @Test
-    void fetchWithoutNewRecordsWaitsForRequestedTimeUpToLimit() {
+    void emptyFetchWaitsForMaxWaitUpToTheServerLimit() {
         List<Duration> pauses = new ArrayList<>();
         Tidemark waiting = env.process(StoreInterceptor.NONE, environment(pauses, Integer.MAX_VALUE));
 

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Tests that a lookup finds a record with the timestamp {@code Long.MAX_VALUE} in each part of the log. */
+/** Tests that a lookup finds a record with the timestamp {@code Long.MAX_VALUE} wherever it is stored. */
 final class LargestTimestampTest {
     private static final long MAX_TIMESTAMP = -3;
     private static final int BATCHES = 33;

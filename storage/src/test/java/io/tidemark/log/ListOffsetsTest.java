@@ -76,7 +76,7 @@ final class ListOffsetsTest {
      * to find the new maximum (500).
      */
     @Test
-    void lookupFindsLargestRemainingTimestampIfLargestOneIsDeleted() {
+    void lookupOfMaxTimestampIgnoresDeletedRecord() {
         for (long time : new long[] {900, 500, 400, 500}) {
             value(produce(process, 0, plain("a", TopicEnvironment.START_MS + time)));
         }
@@ -123,7 +123,7 @@ final class ListOffsetsTest {
     }
 
     @Test
-    void earliestAndLatestOffsetHaveTimestampIfRequested() {
+    void earliestAndLatestOffsetsCanIncludeRecordTimestamps() {
         value(produce(process, 0, plain("a", 100, 400, 300)));
         value(produce(process, 0, plain("b", 200, 500)));
         deleteTo(1);
@@ -138,7 +138,7 @@ final class ListOffsetsTest {
     }
 
     @Test
-    void listOffsetsRejectsOnlyPartitionThatIsListedTwice() {
+    void duplicatePartitionIsRejectedWithoutFailingOtherPartitions() {
         List<ResultOrError<FoundOffset>> answers = process.listOffsets(request(
                 entry(0, LATEST, Optional.empty()),
                 entry(1, LATEST, Optional.empty()),
@@ -150,7 +150,7 @@ final class ListOffsetsTest {
     }
 
     @Test
-    void lookupOfUnknownNegativeTimestampIsRejected() {
+    void lookupRejectsNegativeTimestampWithoutSpecialMeaning() {
         for (long timestamp : List.of(-7L, -1_000L, (long) Integer.MIN_VALUE - 1, Long.MIN_VALUE)) {
             assertRefused(list(process, 0, timestamp), KafkaError.UNSUPPORTED_VERSION);
         }

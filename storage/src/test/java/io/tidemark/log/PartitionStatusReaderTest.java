@@ -49,7 +49,7 @@ final class PartitionStatusReaderTest {
     }
 
     @Test
-    void producerListContainsSequenceAndOpenTransactionOfEachProducer() {
+    void producersAreListedWithTheirSequenceAndOpenTransaction() {
         value(produce(process, 0, idempotent(stamp(900, 3, 0), "r", 1, 2)));
         ProducerEpoch transaction =
                 value(process.initProducer(InitProducerRequest.begin(Optional.of("payments"), Duration.ofMinutes(1))));

@@ -59,7 +59,7 @@ final class ReadCommittedFetchTest {
     }
 
     @Test
-    void fetchOfPartOfAbortedTransactionListsTheTransaction() {
+    void fetchListsAbortedTransactionThatOverlapsTheFetchedRange() {
         append("a"); // offset 0
         value(process.write(0, ONE, 0)); // offset 1
         append("b"); // offset 2

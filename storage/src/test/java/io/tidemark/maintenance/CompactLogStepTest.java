@@ -102,7 +102,7 @@ final class CompactLogStepTest {
     }
 
     @Test
-    void fetchSkipsBatchThatCompactionRemovedAtLogEnd() {
+    void fetchReachesLogEndAfterCompactionRemovedTheLastBatch() {
         CompactedTopicEnvironment compacted = new CompactedTopicEnvironment(4, "cleanup.policy", "delete");
         compacted.append("a=1@100");
         compacted.append("=keyless@101");

@@ -265,8 +265,8 @@ final class CompactedTopicEnvironment extends SweepEnvironment {
     }
 
     /**
-     * Checks that each key that still has a committed record also has its newest one. Otherwise consumers would take an
-     * old value for the current one.
+     * Checks that an old committed value of a key never outlives the newest value. Otherwise consumers would treat the
+     * old value as current.
      */
     private void assertNoOldRecords(List<StoredRecord> existing, String where) {
         Set<Optional<Bytes>> keys = existing.stream()

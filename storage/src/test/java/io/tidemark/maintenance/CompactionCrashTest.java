@@ -21,8 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Tests a crash or a concurrent change while maintenance merges and compacts a log. Each test is repeated for different
- * store calls. No record may be lost, and later maintenance runs must complete the work.
+ * Tests a crash or a concurrent change while maintenance merges and compacts a log. The tests inject the crash or
+ * change at many different store calls. No record may be lost, and later maintenance runs must complete the work.
  */
 final class CompactionCrashTest {
     private static final int KEYS = 4;
@@ -203,8 +203,9 @@ final class CompactionCrashTest {
     }
 
     /**
-     * Checks that no record is missing or wrong. Also runs the audit if {@code at} is a multiple of 4: the audit is
-     * slow, and the tests call this method for many values of {@code at}.
+     * Checks that no record is missing or wrong. Runs the slow audit only for every fourth store call.
+     *
+     * @param at the number of the store call under test
      */
     private static void assertSoundAfterCall(CompactedTopicEnvironment compacted, int at, String where) {
         compacted.assertExact(where);

@@ -23,7 +23,7 @@ final class CompactionInSeveralRunsTest {
     private static final ProducerEpoch FIRST = new ProducerEpoch(7, (short) 0);
     private static final int SMALL = 100;
 
-    /** Each of the many runs has time for {@code calls} store calls. */
+    /** Columns: random seed; number of store calls after which each compaction run reaches its time limit. */
     @ParameterizedTest
     @CsvSource({"1, 18", "2, 18", "3, 20", "4, 25", "5, 30", "6, 40", "7, 60"})
     void compactionInManyRunsHasSameResultAsInOneRun(long seed, int calls) {

@@ -40,7 +40,7 @@ final class CompactionOfTransactionsTest {
      * Compaction must still remove the record.
      */
     @Test
-    void compactionRemovesAbortedRecordBeforeItsMarkerIsInASegment() {
+    void abortedRecordIsRemovedEvenIfNoSegmentHasItsMarker() {
         CompactedTopicEnvironment compacted = env(2);
         compacted.append("k=a@100");
         compacted.appendIn(FIRST, "k=undone@102");
@@ -82,7 +82,7 @@ final class CompactionOfTransactionsTest {
     }
 
     @Test
-    void markerWithoutRecordsIsRemovedAfterDeleteRetention() {
+    void markerExpiresAfterAllRecordsOfItsTransactionAreRemoved() {
         CompactedTopicEnvironment compacted = env(4);
         compacted.append("k=a@100");
         compacted.appendIn(FIRST, "k=undone@101");

@@ -63,12 +63,12 @@ final class ConcurrentChangeDuringMaintenanceTest {
         }
     }
 
-    /** Maintenance may skip sealing (moving the tail into a page), because an append may have done it first. */
+    /** A concurrent append may seal the tail (move it into a page) before maintenance does. */
     @ParameterizedTest
     @EnumSource(
             value = ConcurrentChange.class,
             names = {"APPEND", "APPEND_AN_OLDER_TIME"})
-    void onlySealingMayBeSkippedDuringConcurrentAppends(ConcurrentChange change) {
+    void concurrentAppendsMakeMaintenanceSkipNothingExceptSealing(ConcurrentChange change) {
         PendingMaintenanceEnvironment maintained = new PendingMaintenanceEnvironment(5);
         FaultInjector watched = new FaultInjector();
         watched.beforeEach((call, number) -> {

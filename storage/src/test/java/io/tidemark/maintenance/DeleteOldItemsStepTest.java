@@ -23,7 +23,7 @@ final class DeleteOldItemsStepTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 40, 150})
-    void deletingSegmentsNeedsTheSameStoreCallsForAnyLogSize(int removed) {
+    void deletingSegmentsDoesNotScanTheWholeLog(int removed) {
         LogWithStoreCallCounter log = new LogWithStoreCallCounter(PARTS, 0);
         log.moveLow(removed);
 
@@ -36,7 +36,7 @@ final class DeleteOldItemsStepTest {
     }
 
     @Test
-    void deletingPagesNeedsTheSameStoreCallsForAnyLogSize() {
+    void deletingPagesDoesNotScanTheWholeLog() {
         LogWithStoreCallCounter log = new LogWithStoreCallCounter(0, PARTS);
         log.moveLow(3);
 
@@ -53,7 +53,7 @@ final class DeleteOldItemsStepTest {
 
         StoreUsage cost = log.costOf(new DeleteOldItemsStep(log.items()));
 
-        // The step may read only two pages, three index entries, and one more item: the first one that is not deleted.
+        // At most 2 pages + 3 time-index entries + the first item that is kept.
         assertThat(cost.itemReads().returned()).isLessThanOrEqualTo(2 + 3 + 1);
         assertThat(offsets(log)).isEqualTo(LogWithStoreCallCounter.begins(1, PARTS));
     }
@@ -83,7 +83,7 @@ final class DeleteOldItemsStepTest {
      * when it next deletes data.
      */
     @Test
-    void nextCleanupRemovesLateIndexEntryOfDeletedPage() {
+    void cleanupRemovesIndexEntryWrittenAfterItsPageWasDeleted() {
         LogWithStoreCallCounter log = new LogWithStoreCallCounter(0, 5);
         log.set(LogStartUpdateBuilder.move(log.head(), LogWithStoreCallCounter.begin(5)));
         log.env.run(new DeleteOldItemsStep(log.items()), log.head());

@@ -113,7 +113,7 @@ final class EndTransactionsConflictTest {
     }
 
     @Test
-    void storeFailureForOneTransactionIsReportedAndOthersAreAborted() {
+    void failureToAbortOneTransactionDoesNotStopOtherAborts() {
         List<StoreCall> calls = countCallsOfRun();
         int read = calls.indexOf(read());
         for (StoreCall failing : calls.subList(read, calls.lastIndexOf(commit()) + 1)) {

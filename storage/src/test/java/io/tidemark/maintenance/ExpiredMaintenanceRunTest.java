@@ -19,8 +19,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Tests that maintenance writes to no partition after its process was frozen past the time limit. The test repeats with
- * the freeze at different points.
+ * Freezes a maintenance process at different points until its time limit has passed. Checks that the process does not
+ * write to any partition afterwards.
  */
 final class ExpiredMaintenanceRunTest {
     private static final Duration TOO_LONG = MaintenanceRunner.MAX_RUN_TIME.plusMillis(1);
@@ -29,10 +29,10 @@ final class ExpiredMaintenanceRunTest {
 
     @ParameterizedTest
     @EnumSource(MaintenanceStepConflict.class)
-    void maintenanceDefersPartitionWritesAfterItsTimeLimit(MaintenanceStepConflict conflict) {
+    void maintenanceStopsWritingToPartitionsAfterItsTimeLimit(MaintenanceStepConflict conflict) {
         Paused whole = new Paused(conflict, Integer.MAX_VALUE);
         assertThat(whole.run().done()).containsEntry(conflict.step, ConcurrentChangeEnvironment.PARTITIONS);
-        // all partitions have the same work, so it is enough to test pauses while the run handles the first partition
+        // Freeze the process only while it handles the first partition. All partitions need the same work.
         int last = whole.readings / ConcurrentChangeEnvironment.PARTITIONS + 4;
         int tooLate = 0;
         for (int at = 2; at <= last; at++) {
@@ -52,8 +52,8 @@ final class ExpiredMaintenanceRunTest {
     }
 
     /**
-     * Clock that simulates a frozen process: it jumps past the time limit at its {@code pauseAt}-th read. Also records
-     * all later writes to partitions. Not thread-safe.
+     * Clock that simulates a frozen process. On read number {@code pauseAt}, the time jumps past the maintenance time
+     * limit. From then on, this class records all writes to partitions. Not thread-safe.
      */
     private static final class Paused extends Clock implements StoreInterceptor {
         private final MaintenanceStepConflict conflict;

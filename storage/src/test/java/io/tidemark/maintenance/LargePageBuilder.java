@@ -18,8 +18,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Creates equally large pages for merge tests. Two pages exceed the smallest allowed {@code segment.bytes} (1 MiB), so
- * that config can control how many pages go into a segment.
+ * Creates pages of equal size for merge tests. Two pages exceed 1 MiB, the minimum of {@code segment.bytes}. A test can
+ * therefore use {@code segment.bytes} to control the number of pages per segment.
  */
 final class LargePageBuilder {
     private static final int PAGE = 16;

@@ -88,7 +88,10 @@ record LimitedCompactionRunner(CompactedTopicEnvironment compacted, int mapSizeB
         return compacted.items().get(key).map(item -> CompactionCursor.decode(key, item));
     }
 
-    /** Returns the stored batches as strings, to compare two logs. Omits the delete horizon, which differs by log. */
+    /**
+     * Returns the stored batches as strings, to compare two logs. Omits the delete horizon, which depends on when
+     * compaction ran.
+     */
     List<String> batches() {
         List<String> batches = new ArrayList<>();
         for (long next = compacted.offsets().low(); next < compacted.offsets().high(); ) {

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Tests the answers to ListOffsets requests while a compaction removes records, and after it. */
+/** Tests ListOffsets during and after compaction. */
 final class ListOffsetsDuringCompactionTest {
     private static final long LATEST = -1;
     private static final long EARLIEST = -2;

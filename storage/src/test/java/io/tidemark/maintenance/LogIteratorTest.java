@@ -24,10 +24,7 @@ final class LogIteratorTest {
 
     private final ConcurrentChangeEnvironment env = new ConcurrentChangeEnvironment();
 
-    /**
-     * Creates a log with three parts: a page with old records, a page with new records, and a tail with old records.
-     * Returns the input that a maintenance step would get for this log.
-     */
+    /** Appends a page of old records, a page of new records, and a tail of old records. */
     private MaintenanceStepInput appendThreeParts() {
         env.append(ConcurrentChangeEnvironment.CONTESTED, PAGE, 11);
         env.append(ConcurrentChangeEnvironment.CONTESTED, PAGE, 0);
@@ -46,7 +43,7 @@ final class LogIteratorTest {
     }
 
     @Test
-    void retentionWithStalePartitionHeadFails() {
+    void retentionFailsIfPagesWereMergedConcurrently() {
         MaintenanceStepInput seen = appendThreeParts();
         anotherRunMerges(seen);
 
@@ -61,7 +58,7 @@ final class LogIteratorTest {
     }
 
     @Test
-    void timeIndexRebuildWithStalePartitionHeadFails() {
+    void timeIndexRebuildFailsIfPagesWereMergedConcurrently() {
         MaintenanceStepInput seen = appendThreeParts();
         anotherRunMerges(seen);
 

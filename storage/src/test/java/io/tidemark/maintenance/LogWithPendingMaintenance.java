@@ -56,8 +56,8 @@ final class LogWithPendingMaintenance {
     }
 
     /**
-     * Appends {@code count} batches with unordered timestamps from {@code daysAgo} days ago. Exception: one record in
-     * batch {@code LATEST_AT} gets the largest timestamp of the log.
+     * Appends {@code count} batches with unordered timestamps from {@code daysAgo} days ago. One record in batch number
+     * {@code LATEST_AT} gets the log's largest timestamp instead.
      */
     private void append(int count, int daysAgo) {
         long fromMs = SweepEnvironment.START.minus(Duration.ofDays(daysAgo)).toEpochMilli();

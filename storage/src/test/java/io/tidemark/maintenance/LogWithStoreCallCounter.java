@@ -18,8 +18,8 @@ import java.util.Random;
 import java.util.stream.LongStream;
 
 /**
- * A log for tests that count store calls. It stores only metadata items and no objects, so it can be very long. A
- * "part" is a segment or a page, and contains one batch.
+ * A log for tests that count store calls. It stores only metadata items and no objects, so it can be very long. Each
+ * segment or page (called a "part" here) contains one batch.
  */
 final class LogWithStoreCallCounter {
     static final int OFFSETS_PER_PART = 10;

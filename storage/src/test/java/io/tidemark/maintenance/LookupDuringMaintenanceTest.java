@@ -13,8 +13,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Sends lookups and fetches while maintenance changes the log, with many orders of the store calls. Each answer must be
- * correct for the log at some moment during the request.
+ * Tests many interleavings of maintenance with lookups and fetches. Each response must match a state that the log had
+ * during the request.
  */
 final class LookupDuringMaintenanceTest {
     @ParameterizedTest

@@ -168,8 +168,8 @@ enum MaintenanceStepConflict {
     }
 
     /**
-     * Returns whether {@code call} is the write that commits the maintenance step. For {@link #COMPACT_REMOVED_DATA},
-     * that is the put of the segment item, the last moment at which a deletion can conflict.
+     * Returns whether {@code call} is the write that commits the maintenance step. {@link #COMPACT_REMOVED_DATA} uses
+     * the write of the segment item, because a later deletion causes no conflict.
      */
     boolean isCommit(StoreCall call, ConcurrentChangeEnvironment env) {
         String key = PartitionHead.key(env.contested).partitionKey();

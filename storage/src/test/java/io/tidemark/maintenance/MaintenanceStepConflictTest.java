@@ -22,9 +22,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * While a maintenance step is running, another process changes the same partition, or the store fails. The step must
- * not damage the partition, and a later run must complete it. The tests try each store call at which such a conflict is
- * possible.
+ * Injects a concurrent change or a store failure between the read and the commit of a maintenance step. The partition
+ * must stay intact, and a later maintenance run must complete the step.
  */
 final class MaintenanceStepConflictTest {
     private static final int OTHERS = ConcurrentChangeEnvironment.PARTITIONS - 1;
@@ -53,7 +52,7 @@ final class MaintenanceStepConflictTest {
                 assertThat(skipped.topic()).isEqualTo("orders");
                 assertThat(skipped.partition()).isEqualTo(ConcurrentChangeEnvironment.CONTESTED);
             });
-            // Check only the last skipped step: the conflict may affect earlier steps too.
+            // The conflict may make maintenance skip earlier steps too. The step under test is the last one skipped.
             assertThat(report.skipped())
                     .as(where)
                     .last()
@@ -73,7 +72,7 @@ final class MaintenanceStepConflictTest {
 
     @ParameterizedTest
     @EnumSource(MaintenanceStepConflict.class)
-    void storeFailureInOnePartitionIsReportedAndOthersAreMaintained(MaintenanceStepConflict conflict) {
+    void failureInOnePartitionDoesNotStopMaintenanceOfOthers(MaintenanceStepConflict conflict) {
         eachCallBeforeTheCommit(conflict, at -> {
             String where = conflict + ", a failure at call " + at;
             ConcurrentChangeEnvironment env = conflict.prepared();
@@ -102,8 +101,8 @@ final class MaintenanceStepConflictTest {
     }
 
     /**
-     * Calls {@code test} with the number of each store call between the step's read (exclusive) and its commit
-     * (inclusive).
+     * Runs {@code test} for each store call after the maintenance step's read, up to and including its commit. Passes
+     * the number of the store call.
      */
     private static void eachCallBeforeTheCommit(MaintenanceStepConflict conflict, IntConsumer test) {
         ConcurrentChangeEnvironment dry = conflict.prepared();
@@ -156,8 +155,8 @@ final class MaintenanceStepConflictTest {
     }
 
     /**
-     * Returns the pages, segments and index entries of the contested partition. Omits items below the log start, which
-     * maintenance may delete.
+     * Returns the pages, segments and index entries of the partition that both processes change. Omits items below the
+     * log start, which maintenance may delete.
      */
     private static List<ItemQueryResult.Entry> readItems(ConcurrentChangeEnvironment env) {
         PartitionHead head = env.head();

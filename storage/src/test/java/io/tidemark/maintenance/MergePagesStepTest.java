@@ -183,8 +183,7 @@ final class MergePagesStepTest {
     }
 
     /**
-     * Sets {@code segment.bytes} to the size of two pages plus {@code more} bytes. Expects the log to be merged up to
-     * the offset {@code merged}.
+     * Columns: {@code segment.bytes} minus the size of two pages; the expected offset up to which the log is merged.
      */
     @ParameterizedTest
     @CsvSource({"-1, 16", "0, 32", "1, 0"})

@@ -65,7 +65,7 @@ final class ParkIdleProducersStepTest {
     }
 
     @Test
-    void idleProducersAreMovedOutOfTheHeadUntilEightAreLeft() {
+    void longestIdleProducersAreEvictedFirst() {
         for (int id = 0; id < 12; id++) {
             setProducer(id, heads.now().minus(Duration.ofMinutes(20 - id)));
         }
@@ -95,7 +95,7 @@ final class ParkIdleProducersStepTest {
     }
 
     @Test
-    void idempotencyKeyIsEvictedFromHeadEvenIfJustUsed() {
+    void idempotencyKeyIsEvictedEvenIfNotIdle() {
         long producerId =
                 IdempotencyKey.stamp(heads.partition.topic(), "payment 9").producerId();
         setProducer(producerId, heads.now());
@@ -182,7 +182,7 @@ final class ParkIdleProducersStepTest {
     }
 
     @Test
-    void producerMovedOutOfTheHeadTwiceKeepsItsLatestSequence() {
+    void producerKeepsItsLatestSequenceAfterTwoEvictions() {
         parkAll(idempotent(stamp(5, 0, 0), "a", 1));
         parkAll(idempotent(stamp(5, 0, 1), "b", 2));
 

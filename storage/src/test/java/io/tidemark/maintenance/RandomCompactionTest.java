@@ -81,8 +81,8 @@ final class RandomCompactionTest {
         }
 
         /**
-         * Runs maintenance once, sometimes with a failure or crash. While it is running, another operation can start,
-         * also a second maintenance run.
+         * Runs maintenance once, sometimes with a failure or crash. Another operation, such as a second maintenance
+         * run, may overlap with it.
          *
          * @param depth how many maintenance runs can be active at the same time
          */
@@ -151,8 +151,8 @@ final class RandomCompactionTest {
         /**
          * Runs scheduled maintenance for several days, and checks that no work is left.
          *
-         * <p>The daily sweep puts partitions back into the maintenance queue. This method undoes that. Otherwise a bug
-         * that drops partitions from the queue would go unnoticed.
+         * <p>Deletes the entries that the daily sweep adds to the maintenance queue. Otherwise a bug that drops
+         * partitions from the queue would go unnoticed.
          */
         private void completeWithScheduledRuns() {
             for (int day = 0; day < 6; day++) {

@@ -60,7 +60,7 @@ final class RebuildTimeIndexStepTest {
     private static MaintenanceStepResult runWithTimeFor(LogWithStoreCallCounter log, int parts) {
         Instant end = log.env.now().plusSeconds(1);
         int[] readings = {0};
-        // the step reads the clock once at its start and once per page, so counting clock reads counts pages
+        // the step checks the time once at its start, and then once per page
         Clock clock = clock(() -> readings[0]++ > parts ? end : log.env.now());
         MaintenanceStepInput job =
                 new MaintenanceStepInput(log.env.topic, log.env.partition, log.head(), log.env.now(), end);
@@ -118,8 +118,8 @@ final class RebuildTimeIndexStepTest {
     }
 
     /**
-     * The records with the largest timestamp are deleted during a rebuild. The index must be rebuilt again at once.
-     * Later, their page is gone, and maintenance could not tell that the index is stale.
+     * The records with the largest timestamp are deleted during a rebuild. A second rebuild must start before their
+     * page is deleted. Otherwise maintenance could no longer detect that the index is stale.
      */
     @Test
     void timeIndexIsRebuiltAgainIfRecordsAreDeletedDuringRebuild() {
@@ -173,7 +173,7 @@ final class RebuildTimeIndexStepTest {
     }
 
     @Test
-    void checkingForStaleIndexReadsOnlyItemsBelowLogStart() {
+    void stalenessCheckReadsOnlyItemsBelowLogStart() {
         LogWithStoreCallCounter log = new LogWithStoreCallCounter(150, 150);
         log.moveLow(4);
 
@@ -307,7 +307,7 @@ final class RebuildTimeIndexStepTest {
     }
 
     @Test
-    void timeIndexRebuildReadsOnlyNewPagesWhenItContinues() {
+    void resumedTimeIndexRebuildReadsOnlyNewPages() {
         LogWithStoreCallCounter log = new LogWithStoreCallCounter(150, 150);
         TimeIndexBuilder next = new TimeIndexBuilder(log.items(), log.env.partition, log.head());
         assertThat(next.extendTo(log.head(), () -> false)).isTrue();

@@ -81,7 +81,7 @@ final class TimeIndexEntryMergerTest {
     }
 
     @Test
-    void mergedEntryPointsToTheFirstIndexedPage() {
+    void mergedEntryPointsToFirstPageThatHadAnIndexEntry() {
         lose(FIRST);
 
         merge(log.plain());
@@ -90,7 +90,7 @@ final class TimeIndexEntryMergerTest {
     }
 
     @Test
-    void mergeIgnoresTheTimestampOfAnUnindexedPage() {
+    void mergeIgnoresTimestampOfPageWithoutIndexEntry() {
         lose(LAST);
 
         merge(log.plain());
@@ -99,7 +99,7 @@ final class TimeIndexEntryMergerTest {
     }
 
     @Test
-    void mergeKeepsTimeIndexIfPagesHaveOnlyOneEntry() {
+    void mergingASingleTimeIndexEntryWritesNothing() {
         lose(FIRST);
         lose(FIRST + 1);
 

@@ -59,7 +59,7 @@ final class TopicAndObjectCleanupTest {
     }
 
     @Test
-    void manuallyRequestedMaintenanceStepRunsEvenIfNotDue() {
+    void manuallyRequestedStepRunsAheadOfSchedule() {
         maintenance.run(MaintenanceRequest.due(BUDGET));
         Topic topic = env.create("orders", 1);
         env.append(topic, 0, 5);
@@ -97,7 +97,7 @@ final class TopicAndObjectCleanupTest {
     }
 
     @Test
-    void maintenanceWithoutDueWorkReadsOnlyItsQueue() {
+    void idleMaintenanceReadsOnlyItsQueue() {
         StoreMeter meter = new StoreMeter();
         MaintenanceRunner metered =
                 new MaintenanceRunner(env.objects(), new MeteredItemStore(env.items(), meter), env.environment());
@@ -132,10 +132,10 @@ final class TopicAndObjectCleanupTest {
         assertThat(env.readAll(topic, 0)).isEqualTo(1);
     }
 
-    /** The pages are merged after the sweep has read all partitions, and before the sweep deletes objects. */
+    /** A merge writes a segment after the orphan sweep has read the partitions, but before it deletes objects. */
     @ParameterizedTest
     @ValueSource(ints = {0, -48, 48})
-    void orphanSweepKeepsNewSegmentWrittenByProcessWithWrongClock(int hours) {
+    void orphanSweepKeepsNewSegmentDespiteClockSkew(int hours) {
         Topic topic = env.create("orders", 1);
         int records = 40;
         for (int i = 0; i < records; i++) {

@@ -29,7 +29,7 @@ class CompactionMatchesKafkaIT {
 
     @Tag("D81")
     @Test
-    void compactionKeepsTheNewestRecordOfEachKeyAndLookupsFindIt() {
+    void compactionKeepsTheNewestRecordOfEachKey() {
         ComparedCompactedTopic pair = pair(
                 Map.of(),
                 batch(CompressionCodec.UNCOMPRESSED, "k1=a@100", "k2=b@900", "k3=c@200"),
@@ -143,8 +143,8 @@ class CompactionMatchesKafkaIT {
         pair.compactNothing();
         assertThat(pair.left()).hasSize(5);
 
-        // The commit marker makes the broker roll a segment, which can trigger an extra compaction. The assertion below
-        // holds in either case.
+        // The commit marker makes the broker roll a segment, so the broker may compact one extra time. The expected
+        // result stays the same.
         open.end(pair.topic(), true);
         pair.compactBefore(filler);
 

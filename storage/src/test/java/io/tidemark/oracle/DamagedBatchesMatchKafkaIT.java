@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Compares the answers of a Kafka broker and of Tidemark if a stored batch is damaged. A broker verifies the checksum
+ * Compares the responses of a Kafka broker and of Tidemark if a stored batch is damaged. A broker verifies the checksum
  * of a batch only when the batch is appended. Tidemark verifies it at every read.
  */
 class DamagedBatchesMatchKafkaIT {
@@ -89,7 +89,7 @@ class DamagedBatchesMatchKafkaIT {
 
     @Tag("D92")
     @Test
-    void fetchOfADamagedBatchFailsAndFetchOfTheNextBatchSucceeds_differsFromKafka() {
+    void fetchFailsOnlyForTheDamagedBatch_differsFromKafka() {
         String topic = threeBatches(RawBatch.of(300, 200), RawBatch.RECORDS, 0x7F);
         assertThat(both.broker().fetch(topic, 0, 1, MANY_BYTES).batches()).hasSize(2);
         assertThat(both.tidemark().fetch(topic, 0, 1, MANY_BYTES)).isEqualTo(Read.refused(Errors.CORRUPT_MESSAGE));

@@ -55,7 +55,7 @@ class FetchMatchesKafkaIT {
 
     @Tag("D77")
     @Test
-    void fetchAtHighWatermarkIsEmptyAndFetchOutsideTheLogFails() {
+    void fetchAcceptsOnlyOffsetsFromLogStartToHighWatermark() {
         String topic = tenPairs();
         assertThat(both.fetch(topic, 0, 20, MANY_BYTES)).isEqualTo(new Read(Errors.NONE, 20, 20, 0, List.of()));
         assertThat(both.fetch(topic, 0, 21, MANY_BYTES)).isEqualTo(Read.refused(Errors.OFFSET_OUT_OF_RANGE));
@@ -123,7 +123,7 @@ class FetchMatchesKafkaIT {
     }
 
     @Test
-    void fetchAtALogStartInTheMiddleOfABatchReturnsTheWholeBatch() {
+    void fetchReturnsWholeBatchIfLogStartIsInsideIt() {
         String topic = tenPairs();
         both.deleteRecords(topic, 0, 7);
         assertThat(both.fetch(topic, 0, 6, MANY_BYTES)).isEqualTo(Read.refused(Errors.OFFSET_OUT_OF_RANGE));
@@ -148,7 +148,7 @@ class FetchMatchesKafkaIT {
 
     @Tag("D80")
     @Test
-    void deleteRecordsFailsOnlyOnTopicsWithCleanupPolicyCompact() {
+    void deleteRecordsFailsIfCompactIsTheOnlyCleanupPolicy() {
         RawBatch batch = RawBatch.of(1, 2);
         for (String policy : List.of("compact,delete", "delete", "")) {
             String topic = both.topic("cleanup.policy", policy);

@@ -87,7 +87,7 @@ class IdempotenceMatchesKafkaIT {
 
     @Tag("D64")
     @Test
-    void duplicateIsDetectedBySequenceAndReturnsNoAppendTime_differsFromKafka() {
+    void responseToDuplicateBatchHasNoAppendTime_differsFromKafka() {
         String topic = both.topic();
         assertThat(both.produce(topic, RawBatch.of(500, 600).by(9, 0, 0).bytes()))
                 .isEqualTo(Appended.at(0));

@@ -18,10 +18,10 @@ final class IntendedDifferenceFilter {
     private IntendedDifferenceFilter() {}
 
     /**
-     * Returns the ListOffsets result to expect from Tidemark.
+     * Returns the ListOffsets result to expect from Tidemark: the broker's result, except for intended differences.
      *
      * @param asked timestamp in the request
-     * @param answer the broker's result, which is returned by default
+     * @param answer the broker's result
      * @param right the result to return where Tidemark differs from Kafka on purpose
      */
     static Listed corrected(long asked, Listed answer, Listed right, long logStartOffset) {

@@ -15,8 +15,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Sends each call to a Kafka broker and to Tidemark, and checks that the two answers are equal. In cases where Tidemark
- * differs from Kafka on purpose, tests call {@link #broker} and {@link #tidemark} separately. Used by one thread.
+ * Sends each call to a Kafka broker and to Tidemark, and checks that the two responses are equal. In cases where
+ * Tidemark differs from Kafka on purpose, tests call {@link #broker} and {@link #tidemark} separately. Used by one
+ * thread.
  */
 final class KafkaAndTidemarkLog implements ComparedLog {
     private static final AtomicInteger TOPICS = new AtomicInteger();
@@ -103,7 +104,7 @@ final class KafkaAndTidemarkLog implements ComparedLog {
 
     /**
      * Appends the batches to both logs, so that both store the same append time. 1. Sends them to the broker. 2. Sets
-     * Tidemark's clock to the append time in the broker's answer. 3. Sends them to Tidemark.
+     * Tidemark's clock to the append time in the broker's response. 3. Sends them to Tidemark.
      */
     @Override
     public SortedMap<Integer, Appended> produce(String topic, SortedMap<Integer, Bytes> batches) {
@@ -131,10 +132,7 @@ final class KafkaAndTidemarkLog implements ComparedLog {
         return same(broker.deleteRecords(topic, partition, offset), compared.deleteRecords(topic, partition, offset));
     }
 
-    /**
-     * Removes the log start offset from answers that report an error, so that tests can compare them. Only a broker
-     * returns this offset together with an error.
-     */
+    /** Removes the log start offset from error responses, because only the broker includes it there. */
     private static SortedMap<Integer, Appended> withoutDetail(SortedMap<Integer, Appended> answers) {
         SortedMap<Integer, Appended> plain = new TreeMap<>(answers);
         plain.replaceAll((partition, answer) ->

@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Transactional producer that sends each request to a Kafka broker and to Tidemark. Checks that the two answers are
+ * Transactional producer that sends each request to a Kafka broker and to Tidemark. Checks that the two responses are
  * equal. Used by one thread.
  */
 final class KafkaAndTidemarkProducer {
@@ -81,7 +81,7 @@ final class KafkaAndTidemarkProducer {
 
     /**
      * Sends a batch that has the id of this producer, but is not marked as transactional. Returns the error in the
-     * answer.
+     * response.
      */
     Errors produceOutsideTransaction(String topic, RawBatch batch) {
         return produce(
@@ -127,7 +127,7 @@ final class KafkaAndTidemarkProducer {
     }
 
     /**
-     * Looks up a timestamp with READ_COMMITTED in both logs. Each log has its own expected answer, because this method
+     * Looks up a timestamp with READ_COMMITTED in both logs. Each log has its own expected result, because this method
      * is for cases where Tidemark differs from Kafka on purpose.
      */
     void listCommitted(String topic, long timestamp, Listed ofBroker, Listed ofTidemark) {
@@ -136,7 +136,7 @@ final class KafkaAndTidemarkProducer {
     }
 
     /**
-     * Fetches with READ_COMMITTED from both logs, and checks that the answers are equal. Ignores the order of the
+     * Fetches with READ_COMMITTED from both logs, and checks that the responses are equal. Ignores the order of the
      * aborted transactions. Also ignores aborted transactions that begin after the fetched batches, because only a
      * broker returns them.
      */
@@ -165,8 +165,8 @@ final class KafkaAndTidemarkProducer {
     }
 
     /**
-     * Returns a copy of Kafka's transaction marker with {@code timeMs} as base timestamp. This hides a known
-     * difference: on a LogAppendTime topic, only Kafka's base timestamp can precede the append time.
+     * Returns a copy of Kafka's transaction marker with {@code timeMs} as base timestamp. This hides a known difference
+     * on LogAppendTime topics. Kafka's base timestamp can be earlier than the append time, but Tidemark's cannot.
      */
     private static Bytes madeAt(Bytes marker, long timeMs) {
         byte[] batch = marker.toByteArray();

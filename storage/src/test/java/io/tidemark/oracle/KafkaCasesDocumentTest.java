@@ -20,7 +20,7 @@ class KafkaCasesDocumentTest {
     private static final Path TESTS = Path.of("src/test/java/io/tidemark/oracle");
 
     @Test
-    void everyKafkaCaseNumberOfATestIsDocumented() throws IOException {
+    void testsReferOnlyToDocumentedCases() throws IOException {
         assertThat(casesInTests()).isNotEmpty().isSubsetOf(casesInPage("(?m)^\\| D(\\d\\d) "));
     }
 

@@ -17,7 +17,9 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Readable;
 import org.apache.kafka.common.requests.RequestUtils;
 
-/** Network connection to a Kafka broker. Sends one request at a time, and waits for its answer. Used by one thread. */
+/**
+ * Network connection to a Kafka broker. Sends one request at a time, and waits for its response. Used by one thread.
+ */
 final class KafkaConnection implements AutoCloseable {
     /** Timeout of each request. The client and the broker use the same value. */
     static final int PATIENCE_MS = (int) ConditionWaiter.PATIENCE.toMillis();
@@ -47,10 +49,10 @@ final class KafkaConnection implements AutoCloseable {
     }
 
     /**
-     * Sends a request, and waits for its answer.
+     * Sends a request, and waits for its response.
      *
-     * @param version protocol version of the request and of the answer
-     * @param reader creates the answer from its bytes; usually the constructor of the message class
+     * @param version protocol version of the request and of the response
+     * @param reader creates the response from its bytes; usually the constructor of the message class
      */
     <T> T call(ApiKeys api, int version, ApiMessage request, BiFunction<Readable, Short, T> reader) {
         short v = (short) version;

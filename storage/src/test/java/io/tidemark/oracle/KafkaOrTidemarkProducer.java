@@ -31,7 +31,7 @@ final class KafkaOrTidemarkProducer {
     }
 
     /**
-     * Returns the answer as text, such as "new id, epoch 0", and remembers the producer id in it. The text leaves out
+     * Returns the response as text, such as "new id, epoch 0", and remembers the producer id in it. The text leaves out
      * the producer id, because the two logs assign different ids.
      */
     String describe(Given answer) {

@@ -46,7 +46,7 @@ final class KafkaTransactions {
     }
 
     /**
-     * Repeats a request until the broker's transaction coordinator is ready for it. The coordinator may still be
+     * Retries a request until the broker's transaction coordinator is ready for it. The coordinator may still be
      * starting, or still be ending the previous transaction.
      */
     private static <T> T untilReady(Supplier<T> call, Function<T, Short> errorCode) {

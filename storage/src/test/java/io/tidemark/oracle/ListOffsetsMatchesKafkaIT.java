@@ -57,7 +57,7 @@ class ListOffsetsMatchesKafkaIT {
 
     @Tag("D02")
     @Test
-    void pendingUploadLookupInEmptyLogReturnsLogStart_differsFromKafka() {
+    void emptyLogReportsLogStartAsPendingUploadOffset_differsFromKafka() {
         String topic = both.topic();
         assertThat(both.broker().listOffset(topic, EARLIEST_PENDING_UPLOAD)).isEqualTo(Listed.NO_MATCH);
         assertThat(both.tidemark().listOffset(topic, EARLIEST_PENDING_UPLOAD)).isEqualTo(Listed.of(0, -1));
@@ -83,7 +83,7 @@ class ListOffsetsMatchesKafkaIT {
 
     @Tag("D07")
     @Test
-    void lookupThatNamesAPartitionTwiceReturnsTwoErrors_differsFromKafka() {
+    void partitionListedTwiceGetsTwoErrors_differsFromKafka() {
         String topic = both.topic();
         Listed invalid = Listed.refused(Errors.INVALID_REQUEST);
         Listed unknown = Listed.refused(Errors.UNKNOWN_TOPIC_OR_PARTITION);
@@ -98,7 +98,7 @@ class ListOffsetsMatchesKafkaIT {
 
     @Tag("D08")
     @Test
-    void lookupOfInvalidTimestampInUnknownTopicReturnsUnsupportedVersion() {
+    void invalidTimestampIsReportedBeforeUnknownTopic() {
         assertThat(both.listOffset("nowhere", LATEST)).isEqualTo(Listed.refused(Errors.UNKNOWN_TOPIC_OR_PARTITION));
         assertThat(both.listOffset("nowhere", -9)).isEqualTo(Listed.refused(Errors.UNSUPPORTED_VERSION));
     }
@@ -145,7 +145,7 @@ class ListOffsetsMatchesKafkaIT {
 
     @Tag("D15")
     @Test
-    void produceCorrectsATooLargeMaxTimestampInTheBatchHeader() {
+    void batchMaxTimestampIsCorrectedIfTooLarge() {
         String topic = both.topic();
         both.produce(topic, RawBatch.of(100, 200).forged(header -> header.putLong(RawBatch.MAX_TIMESTAMP, 999)));
         assertThat(both.listOffset(topic, 201)).isEqualTo(Listed.NO_MATCH);
@@ -156,7 +156,7 @@ class ListOffsetsMatchesKafkaIT {
 
     @Tag("D16")
     @Test
-    void produceCorrectsATooSmallMaxTimestampInTheBatchHeader() {
+    void batchMaxTimestampIsCorrectedIfTooSmall() {
         String topic = both.topic();
         both.produce(topic, RawBatch.of(500, 600).forged(header -> header.putLong(RawBatch.MAX_TIMESTAMP, 1)));
         assertThat(both.listOffset(topic, 550)).isEqualTo(Listed.of(1, 600));
@@ -186,7 +186,7 @@ class ListOffsetsMatchesKafkaIT {
     }
 
     @Test
-    void maxTimestampLookupSkipsABatchWithTimestampBelowMinusOne_differsFromKafka() {
+    void maxTimestampLookupSkipsTimestampsBelowMinusOne_differsFromKafka() {
         String topic = both.topicOf(RawBatch.of(-5), RawBatch.of(-1));
         assertThat(both.broker().listOffset(topic, MAX_TIMESTAMP)).isEqualTo(Listed.NO_MATCH);
         assertThat(both.tidemark().listOffset(topic, MAX_TIMESTAMP)).isEqualTo(Listed.of(1, -1));

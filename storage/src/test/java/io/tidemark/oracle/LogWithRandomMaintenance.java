@@ -28,7 +28,7 @@ import org.apache.kafka.common.protocol.Errors;
  * created. This class checks those results for consistency, and then responds as if there were no segments.
  */
 final class LogWithRandomMaintenance implements ComparedLog {
-    /** Maintenance steps whose clock is two days ahead, so that new data looks old enough to process. */
+    /** Steps that run with the clock set two days ahead, so that new data looks old enough to process. */
     private static final List<MaintenanceStepName> STEPS = List.of(
             MaintenanceStepName.SEAL,
             MaintenanceStepName.RETENTION,
@@ -43,10 +43,7 @@ final class LogWithRandomMaintenance implements ComparedLog {
     private int merges;
     private long objectsSwept;
 
-    /**
-     * Creates the log. Maintenance usually ignores data that is only a few hours old. Here, the clock of maintenance is
-     * ahead, so that it also handles the new data of the test.
-     */
+    /** Creates the log. Maintenance gets a clock that runs ahead, or it would skip the test's data as too new. */
     static LogWithRandomMaintenance over(TestStores stores, ManualClock clock, long seed) {
         MaintenanceRunner late = maintenance(stores, Clock.offset(clock, Duration.ofDays(2)), seed);
         MaintenanceRunner sweeping = maintenance(stores, Clock.offset(clock, OrphanObjectSweep.MIN_GRACE), seed + 1);

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Simple log in memory that gives the expected answers for tests. It scans all records for each lookup, and does not
+ * Simple log in memory that gives the expected results for tests. It scans all records for each lookup, and does not
  * validate batches. Used by one thread.
  */
 final class ModelLog implements ComparedLog {

@@ -11,12 +11,12 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /**
- * Sends random calls to Tidemark, and runs maintenance between them. Maintenance must not change any answer. To repeat
+ * Sends random calls to Tidemark, and runs maintenance between them. Maintenance must not change any result. To repeat
  * a failed test, see {@link SeededTestRunner}.
  */
 class RandomRequestsAndMaintenanceTest {
     @Test
-    void maintenanceDoesNotChangeTheAnswersToRandomRequests() throws InterruptedException {
+    void maintenanceDoesNotChangeTheResultsOfRandomRequests() throws InterruptedException {
         List<LogWithRandomMaintenance> logs = new ArrayList<>();
         SeededTestRunner.forEach(30, 60, seed -> {
             List<DataIntegrityAudit> audits = new ArrayList<>();

@@ -95,8 +95,10 @@ final class RandomRequestsCheck {
     }
 
     /**
-     * Appends the same batches to all logs, and returns the batch count. With LogAppendTime and a broker, sends one
-     * request per batch, so that the test clock can match each append time of the broker.
+     * Appends the same batches to all logs, and returns their number.
+     *
+     * <p>When comparing a LogAppendTime topic with a broker, sends the batches one by one. The test clock can then be
+     * set to the broker's append time for each batch.
      */
     private int produce(SortedMap<Integer, Bytes> request) {
         if (calls.appendTimes() && broker.isPresent()) {

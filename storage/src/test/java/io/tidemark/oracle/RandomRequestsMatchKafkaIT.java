@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
  */
 class RandomRequestsMatchKafkaIT {
     @Test
-    void randomRequestsReturnTheSameAnswersAsKafkaAndModel() throws InterruptedException {
+    void resultsOfRandomRequestsMatchKafkaAndTheModel() throws InterruptedException {
         try (KafkaLog broker = new KafkaLog(KafkaBroker.running().connect())) {
             SeededTestRunner.forEach(
                     10, 300, seed -> new RandomRequestsCheck(seed, TestStores.inMemory(), Optional.of(broker)).run());

@@ -16,13 +16,13 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class RandomRequestsTest {
     @Test
-    void randomRequestsReturnTheSameAnswersAsModel() throws InterruptedException {
+    void randomRequestsGetTheSameResultsAsFromTheModel() throws InterruptedException {
         SeededTestRunner.forEach(
                 30, 100, seed -> new RandomRequestsCheck(seed, TestStores.inMemory(), Optional.empty()).run());
     }
 
     @Test
-    void randomRequestsWithStoreFailuresReturnCorrectAnswerOrError() throws InterruptedException {
+    void randomRequestsNeverGetWrongResultsDespiteStoreFailures() throws InterruptedException {
         AtomicInteger outages = new AtomicInteger();
         SeededTestRunner.forEach(30, 100, seed -> outages.addAndGet(new RandomRequestsWithFaultsCheck(seed).run()));
         assertThat(outages).hasPositiveValue();

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Deletes random entries of a topic's time index, and stores some of them again later. Lookups must still return the
- * right answers, because they use the index only to search faster. Used by one thread.
+ * Deletes random entries of a topic's time index, and stores some of them again later. Lookups must still return
+ * correct results, because they use the index only to search faster. Used by one thread.
  */
 final class RandomTimeIndexLoss {
     private static final int MANY = 1_000;

@@ -35,8 +35,8 @@ final class RandomTransactionalProducer {
     private boolean open;
 
     /**
-     * A request, and the answers of the broker and of Tidemark, as text. The text has no producer ids, so that tests
-     * can compare the answers: the two logs assign different ids.
+     * A request with the responses of Kafka and Tidemark, as text. The text omits producer ids, because Kafka and
+     * Tidemark assign different ones.
      */
     record RequestWithAnswers(String request, String broker, String tidemark) {}
 
@@ -66,8 +66,8 @@ final class RandomTransactionalProducer {
     }
 
     /**
-     * Sends InitProducerId to Kafka and Tidemark. Between transactions, sometimes sends the previous epoch, like a
-     * delayed retry. Never does so during a transaction, because only Kafka would then abort.
+     * Sends InitProducerId to Kafka and Tidemark. If no transaction is open, sometimes sends a stale epoch. In an open
+     * transaction, a stale epoch would make Kafka abort, but not Tidemark.
      *
      * @param named whether the request contains a producer id and an epoch
      */
@@ -90,7 +90,7 @@ final class RandomTransactionalProducer {
                 side -> side.calls().end(transactionalId, side.producerId(), ending, committed));
     }
 
-    /** Sends EndTxn with a random epoch, which is often too old or too new. Both logs must give the same answer. */
+    /** Sends EndTxn with a random, often wrong epoch. Kafka and Tidemark must give the same response. */
     RequestWithAnswers endWithWrongEpoch() {
         int ending = Math.max(0, epoch - 2 + random.nextInt(4));
         boolean committed = random.nextBoolean();
@@ -145,9 +145,8 @@ final class RandomTransactionalProducer {
     /**
      * Sends a batch with a wrong epoch, with a sequence gap, or outside the open transaction.
      *
-     * <p>Avoids two cases in which Tidemark differs from Kafka on purpose. After a sequence gap outside a transaction,
-     * only Kafka opens a transaction. After too high an epoch inside a transaction, only Kafka changes the partition's
-     * state.
+     * <p>Sends a sequence gap only during a transaction, and a future epoch only between transactions. Otherwise Kafka
+     * would change its state and Tidemark would not, which is an intended difference.
      */
     RequestWithAnswers writeInvalidBatch(long... timestampsMs) {
         return switch (random.nextInt(3)) {

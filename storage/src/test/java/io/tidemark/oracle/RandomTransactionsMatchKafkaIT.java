@@ -4,12 +4,12 @@ import io.tidemark.store.SeededTestRunner;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs random transactions in Tidemark and in a Kafka broker. Both must give the same answers. To repeat a failed test,
- * see {@link SeededTestRunner}.
+ * Runs random transactions in Tidemark and in a Kafka broker. Both must give the same responses. To repeat a failed
+ * test, see {@link SeededTestRunner}.
  */
 class RandomTransactionsMatchKafkaIT {
     @Test
-    void randomTransactionsGetTheSameAnswersFromTidemarkAndKafka() throws InterruptedException {
+    void randomTransactionsGetTheSameResponsesFromTidemarkAndKafka() throws InterruptedException {
         KafkaAndTidemarkLog both = new KafkaAndTidemarkLog(stores());
         SeededTestRunner.forEach(3, 12, seed -> new RandomTransactionsCheck(seed, both).run());
     }

@@ -101,7 +101,7 @@ class RetentionMatchesKafkaIT {
      * they are in segments or in the tail.
      */
     @Test
-    void retentionOfRandomBatchesDeletesTheSameAsTheBroker() {
+    void retentionMatchesKafkaForRandomBatches() {
         List<Long> cut = new ArrayList<>();
         for (int seed = 1; seed <= SEEDS; seed++) {
             Random random = new Random(seed);

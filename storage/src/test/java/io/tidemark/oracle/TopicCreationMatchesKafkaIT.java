@@ -103,7 +103,7 @@ class TopicCreationMatchesKafkaIT {
 
     @Tag("D93")
     @Test
-    void topicNameThatDiffersFromAnotherOnlyInDotsAndUnderscoresIsRejected() {
+    void topicNameWithDotUnderscoreCollisionIsRejected() {
         assertThat(both.createTopic("collides.with_me", 1, Map.of())).isEqualTo(Errors.NONE);
         for (String other : List.of("collides_with.me", "collides.with.me", "collides_with_me")) {
             assertThat(both.createTopic(other, 1, Map.of())).isEqualTo(Errors.INVALID_TOPIC_EXCEPTION);
@@ -113,7 +113,7 @@ class TopicCreationMatchesKafkaIT {
 
     @Tag("D93")
     @Test
-    void partitionCountMustBePositiveOrMinusOneForTheDefault() {
+    void partitionCountMustBePositiveOrMinusOne() {
         assertThat(both.createTopic("no-partitions", 0, Map.of())).isEqualTo(Errors.INVALID_PARTITIONS);
         assertThat(both.createTopic("no-partitions", -2, Map.of())).isEqualTo(Errors.INVALID_PARTITIONS);
         assertThat(both.createTopic("default-partitions", -1, Map.of())).isEqualTo(Errors.NONE);

@@ -92,7 +92,7 @@ class TransactionReadsMatchKafkaIT {
 
     @Tag("D38")
     @Test
-    void deletingRecordsOfAnOpenTransactionMovesTheLastStableOffsetToTheLogStart() {
+    void deletingUncommittedRecordsAdvancesLastStableOffsetToLogStart() {
         String topic = openTransactionBetweenPlainBatches();
         assertThat(both.logs().deleteRecords(topic, 0, -1)).isEqualTo(new Trimmed(Errors.NONE, 3));
         both.append(topic, RawBatch.of(400));

@@ -43,7 +43,7 @@ class TransactionalProducerMatchesKafkaIT {
         return TestStores.inMemory();
     }
 
-    /** Returns the producer whose answers are compared with those of the broker. */
+    /** Returns the producer whose responses are compared with those of the broker. */
     ComparedProducer calls(Tidemark tidemark) {
         return new TidemarkProducerCalls(tidemark);
     }
@@ -80,7 +80,7 @@ class TransactionalProducerMatchesKafkaIT {
     }
 
     @Test
-    void initProducerIdAcceptsTheEpochOfTheTransactionThatHasJustEnded() {
+    void initProducerIdAcceptsPreviousEpochAfterCommit() {
         begins("new id, epoch 0");
         sends(Errors.NONE, 0, 0);
         ends("same id, epoch 1", 0, true);
@@ -90,7 +90,7 @@ class TransactionalProducerMatchesKafkaIT {
 
     @Tag("D70")
     @Test
-    void initProducerIdAbortsTheOpenTransactionAndFencesTheOldProducer() {
+    void initProducerIdFencesProducerWithOpenTransaction() {
         begins("new id, epoch 0");
         sends(Errors.NONE, 0, 0);
         answers("CONCURRENT_TRANSACTIONS", side -> side.describe(init(side, Optional.of(id), TIMEOUT_MS, NONE, NONE)));
@@ -164,7 +164,7 @@ class TransactionalProducerMatchesKafkaIT {
     }
 
     @Test
-    void initProducerIdWithOldEpochDoesNotAbortTheOpenTransaction_differsFromKafka() {
+    void staleInitProducerIdLeavesTransactionOpen_differsFromKafka() {
         begins("new id, epoch 0");
         begins("same id, epoch 1");
         begins("same id, epoch 2");
@@ -226,7 +226,7 @@ class TransactionalProducerMatchesKafkaIT {
     }
 
     /**
-     * Sends InitProducerId to both logs, and checks that both give the expected answer.
+     * Sends InitProducerId to both logs, and checks that both give the expected response.
      *
      * @param epoch epoch in the request; {@link #NONE} for a request without producer id and epoch
      */

@@ -8,9 +8,8 @@
  * {@code _differsFromKafka}, Tidemark differs from Kafka on purpose, and docs/differences-from-kafka.md gives the
  * reason.
  *
- * <p>Two things are not compared. The first is the size limit of a fetch from several partitions, which
- * {@code MultiPartitionFetcherTest} tests. The second is a produce request without records: a broker never answers it,
- * and Tidemark's API does not allow it.
+ * <p>Size limits of multi-partition fetches are not compared; see {@code MultiPartitionFetcherTest}. Produce requests
+ * without records are not compared either, because a broker never responds to them.
  */
 @NullMarked
 package io.tidemark.oracle;

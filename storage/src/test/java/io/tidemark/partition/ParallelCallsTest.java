@@ -47,7 +47,7 @@ final class ParallelCallsTest {
         }
     }
 
-    /** Each group of 3 submits 2 tasks to the executor. So the first group must see 2 submitted tasks, not 4. */
+    /** In a group of 3 calls, 2 go to the executor and 1 stays on the calling thread. */
     @Test
     void nextGroupOfParallelCallsStartsAfterPreviousGroupHasEnded() {
         List<Runnable> submitted = new ArrayList<>();

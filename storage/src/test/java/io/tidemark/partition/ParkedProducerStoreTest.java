@@ -38,8 +38,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests {@link ParkedProducerStore}, which moves idle producers from the head into items of their own. Meanwhile,
- * another process also parks the producers, or appends their batches.
+ * Tests races in {@link ParkedProducerStore}, which evicts ("parks") idle producers from the partition head into
+ * separate items. A second process concurrently evicts the same producers, or appends their batches.
  */
 final class ParkedProducerStoreTest {
     private final TopicEnvironment env = TopicEnvironment.inMemory(1);
@@ -59,7 +59,7 @@ final class ParkedProducerStoreTest {
     }
 
     @Test
-    void parkingAProducerDoesNotOverwriteNewerStateFromAnotherProcess() {
+    void firstEvictionDoesNotOverwriteNewerProducerState() {
         append(0);
         FaultInjector slow = new FaultInjector().beforeFirst(call -> call.kind() == Kind.PUT, () -> {
             append(1);
@@ -73,7 +73,7 @@ final class ParkedProducerStoreTest {
     }
 
     @Test
-    void parkingAProducerAgainDoesNotOverwriteAConcurrentStateChange() {
+    void secondEvictionDoesNotOverwriteNewerProducerState() {
         append(0);
         parkAll(StoreInterceptor.NONE);
         append(1);
@@ -90,7 +90,7 @@ final class ParkedProducerStoreTest {
     }
 
     @Test
-    void parkingAProducerNeverLowersTheParkedOffsetInTheHead() {
+    void evictionNeverLowersTheOffsetStoredByAConcurrentEviction() {
         append(0);
         ItemUpdate raise = ItemUpdate.builder()
                 .set(PartitionHead.PARKED, ItemValue.of(100))
@@ -108,7 +108,7 @@ final class ParkedProducerStoreTest {
      * head.
      */
     @Test
-    void repeatedBatchOfAParkedProducerIsADuplicate() {
+    void duplicateIsDetectedAfterItsProducerWasEvicted() {
         Bytes batch = idempotent(stamp(5, 0, 0), "a", 1);
         FaultInjector slow = new FaultInjector().beforeFirst(StoreCall::isHeadUpdate, () -> {
             value(produce(env.process(), 0, batch));
@@ -126,7 +126,7 @@ final class ParkedProducerStoreTest {
      */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void slowAppendDoesNotReopenTheTransactionOfAParkedProducer(boolean parkedStateIsDeleted) {
+    void slowAppendDoesNotReopenTheTransactionOfAnEvictedProducer(boolean parkedStateIsDeleted) {
         ProducerEpoch producer =
                 value(env.process().initProducer(InitProducerRequest.begin(Optional.of("t"), Duration.ofMinutes(1))));
         ProduceRequest request = new ProduceRequest(

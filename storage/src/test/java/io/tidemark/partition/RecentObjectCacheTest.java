@@ -28,7 +28,7 @@ final class RecentObjectCacheTest {
     }
 
     @Test
-    void readOfSeveralRangesReturnsCachedAndUncachedObjectsInOrder() {
+    void getAllReturnsCacheHitsAndMissesInRequestOrder() {
         objects.putIfAbsent("old", Bytes.utf8("old"));
         cache.putIfAbsent("new", Bytes.utf8("new"));
 

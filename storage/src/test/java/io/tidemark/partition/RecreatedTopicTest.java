@@ -27,8 +27,8 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /**
- * Another process deletes a topic and creates a new one with the same name. The tested process still has the old topic
- * in its cache. Only the first request of this process may fail.
+ * Tests a process whose topic cache is stale, because another process has deleted and recreated the topic. Only its
+ * first request may fail.
  */
 final class RecreatedTopicTest {
     private static final long LATEST = -1;

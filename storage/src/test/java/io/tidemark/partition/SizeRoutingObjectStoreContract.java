@@ -24,8 +24,7 @@ import java.util.concurrent.ForkJoinPool;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests of {@link SizeRoutingObjectStore}, which each subclass runs with another pair of stores. They include the tests
- * for all object stores.
+ * Contract tests of {@link SizeRoutingObjectStore}. Each subclass supplies the underlying item store and object store.
  */
 abstract class SizeRoutingObjectStoreContract extends ObjectStoreContract {
     static final Executor PARALLEL = ForkJoinPool.commonPool();
@@ -83,7 +82,7 @@ abstract class SizeRoutingObjectStoreContract extends ObjectStoreContract {
     }
 
     @Test
-    void writingInPartsIsRejectedIfTheKeyBelongsToASmallObject() {
+    void multipartWriteRejectsKeyOfSmallObject() {
         assertThatThrownBy(() -> objects().write(key(1))).isInstanceOf(IllegalArgumentException.class);
     }
 

@@ -48,7 +48,7 @@ final class TailSealerTest {
     }
 
     @Test
-    void timeIndexEntryPointsToFirstBatchAbovePreviousMaximumTimestamp() {
+    void timeIndexPointsToFirstBatchThatRaisesMaxTimestamp() {
         append(500);
         seal.seal(partition, env.head(0));
         append(500);
@@ -221,7 +221,7 @@ final class TailSealerTest {
     }
 
     @Test
-    void deletingSomeBatchesDoesNotChangeTheStoredMaximumTimestamp() {
+    void storedMaxTimestampIsKeptAfterItsBatchIsDeleted() {
         append(900);
         append(500);
         PartitionHead seen = env.head(0);

@@ -61,7 +61,7 @@ final class TopicCacheTest {
     }
 
     @Test
-    void freshReadUpdatesTheCache() {
+    void readingDirectlyFromTheStoreUpdatesTheCache() {
         put("orders");
         reader.cachedOrRead(ORDERS);
         Topic second = put("orders");
@@ -111,7 +111,7 @@ final class TopicCacheTest {
     }
 
     @Test
-    void fullTopicCacheRemovesLeastRecentlyUsedTopic() {
+    void fullCacheEvictsLeastRecentlyUsedTopic() {
         Topic oldest = put("oldest");
         reader.cachedOrRead(oldest.name());
         for (int i = 1; i < TopicCache.MAX_TOPICS; i++) {

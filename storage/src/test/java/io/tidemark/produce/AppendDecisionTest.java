@@ -70,7 +70,7 @@ final class AppendDecisionTest {
     }
 
     @Test
-    void staleHeadIsReadAgainBeforeRejectingASequenceGapOrOldEpoch() {
+    void staleHeadIsReadAgainBeforeRejectingABatch() {
         PartitionHead head = head(Map.of(PRODUCER, KNOWN));
 
         assertRejected(decide(head, batch(4, 16)), KafkaError.OUT_OF_ORDER_SEQUENCE_NUMBER);
@@ -102,7 +102,7 @@ final class AppendDecisionTest {
     }
 
     @Test
-    void firstBatchOfATransactionIsAppendedAfterItsPartitionWasAdded() {
+    void firstTransactionalBatchNeedsConfirmationFromCoordinator() {
         PartitionHead head = head(Map.of());
         PendingBatch batch = transactional(0, 0);
         assertThat(decide(head, batch)).isEqualTo(Need.TRANSACTION);
@@ -117,7 +117,7 @@ final class AppendDecisionTest {
         PartitionHead head = head(Map.of());
         PendingBatch batch = transactional(0, 0);
         batch.transactionConfirmed(TRANSACTION, head, ARRIVED);
-        // An incremented fencing counter (Guards.turn) means that the transaction may have ended.
+        // The same head with a higher fencing counter (Guards.turn), as if a transaction had ended meanwhile.
         PartitionHead nextTurn = new PartitionHead(
                 head.offsets(),
                 head.tail(),
@@ -131,7 +131,7 @@ final class AppendDecisionTest {
     }
 
     @Test
-    void laterBatchOfATransactionDoesNotAddItsPartitionAgain() {
+    void secondBatchDoesNotBeginItsTransactionAgain() {
         ProducerState first = new ProducerState((short) 0, 3, 0, List.of(new Batch(3, 900)));
         OpenTransactions open = new OpenTransactions(Map.of(TRANSACTION, 900L), Map.of());
 
@@ -141,7 +141,7 @@ final class AppendDecisionTest {
     }
 
     @Test
-    void firstBatchIsRejectedWhileThePreviousTransactionOfItsProducerIsOpen() {
+    void newTransactionIsRejectedWhilePreviousOneIsOpen() {
         ProducerState last = new ProducerState((short) 0, 3, 0, List.of(new Batch(3, 900)));
         OpenTransactions open = new OpenTransactions(Map.of(TRANSACTION, 900L), Map.of());
         PartitionHead head = head(Map.of(PRODUCER, last), 0, open);

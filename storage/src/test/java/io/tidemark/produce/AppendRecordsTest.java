@@ -185,7 +185,7 @@ final class AppendRecordsTest {
     }
 
     @Test
-    void onlyRecordsForAnUnknownPartitionAreRejected() {
+    void recordForAnUnknownPartitionDoesNotAffectOtherRecords() {
         List<ResultOrError<RecordAppendResult>> answers = produce(to(5, "a", 10), to(4, "b", 20), to(-1, "c", 30));
 
         assertRefused(answers.get(0), KafkaError.UNKNOWN_TOPIC_OR_PARTITION);
@@ -206,7 +206,7 @@ final class AppendRecordsTest {
     }
 
     @Test
-    void answerContainsTheAppendTimeIfTheTopicUsesLogAppendTime() {
+    void resultContainsTheAppendTimeIfTheTopicUsesLogAppendTime() {
         value(process.topics()
                 .create(new NewTopic("stamped", Optional.of(1), Map.of("message.timestamp.type", "LogAppendTime"))));
 
@@ -231,9 +231,9 @@ final class AppendRecordsTest {
         assertThat(gate.count(Kind.PUT_OBJECT)).isZero();
     }
 
-    /** A record above the size limit does not fit into the answer to a fetch, so no client could read it. */
+    /** No client could read a record that does not fit into a fetch response. */
     @Test
-    void recordThatIsTooLargeForAFetchAnswerIsRejected() {
+    void recordTooLargeToFetchIsRejected() {
         value(process.topics().create(new NewTopic("large", Optional.of(1), Map.of("max.message.bytes", "50000000"))));
         RecordHeader header = new RecordHeader("ab", Optional.of(Bytes.utf8("c")));
         List<ProduceRecordsRequest.Entry> entries = new ArrayList<>();

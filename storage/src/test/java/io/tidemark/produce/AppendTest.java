@@ -123,7 +123,7 @@ final class AppendTest {
     }
 
     @Test
-    void batchIsNotAppendedIfAnotherObjectHasItsObjectId() {
+    void appendFailsIfItsObjectKeyIsAlreadyTaken() {
         StoreInterceptor gate = new FaultInjector().beforeEach((call, number) -> {
             if (call.kind() == Kind.PUT_OBJECT) {
                 assertThat(env.objects().putIfAbsent(call.key(), Bytes.utf8("another's")))
@@ -176,7 +176,7 @@ final class AppendTest {
     }
 
     @Test
-    void appendUploadsBatchAgainIfItsObjectIsOldEnoughToBeSwept() {
+    void appendUploadsBatchAgainIfFirstUploadIsTooOld() {
         FaultInjector risen = new FaultInjector()
                 .beforeFirst(StoreCall::isHeadUpdate, () -> raiseFloor(TopicEnvironment.START_MS + 1));
         Tidemark process = env.process(risen);
@@ -220,7 +220,7 @@ final class AppendTest {
     }
 
     @Test
-    void appendSealsTheTailWhenTheTailHasSixteenBatches() {
+    void sixteenthAppendMovesTheTailIntoAPage() {
         Tidemark process = env.process();
         for (int i = 0; i < 15; i++) {
             value(produce(process, 0, plain("a" + i, i)));
@@ -234,7 +234,7 @@ final class AppendTest {
     }
 
     @Test
-    void failedSealIsRetriedByALaterAppend() {
+    void laterAppendRetriesAFailedPageWrite() {
         FaultInjector gate = new FaultInjector().fail(call -> call.kind() == Kind.PUT);
         Tidemark process = env.process(gate);
         for (int i = 0; i < 31; i++) {
@@ -284,8 +284,8 @@ final class AppendTest {
     }
 
     /**
-     * Makes the head of partition 0 reject batches whose objects are older than this time. Maintenance does this before
-     * it deletes orphan objects.
+     * Makes the head of partition 0 reject batches that were uploaded before {@code floorMs}. Maintenance does this
+     * before it deletes orphan objects.
      */
     private void raiseFloor(long floorMs) {
         env.items()

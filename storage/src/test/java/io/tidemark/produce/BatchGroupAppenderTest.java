@@ -67,7 +67,7 @@ final class BatchGroupAppenderTest {
         assertThat(values()).containsExactly("a.0", "b.0", "b.1", "c.0", "d.0", "d.1");
     }
 
-    /** Local stores take a different code path: one thread writes and appends the batches of several requests. */
+    /** Unlike with S3, a single thread both stores and appends the batches of several requests. */
     @ParameterizedTest
     @EnumSource(Loss.class)
     void localStoreAppendsEachBatchOnceIfTheReplyIsLost(Loss loss) throws InterruptedException {
@@ -119,7 +119,7 @@ final class BatchGroupAppenderTest {
     }
 
     @Test
-    void oneHeadUpdateAppendsFiveBatchesOfAProducer() throws InterruptedException {
+    void waitingBatchesOfAProducerShareOneHeadUpdate() throws InterruptedException {
         Bytes[] batches = numberedBatches(6);
 
         assertThat(append(batches)).containsExactly(0L, 1L, 2L, 3L, 4L, 5L);
@@ -218,7 +218,7 @@ final class BatchGroupAppenderTest {
     }
 
     @Test
-    void combinedAppendSealsALongTail() throws InterruptedException {
+    void combinedAppendMovesALongTailIntoAPage() throws InterruptedException {
         List<Bytes> batches = new ArrayList<>();
         for (int i = 0; i < 21; i++) {
             batches.add(plain("a" + i, i));

@@ -34,7 +34,7 @@ final class ConcurrentAppendTest {
 
     @Test
     void appendSucceedsDespiteRepeatedHeadUpdateConflicts() {
-        // Increases the head's fencing counter ("turn"), so the head rejects appends planned with the old value.
+        // Increments the fencing counter of the head, so that the head update of an in-flight append fails.
         ItemUpdate nextTurn = ItemUpdate.builder().add(PartitionHead.TURN, 1).build();
         FaultInjector gate = new FaultInjector().beforeEach((call, number) -> {
             if (call.isHeadUpdate() && env.head(0).guards().turn() < TIMES) {

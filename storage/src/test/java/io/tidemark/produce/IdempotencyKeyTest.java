@@ -62,7 +62,7 @@ final class IdempotencyKeyTest {
     }
 
     @Test
-    void idempotencyKeyOfARejectedRequestCanBeUsedForTheCorrectedRequest() {
+    void idempotencyKeyCanBeReusedAfterARejectedRequest() {
         TopicName compacted = new TopicName("compacted");
         TopicEnvironment.value(env.process()
                 .topics()

@@ -133,7 +133,7 @@ final class IdempotentAppendTest {
     }
 
     @Test
-    void appendReportsUnknownOutcomeIfOutageFollowsLostResponse() {
+    void appendReportsUnknownOutcomeIfResponseIsLostAndRetriesFail() {
         value(produce(env.process(), 0, idempotent(stamp(7, 0, 0), "first", 1)));
         FaultInjector lost = new FaultInjector().lose(StoreCall::isHeadUpdate, 1, Loss.LOST_REPLY);
         AtomicInteger updates = new AtomicInteger();
@@ -177,7 +177,7 @@ final class IdempotentAppendTest {
     }
 
     @Test
-    void newProducerIsAcceptedAtProducerLimitIfOthersCanBeEvicted() {
+    void newProducerIsAcceptedIfHeadIsFullOfIdleProducers() {
         ItemKey head = PartitionHead.key(env.topic().partition(0));
         ItemValue state = ItemValue.of(ProducerStateCodec.pack(new ProducerState((short) 0, 1, 1, List.of())));
         for (int id = 0; id < AppendDecision.MAX_PRODUCERS; id++) {

@@ -30,7 +30,7 @@ final class LostReplyTest {
     private static final Bytes PLAIN = plain("own", 700);
     private static final Bytes IDEMPOTENT = idempotent(stamp(7, 0, 1), "own", 700);
 
-    /** Number of batches before the tested append. After 15 or 31 batches, this append also seals the tail. */
+    /** Number of batches before the tested append. After 15 or 31 batches, that append also writes a page. */
     private static final List<Integer> BATCHES_BEFORE = List.of(1, 15, 31, 40);
 
     @Test
@@ -59,21 +59,20 @@ final class LostReplyTest {
 
     @Test
     void appendWithUnknownOutcomeIsFencedBeforeItIsRetried() {
-        // Below, "turn" is the update that increments the head's fencing counter. It prevents a delayed append from
-        // taking effect.
+        // A "fence" is a head update that prevents a delayed append from taking effect.
         for (Bytes batch : List.of(PLAIN, IDEMPOTENT)) {
             assertThat(updates(batch, Loss.NO_EFFECT)).as("append, retry").isEqualTo(2);
             assertThat(updates(batch, Loss.LOST_REPLY))
-                    .as("append, turn, which finds the batch")
+                    .as("append, fence, which finds the batch")
                     .isEqualTo(2);
             assertThat(updates(batch, Loss.NO_EFFECT_UNKNOWN))
-                    .as("append, turn, retry")
+                    .as("append, fence, retry")
                     .isEqualTo(3);
             assertThat(updates(batch, Loss.LATE))
-                    .as("append, turn, retry: the first append arrives after the turn")
+                    .as("append, fence, retry: the first append arrives after the fence")
                     .isEqualTo(3);
             assertThat(updates(batch, Loss.VERY_LATE))
-                    .as("append, turn, retry: the first append arrives after the retry")
+                    .as("append, fence, retry: the first append arrives after the retry")
                     .isEqualTo(3);
         }
     }

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests clients that send several requests without waiting for answers. */
+/** Tests clients that send several requests without waiting for responses. */
 final class PipelinedProducerTest {
     private static final int BATCHES = 300;
 
@@ -67,7 +67,7 @@ final class PipelinedProducerTest {
     }
 
     @Test
-    void batchesOfOneConnectionKeepTheirOrderWithoutProducerId() {
+    void nonIdempotentBatchesOfOneConnectionKeepTheirOrder() {
         Tidemark process = process(new ReorderedPuts());
         List<CompletableFuture<List<ResultOrError<BatchAppendResult>>>> answers = new ArrayList<>();
         for (int i = 0; i < BATCHES; i++) {

@@ -45,7 +45,7 @@ final class TableTimeoutTest {
     private long nextTimestamp;
 
     @Test
-    void appendsFailWithRetriableErrorsAndSucceedWhenTheTableAnswersAgain() throws Exception {
+    void producersRecoverAfterTableOutage() throws Exception {
         List<Runnable> actors = new ArrayList<>();
         for (int i = 0; i < PRODUCERS; i++) {
             int producer = i;

@@ -34,7 +34,7 @@ final class UncertainAppendResolverTest {
     private final BatchReference.InObject own = reference(1);
 
     @Test
-    void appendWithLostReplyIsFoundInTheTail() {
+    void appendWithLostResponseIsFoundInTheTail() {
         appendOthers(3);
         append(own, 0);
         appendOthers(2);
@@ -43,7 +43,7 @@ final class UncertainAppendResolverTest {
     }
 
     @Test
-    void appendWithLostReplyIsFoundInAPage() {
+    void appendWithLostResponseIsFoundInAPage() {
         appendOthers(20);
         append(own, 0);
         appendOthers(50);

@@ -26,7 +26,7 @@ class BatchHeaderValidatorTest {
     }
 
     @Test
-    void bytesAfterABatchAreIgnoredUnlessTheyAreASecondBatch() {
+    void trailingBytesAreIgnoredUnlessTheyFormASecondBatch() {
         Bytes batch = HandmadeBatchBuilder.at(RAW, 1).build();
 
         lenient().rejects(Bytes.concat(List.of(batch, batch)), KafkaError.INVALID_RECORD);
@@ -61,7 +61,7 @@ class BatchHeaderValidatorTest {
     }
 
     @Test
-    void batchAboveSizeLimitIsRejectedBeforeItsChecksumIsChecked() {
+    void sizeLimitIsCheckedBeforeChecksum() {
         Bytes raw = HandmadeBatchBuilder.at(RAW, 1).build();
         Bytes damaged = HandmadeBatchBuilder.of(raw).flip(70, 1).bytes();
 

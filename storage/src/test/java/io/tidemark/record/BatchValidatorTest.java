@@ -65,7 +65,7 @@ class BatchValidatorTest {
     }
 
     @Test
-    void logAppendTimeTopicChangesOnlyTimestampFieldsOfBatchHeader() {
+    void settingLogAppendTimeChangesOnlyTheBatchHeader() {
         Bytes raw = HandmadeBatchBuilder.at(CompressionCodec.LZ4, 100, 200).build();
 
         ValidatedBatch stored = lenient().logAppendTime().accepts(raw);

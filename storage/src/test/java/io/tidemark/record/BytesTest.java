@@ -12,7 +12,7 @@ class BytesTest {
     private static final Bytes HELLO = Bytes.utf8("hello");
 
     @Test
-    void changeOfArrayAffectsWrappedBytesButNotCopiedBytes() {
+    void wrapSharesTheArrayButCopyOfDoesNot() {
         byte[] array = {1, 2, 3};
         Bytes copy = Bytes.copyOf(array);
         Bytes wrapped = Bytes.wrap(array);
@@ -24,7 +24,7 @@ class BytesTest {
     }
 
     @Test
-    void copyOfABufferDoesNotChangeThePositionOfTheBuffer() {
+    void copyingABufferKeepsItsPosition() {
         ByteBuffer buffer = ByteBuffer.wrap(new byte[] {1, 2, 3, 4}, 1, 2);
 
         assertThat(Bytes.copyOf(buffer)).isEqualTo(Bytes.wrap(new byte[] {2, 3}));
@@ -72,7 +72,7 @@ class BytesTest {
     }
 
     @Test
-    void bytesAreOrderedAsUnsignedNumbersAndAPrefixComesFirst() {
+    void bytesSortInUnsignedLexicographicOrder() {
         assertThat(Bytes.wrap(new byte[] {(byte) 0x80})).isGreaterThan(Bytes.wrap(new byte[] {0x7f}));
         assertThat(Bytes.utf8("hell")).isLessThan(HELLO);
         assertThat(Bytes.EMPTY).isLessThan(Bytes.utf8("a"));

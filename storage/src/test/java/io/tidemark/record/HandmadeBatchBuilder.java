@@ -63,8 +63,8 @@ final class HandmadeBatchBuilder {
     }
 
     /**
-     * Creates a batch with these bytes in the place of its records. The header describes one uncompressed record
-     * without a producer.
+     * Creates a batch with {@code payload} as its raw record data. The header describes one uncompressed record without
+     * a producer.
      */
     static HandmadeBatchBuilder of(ByteBuffer payload) {
         ByteBuffer buffer = ByteBuffer.allocate(PAYLOAD + payload.remaining());

@@ -113,10 +113,7 @@ final class KafkaValidator {
                 AppendOrigin.CLIENT);
     }
 
-    /**
-     * Returns the errors that a test with random batches must see at least once. If one is missing, the random batches
-     * do not test all checks of Kafka.
-     */
+    /** Returns the errors that the random batches must trigger at least once, to cover Kafka's checks. */
     static Set<Errors> knownErrors() {
         return Set.of(
                 Errors.INVALID_RECORD,

@@ -7,14 +7,14 @@ import org.junit.jupiter.api.Test;
 
 class ResultOrErrorTest {
     @Test
-    void successfulResultIsPassedToTheNextFunction() {
+    void successfulResultIsPassedToChainedFunctions() {
         ResultOrError<String> answer = ResultOrError.of(6).map(n -> n * 7).then(n -> ResultOrError.of("n=" + n));
 
         assertThat(answer).isEqualTo(ResultOrError.of("n=42"));
     }
 
     @Test
-    void errorShortCircuitsChainedOperations() {
+    void chainedFunctionsAreSkippedAfterAnError() {
         AtomicInteger runs = new AtomicInteger();
         ResultOrError<Integer> refused = ResultOrError.failure(KafkaError.INVALID_RECORD, "no");
 
@@ -26,7 +26,7 @@ class ResultOrErrorTest {
     }
 
     @Test
-    void nextFunctionCanTurnASuccessfulResultIntoAnError() {
+    void chainedFunctionCanTurnSuccessIntoAnError() {
         assertThat(ResultOrError.of(1).then(n -> ResultOrError.failure(KafkaError.INVALID_REQUEST, "bad " + n)))
                 .isEqualTo(ResultOrError.failure(KafkaError.INVALID_REQUEST, "bad 1"));
     }

@@ -137,7 +137,7 @@ class StoredBatchTest {
     }
 
     @Test
-    void recordWhoseOffsetIsOutsideItsBatchIsReportedAsCorrupt() {
+    void outOfRangeOffsetDeltaIsReportedAsCorrupt() {
         for (int delta : List.of(-1, 1)) {
             StoredBatch batch = StoredBatch.at(
                     0,
@@ -189,7 +189,7 @@ class StoredBatchTest {
     }
 
     @Test
-    void recordsOfBatchWithLogAppendTimeHaveTheTimeOfTheAppend() {
+    void logAppendTimeOverridesRecordTimestamps() {
         StoredBatch batch = StoredBatch.at(
                 20,
                 HandmadeBatchBuilder.at(CompressionCodec.LZ4, 100, 200)
@@ -236,7 +236,7 @@ class StoredBatchTest {
 
     @ParameterizedTest
     @ValueSource(longs = {0, 5000, 1L << 40})
-    void fetchedBatchDiffersFromStoredOneOnlyInOffsetAndLeaderEpoch(long baseOffset) {
+    void fetchingRewritesOnlyBaseOffsetAndLeaderEpoch(long baseOffset) {
         Bytes raw = HandmadeBatchBuilder.at(CompressionCodec.GZIP, 100, 200)
                 .set(LEADER_EPOCH, 8)
                 .build();
@@ -255,7 +255,7 @@ class StoredBatchTest {
     }
 
     @Test
-    void recordHeadersWithTheSameNameOrWithoutValueAreKept() {
+    void duplicateAndNullValuedHeadersAreKept() {
         List<RecordHeader> headers =
                 List.of(new RecordHeader("a", Optional.empty()), new RecordHeader("a", Optional.of(Bytes.EMPTY)));
         Bytes raw = BatchWriter.write(

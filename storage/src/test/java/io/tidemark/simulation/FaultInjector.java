@@ -27,7 +27,7 @@ public final class FaultInjector implements StoreInterceptor {
         NO_EFFECT(0),
         /** The call has no effect, but the exception reports the outcome as unknown. */
         NO_EFFECT_UNKNOWN(0),
-        /** The call takes effect, but the process gets an error, because the reply is lost. */
+        /** The call takes effect, but the process gets an error, because the response is lost. */
         LOST_REPLY(0),
         /**
          * The process gets an error, but the call still takes effect later: after the next store call of the process.
@@ -142,7 +142,7 @@ public final class FaultInjector implements StoreInterceptor {
     }
 
     /**
-     * Makes one of the store calls that match {@code selected} fail.
+     * Fails one store call that matches {@code selected}.
      *
      * @param number which of the matching calls fails; 1 for the first one
      * @param loss whether the failed call still takes effect, and when
@@ -192,7 +192,7 @@ public final class FaultInjector implements StoreInterceptor {
                 current > number ? Optional.of(new Fault(Loss.NO_EFFECT_UNKNOWN)) : Optional.empty());
     }
 
-    /** Makes the object store claim to be local rather than remote. Call this before the process starts. */
+    /** Makes {@link io.tidemark.store.ObjectStore#isLocal} return true. Call this before the process starts. */
     public FaultInjector local() {
         isLocal = true;
         return this;
@@ -303,7 +303,7 @@ public final class FaultInjector implements StoreInterceptor {
             try {
                 Object unused = call.action().get();
             } catch (StoreUnavailableException lostAgain) {
-                // Another FaultInjector failed the delayed call, so the call is dropped.
+                // Drop the delayed call. It can fail here if a test chains two FaultInjectors.
             }
         }
     }

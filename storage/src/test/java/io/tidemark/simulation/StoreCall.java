@@ -47,7 +47,7 @@ public record StoreCall(Kind kind, String key) {
         return equals(of(kind, item));
     }
 
-    /** Returns whether this call reads, writes, lists or deletes objects, in the bucket or in the table. */
+    /** Returns whether this call accesses objects, including small objects that are stored as items. */
     public boolean isForObjects() {
         return switch (kind) {
             case GET_OBJECT, BEGIN_OBJECT, PUT_OBJECT, LIST_OBJECTS, DELETE_OBJECTS -> true;

@@ -66,8 +66,8 @@ public record StoredPartition(PartitionHead head, List<BatchReferenceAtOffset> b
     }
 
     /**
-     * Asserts that no sealed, undeleted batch has a timestamp above the head's {@code sealedMax}. Timestamp lookups
-     * could miss such a batch.
+     * Asserts that the head's {@code sealedMax} is an upper bound for all timestamps between the log start and the
+     * tail. Otherwise, timestamp lookups could miss a batch.
      */
     public void assertMaximumCovers() {
         long sealed = head.offsets().sealed();

@@ -49,7 +49,7 @@ import java.util.random.RandomGenerator;
 /**
  * Test environment with an item store, an object store, and a clock that only tests move. Tests can start several
  * Tidemark processes in it, which are simulated within the JVM of the test. By default, all data is in memory, and
- * pauses take no time.
+ * sleeps return immediately.
  */
 public class TestEnvironment {
     public static final Instant START = Instant.parse("2026-03-04T05:06:07.089Z");
@@ -76,7 +76,7 @@ public class TestEnvironment {
         this.environment = new RuntimeEnvironment(clock, random, pause -> {}, executor);
     }
 
-    /** Item store whose {@code now} returns one shared time and ignores the caller's possibly skewed clock. */
+    /** Item store with its own clock. All processes get the same time from it, even if their clocks are skewed. */
     private static final class SharedClockItemStore extends ForwardingItemStore {
         private final Clock clock;
 
@@ -183,7 +183,7 @@ public class TestEnvironment {
                 new FetchRequest(partition, offset, sizeBytes, isolation, Duration.ZERO, Optional.empty()));
     }
 
-    /** Fetches through a new simulated process. Its caches are empty, so the answer shows what is really stored. */
+    /** Fetches through a new simulated process. Its caches are empty, so the response shows what is really stored. */
     public final FetchedBatches fetch(TopicPartition partition, long offset, int sizeBytes) {
         return (FetchedBatches) fetch(process(), partition, offset, sizeBytes, IsolationLevel.READ_UNCOMMITTED);
     }

@@ -66,7 +66,6 @@ public final class TransactionWritingProcess {
         return new ProducerEpoch(producerId, (short) epoch);
     }
 
-    /** Returns this producer's transaction number 1. */
     public static ProducerTransaction numbered(ProducerEpoch producer) {
         return new ProducerTransaction(producer, 1);
     }

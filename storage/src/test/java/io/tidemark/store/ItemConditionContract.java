@@ -111,7 +111,7 @@ interface ItemConditionContract extends ItemStoreTestMethods {
     }
 
     @Test
-    default void updateWithTrueAndFalseConditionsChangesNothing() {
+    default void updateChangesNothingIfOneOfItsConditionsIsFalse() {
         given(key("i"), SAMPLE);
         ItemUpdate update = ItemUpdate.builder()
                 .when(equal(AttributePath.of("n"), ItemValue.of(5)))

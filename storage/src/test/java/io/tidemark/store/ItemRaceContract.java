@@ -43,7 +43,7 @@ interface ItemRaceContract extends ItemStoreTestMethods {
     }
 
     @Test
-    default void onlyOneOfManyConcurrentPutsWithTheSameConditionIsApplied() throws Exception {
+    default void onlyOneConditionalPutWinsARace() throws Exception {
         for (long round = 0; round < ROUNDS; round++) {
             long expected = round;
             List<ItemCondition> unchanged = List.of(
@@ -58,7 +58,7 @@ interface ItemRaceContract extends ItemStoreTestMethods {
     }
 
     @Test
-    default void onlyOneOfManyConcurrentDeletesWithTheSameConditionIsApplied() throws Exception {
+    default void onlyOneConditionalDeleteWinsARace() throws Exception {
         given(key("i"), item(Map.of("v", ItemValue.of(1))));
         List<Boolean> won = ConcurrentRunner.run(
                 THREADS,

@@ -17,7 +17,7 @@ class ItemSizeTest {
     private static final int KEY_BYTES = 4 + 4 + 1;
 
     @Test
-    void itemSizeIncludesKeysAndNamesOfTheKeyAttributes() {
+    void itemSizeIncludesNamesAndValuesOfKeyAttributes() {
         assertThat(ItemSize.bytes(KEY, Item.EMPTY)).isEqualTo(KEY_BYTES);
     }
 

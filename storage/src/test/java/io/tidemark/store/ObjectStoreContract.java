@@ -49,7 +49,7 @@ public abstract class ObjectStoreContract {
     }
 
     @Test
-    void readThatEndsAfterTheObjectReturnsTheAvailableBytes() {
+    void readingPastTheEndOfAnObjectReturnsTheAvailableBytes() {
         objects().putIfAbsent(key("o"), Bytes.utf8("0123456789"));
         assertThat(range("o", 0, 1)).contains("0");
         assertThat(range("o", 3, 4)).contains("3456");

@@ -17,8 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Another process changes the data during a sweep, or the store fails. The tests repeat this at each store call of the
- * sweep. The sweep must never delete an object that an item refers to.
+ * Checks that {@link OrphanObjectSweep} never deletes an object that is still referenced. The tests inject a concurrent
+ * change or a store failure at each store call of the sweep.
  */
 final class ConcurrentChangeDuringSweepTest {
     private static final int APPENDED = 40;
@@ -88,7 +88,7 @@ final class ConcurrentChangeDuringSweepTest {
 
     @ParameterizedTest
     @EnumSource(Stop.class)
-    void sweepAfterFailedSweepDeletesAllOrphans(Stop stop) {
+    void nextSweepDeletesOrphansThatAFailedSweepLeft(Stop stop) {
         int calls = callsOfASweep();
         int deletes = 0;
         for (int at = 1; at <= calls; at++) {

@@ -99,11 +99,11 @@ final class DeletedTopicPurgeTest {
     }
 
     /**
-     * A crashed topic creation or deletion has left a cleanup request for a topic that still exists. After one hour,
-     * the purge must delete the request and keep the topic.
+     * A crashed topic creation or deletion has left a pending purge for a topic that still exists. After one hour,
+     * maintenance must drop the pending purge and keep the topic.
      */
     @Test
-    void cleanupRequestIsDroppedAfterOneHourIfTopicStillExists() {
+    void pendingPurgeIsDroppedAfterOneHourIfTopicStillExists() {
         Topic topic = filled("orders");
         for (Cause cause : Cause.values()) {
             put(new PendingTopicPurge(topic.id(), topic.name(), 2, cause, env.now()));
@@ -198,7 +198,7 @@ final class DeletedTopicPurgeTest {
     }
 
     @Test
-    void cleanupRequestIsKeptIfAnotherProcessRenewsItDuringCleanup() {
+    void pendingPurgeIsKeptIfAnotherProcessRenewsItConcurrently() {
         Topic topic = filled("orders");
         env.process().topics().delete(topic.name());
         purge();
@@ -215,7 +215,7 @@ final class DeletedTopicPurgeTest {
     }
 
     @Test
-    void unreadableCleanupRequestDoesNotBlockCleanupOfOtherTopics() {
+    void unreadablePendingPurgeDoesNotBlockOtherPurges() {
         Topic topic = filled("orders");
         env.process().topics().delete(topic.name());
         TopicId bad = TopicId.parse("00000000-0000-4000-8000-000000000001");

@@ -79,7 +79,7 @@ final class OrphanObjectSweepTest {
     }
 
     @Test
-    void sweepKeepsObjectsReferencedByTailPagesAndSegments() {
+    void sweepKeepsObjectsThatTheLogStillReferences() {
         Topic topic = env.create("orders", 2);
         for (int i = 0; i < 40; i++) {
             env.append(topic, 0, i);
@@ -105,7 +105,7 @@ final class OrphanObjectSweepTest {
     }
 
     @Test
-    void slowAppendStoresItsBatchAgainIfSweepHasDeletedItsObject() {
+    void slowAppendUploadsAgainIfItsObjectWasGarbageCollected() {
         Topic topic = env.create("orders", 1);
         ResultOrError<?> late = appendSlowly(topic, HOUR.plus(MILLI));
 
@@ -152,7 +152,7 @@ final class OrphanObjectSweepTest {
     }
 
     @Test
-    void sweepIsDueOneDayAfterStartOfPreviousSweep() {
+    void nextSweepWaitsOneDayUnlessForced() {
         OrphanObjectSweep sweep = env.sweep();
         assertThat(sweep.run(env.now(), false, () -> false)).isPresent();
         Instant begun = env.now();
@@ -206,7 +206,7 @@ final class OrphanObjectSweepTest {
     }
 
     @Test
-    void sweepDeletesNothingIfItHasNoTimeToReadAllPartitions() {
+    void sweepDeletesNothingIfItsPartitionScanTimesOut() {
         Topic topic = env.create("orders", 1);
         env.append(topic, 0, 5);
         env.passes(DAY);

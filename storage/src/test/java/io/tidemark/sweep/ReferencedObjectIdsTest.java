@@ -39,7 +39,7 @@ final class ReferencedObjectIdsTest {
     }
 
     @Test
-    void fullSetNarrowsTheRangeOfTrackedIds() {
+    void idRangeShrinksWhenTheSetIsFull() {
         ReferencedObjectIds marks = new ReferencedObjectIds(1_000, 0, ObjectId.SLICES);
         List<ObjectId> marked = ids(5_000);
         marked.forEach(marks::add);
@@ -64,7 +64,7 @@ final class ReferencedObjectIdsTest {
     }
 
     @Test
-    void addingToFullSetFailsIfItsIdRangeCannotBeNarrowed() {
+    void addFailsIfSetIsFullAndIdRangeCannotShrink() {
         ReferencedObjectIds marks = new ReferencedObjectIds(100, 7, 8);
         for (int i = 0; i < 100; i++) {
             marks.add(inSlice(7, i));

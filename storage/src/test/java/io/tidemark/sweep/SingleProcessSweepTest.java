@@ -53,7 +53,7 @@ final class SingleProcessSweepTest {
     }
 
     @Test
-    void appendRetriesUploadIfOrphanSweepDeletesTheObject() {
+    void objectIsUploadedAgainIfDeletedAsOrphanDuringAppend() {
         Topic topic = env.create("orders", 1);
         Topic other = env.create("others", 1);
         FaultInjector slow = new FaultInjector().beforeFirst(StoreCall::isHeadUpdate, () -> {

@@ -43,8 +43,7 @@ final class TopicPurgePlanTest {
         "PURGED,   other,    3600000, DELETE_ITEMS_AND_ENTRY",
         "PURGED,   live,     3600000, DELETE_ENTRY",
     })
-    void cleanupActionDependsOnTopicStateAndAgeOfRequest(
-            Cause cause, String topic, long ageMs, TopicPurgePlan expected) {
+    void purgeActionDependsOnTopicStateAndAgeOfRequest(Cause cause, String topic, long ageMs, TopicPurgePlan expected) {
         PendingTopicPurge entry = new PendingTopicPurge(ID, NAME, 3, cause, SINCE);
 
         assertThat(TopicPurgePlan.of(entry, topic(topic), SINCE.plusMillis(ageMs)))

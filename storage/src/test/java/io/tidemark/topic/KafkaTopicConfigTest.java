@@ -84,7 +84,7 @@ final class KafkaTopicConfigTest {
     }
 
     @Test
-    void remoteStorageIsRejectedAsInAKafkaClusterWithoutRemoteStorage() {
+    void enablingRemoteStorageIsRejectedAsInKafka() {
         for (String value : List.of("true", "TRUE", " true ", "false", "False", "yes", "")) {
             compare(Map.of("remote.storage.enable", value));
         }

@@ -37,7 +37,7 @@ final class CoordinatorCrashTest {
 
     @ParameterizedTest
     @MethodSource("ways")
-    void clientRetriesCompleteTheTransactionAfterAnyStoreFailure(Loss loss, boolean committed) {
+    void transactionCompletesIfClientRetriesAfterStoreFailure(Loss loss, boolean committed) {
         for (int callNumber = 1; ; callNumber++) {
             TopicEnvironment env = TopicEnvironment.inMemory(2);
             FaultInjector faults = new FaultInjector().lose(callNumber, loss);

@@ -86,7 +86,7 @@ final class EndTransactionRulesTest {
     }
 
     @Test
-    void endedTransactionKeepsPartitionsAndStartTime() {
+    void endingATransactionPreservesItsPartitionListAndStartTime() {
         TransactionItem decided = written(EndTransactionRules.decide(
                 request(7, 5, true), Optional.of(item(TransactionItemSamples.ongoing())), NO_NEW_PRODUCER_ID));
 

@@ -140,7 +140,7 @@ final class ExpiredTransactionCleanerTest {
     }
 
     @Test
-    void nextTransactionFirstWritesMissingMarkersOfPreviousOne() {
+    void missingMarkersAreWrittenBeforeNextTransactionBegins() {
         TestTransactionalProducer client = TestTransactionalProducer.started(process);
         value(client.send(0, "a"));
         FaultInjector marker = new FaultInjector().fail(StoreCall::isHeadUpdate);
@@ -157,8 +157,7 @@ final class ExpiredTransactionCleanerTest {
     }
 
     /**
-     * Ten transactions share two maintenance queue entries. The last transaction stays open, and must not be aborted
-     * before its own timeout.
+     * Consecutive transactions share maintenance queue entries. The last one must not be aborted before its timeout.
      */
     @Test
     void transactionIsAbortedOnTimeDespiteSharedQueueEntry() {
@@ -187,7 +186,7 @@ final class ExpiredTransactionCleanerTest {
     }
 
     @Test
-    void sweepRestoresMissingMaintenanceQueueEntryOfTransaction() {
+    void orphanSweepReschedulesLostTimeoutCheck() {
         TestTransactionalProducer dead = TestTransactionalProducer.started(process);
         value(dead.send(0, "a"));
         queued().forEach(entry -> env.items().delete(entry.key(), List.of()));
@@ -202,7 +201,7 @@ final class ExpiredTransactionCleanerTest {
     }
 
     @Test
-    void sweepReschedulesTimeoutCheckThatWasScheduledTooLate() {
+    void orphanSweepReschedulesTimeoutCheckThatIsTooLate() {
         TestTransactionalProducer dead = TestTransactionalProducer.started(process);
         value(dead.send(0, "a"));
         queued().forEach(entry -> env.items().delete(entry.key(), List.of()));
@@ -219,12 +218,11 @@ final class ExpiredTransactionCleanerTest {
     }
 
     /**
-     * 1. A process is so slow that the timeout of a transaction passes before the transaction is stored. 2. Maintenance
-     * handles the queue entry, and finds no transaction. 3. The process stores the transaction. 4. The next maintenance
-     * run must abort it.
+     * A slow process stores a transaction only after its timeout. By then, maintenance has already looked for the
+     * transaction and found nothing. The next maintenance run must still abort it.
      */
     @Test
-    void nextMaintenanceRunAbortsTransactionThatWasStoredAfterItsTimeout() {
+    void transactionIsAbortedEvenIfStoredAfterItsTimeout() {
         TestTransactionalProducer client = TestTransactionalProducer.started(process);
         FaultInjector faults = new FaultInjector()
                 .beforeFirst(
@@ -264,7 +262,7 @@ final class ExpiredTransactionCleanerTest {
     }
 
     @Test
-    void maintenanceQueueEntryOfMissingTransactionalIdIsDeleted() {
+    void queueEntryIsDeletedIfItsTransactionalIdIsMissing() {
         TransactionMaintenanceEntry entry = new TransactionMaintenanceEntry(
                 new TransactionalId("missing"), env.clock().instant());
         env.items().put(entry.key(), entry.encode(), List.of());
@@ -275,7 +273,7 @@ final class ExpiredTransactionCleanerTest {
     }
 
     @Test
-    void manyTransactionsOfOneProducerNeedFewMaintenanceQueueEntries() {
+    void maintenanceQueueStaysSmallAfterManyTransactions() {
         TestTransactionalProducer client = TestTransactionalProducer.started(process);
         for (int i = 0; i < 200; i++) {
             value(client.send(0, "a"));

@@ -68,7 +68,7 @@ final class OlderClientTest {
     }
 
     @Test
-    void lateFirstBatchDoesNotReopenATransactionThatHasEnded() {
+    void delayedBatchDoesNotReopenAnAbortedTransaction() {
         value(client.add(0));
         StoppedProcess stopped = new StoppedProcess();
         assertThat(error(client.on(env.process(stopped)).send(0, "a"))).isEqualTo(KafkaError.REQUEST_TIMED_OUT);

@@ -23,8 +23,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A producer that behaves like clients before Kafka 4.0. It adds partitions to a transaction before it writes. It keeps
- * its epoch when a transaction ends, and goes on counting sequence numbers.
+ * A producer that behaves like clients before Kafka 4.0. It adds partitions to a transaction before it writes. Ending a
+ * transaction neither bumps its epoch nor resets its sequence numbers.
  */
 final class OlderTransactionalProducer {
     private static final String ID = TestTransactionalProducer.ID;

@@ -78,7 +78,7 @@ final class TransactionCoordinatorTest {
     }
 
     @Test
-    void repeatedEndTransactionRequestReturnsTheSameAnswer() {
+    void endTransactionIsIdempotent() {
         TestTransactionalProducer client = TestTransactionalProducer.started(process);
         value(client.send(0, "a"));
         EndTransactionRequest commit = client.request(true);
@@ -132,7 +132,7 @@ final class TransactionCoordinatorTest {
 
     /** Both requests try to store the same new epoch. Only one may succeed, or two producers would share an epoch. */
     @Test
-    void slowerOfTwoConcurrentInitProducerRequestsGetsARetriableError() {
+    void initProducerGetsARetriableErrorIfItLosesARace() {
         TestTransactionalProducer first = TestTransactionalProducer.started(process);
         TestTransactionalProducer other = first.on(env.process());
         FaultInjector faults = new FaultInjector()
@@ -281,7 +281,7 @@ final class TransactionCoordinatorTest {
     }
 
     @Test
-    void transactionListIncludesLowestAndHighestTransactionalId() {
+    void listingIncludesIdsWithLowestAndHighestUnicodeCharacters() {
         List<String> ids = List.of("\u0000", "z", "\uFF5E", "\uDBFF\uDFFF".repeat(TransactionalId.MAX_SIZE_BYTES / 4));
         ids.forEach(id -> value(init(process, id, 1)));
 

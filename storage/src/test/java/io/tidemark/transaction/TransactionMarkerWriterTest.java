@@ -181,7 +181,7 @@ final class TransactionMarkerWriterTest {
     }
 
     @Test
-    void fullTailIsSealedBeforeTransactionMarkerIsWritten() {
+    void fullTailIsMovedToAPageBeforeWritingAMarker() {
         TransactionWritingProcess unsealed = new TransactionWritingProcess(
                 env, new FaultInjector().fail(call -> call.key().contains(" B#")));
         for (int i = 0; i < BatchReferencePage.MAX_REFERENCES; i++) {
@@ -197,7 +197,7 @@ final class TransactionMarkerWriterTest {
     }
 
     @Test
-    void appendingAMarkerSealsALongTail() {
+    void longTailIsMovedToAPageAfterWritingAMarker() {
         for (int i = 0; i < 15; i++) {
             value(process.write(0, FIRST, i));
         }

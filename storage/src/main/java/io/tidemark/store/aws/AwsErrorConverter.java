@@ -18,8 +18,8 @@ import software.amazon.awssdk.core.exception.SdkException;
 /**
  * Converts AWS SDK exceptions to {@link StoreUnavailableException}.
  *
- * <p>A failed write counts as possibly applied, unless AWS rejected the only attempt or no attempt can have reached
- * AWS.
+ * <p>A failed write is reported as not applied in two cases: AWS rejected the only attempt, or nothing reached AWS. In
+ * all other cases, the outcome is reported as unknown.
  */
 final class AwsErrorConverter {
     private static final Set<String> DENIED = Set.of(
@@ -56,8 +56,8 @@ final class AwsErrorConverter {
     /**
      * Converts an exception of the AWS SDK.
      *
-     * @param transmissions how often the SDK has sent the request. If this is more than once, the first request may
-     *     have been applied, although its reply was lost.
+     * @param transmissions number of attempts that the SDK has sent. If above 1, an earlier attempt may have been
+     *     applied.
      * @return a {@link StoreUnavailableException}, or an {@link IllegalArgumentException} if the request is not valid
      */
     static RuntimeException translate(SdkException failure, AwsCall awsCall, int transmissions) {

@@ -34,7 +34,7 @@ final class AwsRequestSender {
     /**
      * Describes a call to AWS. Error messages contain this description.
      *
-     * @param permission the permission that the call needs, such as {@code dynamodb:UpdateItem}
+     * @param permission the IAM action that the call needs, such as {@code dynamodb:UpdateItem}
      * @param resource the table or bucket, such as {@code table tidemark}
      * @param writes whether the call can change data
      */
@@ -47,7 +47,7 @@ final class AwsRequestSender {
 
     /**
      * Counts how many times the AWS SDK has sent one request. After a retry, the first attempt may have been applied,
-     * although its reply was lost.
+     * although its response was lost.
      */
     static final class Transmissions {
         private int count;

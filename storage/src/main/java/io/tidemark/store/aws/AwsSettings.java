@@ -58,8 +58,8 @@ public record AwsSettings(
      * @param attempt timeout for sending one request and receiving its response
      * @param call timeout for a call with all its retries
      * @param attempts how often a request is sent at most, if it is safe to send it again; at least 1
-     * @param calls how many calls can run at the same time, for both stores together. Further calls wait. If they have
-     *     waited as long as {@code call}, they fail.
+     * @param calls maximum number of concurrent calls to S3 and DynamoDB together. Additional calls wait, and fail
+     *     after the {@code call} timeout.
      */
     public record Limits(Duration connect, Duration attempt, Duration call, int attempts, int calls) {
         /**

@@ -42,16 +42,16 @@ import software.amazon.awssdk.services.dynamodb.model.UpdateItemRequest;
 /**
  * Stores items in a DynamoDB table. Thread-safe.
  *
- * <p>If a request fails or its reply is lost, the AWS SDK repeats it only if this is safe: reads, and puts and deletes
- * without conditions. It never repeats updates and conditional writes.
+ * <p>The AWS SDK retries only idempotent requests: reads, unconditional puts and unconditional deletes. It never
+ * retries updates or conditional writes.
  */
 final class DynamoItemStore implements ItemStore {
     private static final ReturnValuesOnConditionCheckFailure RETURN_CURRENT_ITEM =
             ReturnValuesOnConditionCheckFailure.ALL_OLD;
 
     /**
-     * Maximum number of requests for one call of {@link #getAll}. Without throttling, three requests are enough even
-     * for 100 items of the maximum size, because a reply holds up to 16 MB.
+     * Maximum number of requests for one call of {@link #getAll}. Without throttling, three are always enough, because
+     * a response holds up to 16 MB.
      */
     private static final int MAX_BATCH_READS = 10;
 
@@ -81,8 +81,8 @@ final class DynamoItemStore implements ItemStore {
     }
 
     /**
-     * Reads several items. DynamoDB may leave out some of them, if its reply would be too large or the table gets too
-     * many requests. The reply names the missing keys, and this method requests them again.
+     * Reads several items with BatchGetItem. Retries the keys that DynamoDB leaves unprocessed because of throttling or
+     * the response size limit.
      */
     @Override
     public Map<ItemKey, Item> getAll(Set<ItemKey> keys) {
@@ -107,7 +107,7 @@ final class DynamoItemStore implements ItemStore {
 
     /**
      * Returns the current time of DynamoDB. Reads an item, which need not exist, and takes the time from the HTTP
-     * header of the reply.
+     * header of the response.
      */
     @Override
     public Instant now(Clock processClock) {
@@ -216,8 +216,8 @@ final class DynamoItemStore implements ItemStore {
 
     /**
      * Returns the DynamoDB client for a put or delete. Conditional writes get the client without retries. A conditional
-     * write may have been applied, although its reply was lost. A retry could then fail the condition, and the caller
-     * would believe that nothing was written.
+     * write may have been applied, although its response was lost. A retry could then fail the condition, and the
+     * caller would believe that nothing was written.
      */
     private DynamoDbClient client(List<ItemCondition> conditions) {
         return conditions.isEmpty() ? retryingClient : client;
@@ -232,7 +232,7 @@ final class DynamoItemStore implements ItemStore {
             return new ConditionalWriteResult.Applied<>(send.get());
         } catch (ConditionalCheckFailedException e) {
             if (Optional.ofNullable(e.awsErrorDetails().rawResponse()).isEmpty()) {
-                // the reply is incomplete, so it does not show whether the item exists
+                // the response is incomplete, so it does not show whether the item exists
                 throw new StoreUnavailableException(
                         Effect.NONE, "the connection to DynamoDB ended before the current item was received", e);
             }

@@ -107,8 +107,8 @@ final class S3PutIfAbsentOperation {
     }
 
     /**
-     * Returns whether S3 reports an unknown upload only because an earlier attempt has already completed it. The SDK
-     * gets this error if it retries after a lost response.
+     * Returns whether an SDK retry failed with NoSuchUpload. The first attempt may then have completed the upload,
+     * although its response was lost.
      */
     private boolean isUploadCompletedBefore(S3Exception failure) {
         return failure.statusCode() == NOT_FOUND

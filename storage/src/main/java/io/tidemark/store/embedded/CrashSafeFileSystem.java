@@ -8,8 +8,8 @@ import org.h2.store.fs.FilePath;
 import org.h2.store.fs.FilePathWrapper;
 
 /**
- * Makes the database MVStore open a file as {@link CrashSafeFile}, if the file name begins with "tidemark:". This class
- * must be public, because MVStore creates it by reflection.
+ * MVStore file system that opens paths with the prefix "tidemark:" as a {@link CrashSafeFile}. Must be public, because
+ * MVStore creates it by reflection.
  */
 public final class CrashSafeFileSystem extends FilePathWrapper {
     static final String JOURNAL_SUFFIX = ".journal";

@@ -7,8 +7,8 @@ import org.h2.mvstore.MVStoreException;
 import org.h2.mvstore.SingleFileStore;
 
 /**
- * The file of the embedded database MVStore. If a crash interrupts a {@link #flush}, the file later contains all
- * changes of this flush or none. {@link CrashSafeFile} ensures this.
+ * Database file for H2's MVStore. {@link #flush} is atomic: after a crash, the file has all changes of a flush or none.
+ * See {@link CrashSafeFile}.
  *
  * <p>Before the flush, changes are only in memory. So a full or broken disk causes an error only in {@link #flush}, and
  * never inside MVStore.

@@ -84,8 +84,8 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
     /**
      * Opens the item store in local files. Creates them if they do not exist.
      *
-     * @param syncObjects makes sure that all objects survive a crash. Called before a write is confirmed, because items
-     *     can refer to new objects.
+     * @param syncObjects fsyncs the object store. Called before a write is confirmed, because items can refer to new
+     *     objects.
      * @throws DataDirectoryException if the files cannot be read or written, if they are damaged, or if a newer release
      *     wrote them
      */

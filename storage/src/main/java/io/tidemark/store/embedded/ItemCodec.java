@@ -18,8 +18,8 @@ import java.util.zip.CRC32C;
  * Encodes items as bytes for the file of the embedded store, and decodes them.
  *
  * <p>An encoded item consists of a version byte, the attributes sorted by name, and a CRC-32C checksum. Numbers are
- * stored as zigzag varints. Texts, bytes and names begin with their length. Lists and dictionaries begin with the
- * number of their elements. Decoding fails if the version byte is not {@link #VERSION}.
+ * stored as zigzag varints. Texts, bytes and names begin with their length. Lists and maps begin with the number of
+ * their elements. Decoding fails if the version byte is not {@link #VERSION}.
  */
 final class ItemCodec {
     static final byte VERSION = 1;

@@ -146,10 +146,7 @@ final class ItemUpdateEvaluator {
         after.put(path.attribute(), new ItemValue.Dictionary(entries));
     }
 
-    /**
-     * Returns the dictionary that contains the entry at this path. It already has the changes of earlier actions of the
-     * same update.
-     */
+    /** Returns the parent dictionary of {@code path}, including the changes that the update has made so far. */
     private static Map<String, ItemValue> dictionaryIn(Map<String, ItemValue> after, AttributePath path) {
         if (after.get(path.attribute()) instanceof ItemValue.Dictionary dictionary) {
             return dictionary.entries();

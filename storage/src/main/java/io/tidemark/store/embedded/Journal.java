@@ -12,21 +12,21 @@ import java.util.zip.CRC32C;
 /**
  * Write-ahead log of the embedded store. Not thread-safe.
  *
- * <p>The store writes each change to the journal first. This needs only one sync. After a crash, the store reads all
- * entries, and repeats their changes. When the changes are safe in another file, the store clears the journal.
+ * <p>The store writes each change to the journal first. This needs only one fsync. After a crash, the store replays all
+ * entries. When the changes are safe in another file, the store clears the journal.
  *
  * <p>An entry has these fields:
  *
  * <ul>
- *   <li>a fixed number (4 bytes)
+ *   <li>a magic number (4 bytes)
  *   <li>the CRC-32C of all following fields (4 bytes)
  *   <li>the length of the content (4 bytes)
  *   <li>a sequence number (8 bytes), which increases by one with each entry
  *   <li>the content
  * </ul>
  *
- * <p>A cleared journal is overwritten from its beginning. So old entries can follow the new ones. Reading ends before
- * them, because they do not have the next sequence number.
+ * <p>A cleared journal is overwritten from its beginning. So old entries can follow the new ones. Replay stops at the
+ * first entry with an unexpected sequence number.
  */
 final class Journal implements Closeable {
     /** Maximum size of the journal. A single entry may be larger, if the journal is empty. */
@@ -63,7 +63,7 @@ final class Journal implements Closeable {
     }
 
     /**
-     * Reads all entries in order. Call this method once, before all others. New entries are added after the old ones.
+     * Reads all entries in order. Must be called once, before any other method. Later writes go after these entries.
      */
     void readAll(EntryReader reader) throws IOException {
         Optional<ByteBuffer> entry = readNext();

@@ -21,9 +21,8 @@ import java.util.Set;
 /**
  * Counts the requests to another item store, and the capacity units that DynamoDB would charge for them. Thread-safe.
  *
- * <p>The price of a write depends on the size of the old item or the new item, whichever is larger. But a reply does
- * not contain the old item. So this class remembers the sizes of recently used items. If the old size is unknown, it
- * uses only the new size. If another process changes an item, the remembered size can be wrong.
+ * <p>Write units are estimates. DynamoDB charges for the larger of the old and the new item. This class takes the old
+ * size from a cache, which can be stale. On a cache miss, only the new size counts.
  */
 public final class MeteredItemStore implements ItemStore {
     private static final int MAX_REMEMBERED_SIZES = 100_000;

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * Simulated subscription worker. Takes partitions from the queue {@code starts} and delivers their records. Some queue
- * entries are randomly dropped or duplicated. Used by one thread.
+ * Simulated subscription worker that takes partitions from a queue and delivers their records. It randomly drops or
+ * duplicates some queue entries. Used by one thread.
  */
 record DeliveryActor(
         SimulatedProcess process, SimulatedFunction function, List<SubscribedPartition> starts, Random random)

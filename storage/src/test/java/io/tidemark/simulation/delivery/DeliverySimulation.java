@@ -34,8 +34,8 @@ import java.util.Random;
 import java.util.Set;
 
 /**
- * Random simulation of one subscription. At the end, the periodic check for lost deliveries must deliver all remaining
- * records on its own.
+ * Random simulation of one subscription. At the end, polling must deliver all remaining records, without triggers from
+ * the DynamoDB stream.
  */
 final class DeliverySimulation {
     static final String NAME = "billing";
@@ -109,10 +109,7 @@ final class DeliverySimulation {
         return new Random(random.nextLong());
     }
 
-    /**
-     * Delivers the remaining records using only the periodic check for lost deliveries. Deliveries that the change
-     * stream triggers are dropped on purpose.
-     */
+    /** Delivers the remaining records by polling once a minute. Drops the DynamoDB stream's triggers on purpose. */
     private void deliverTheRest() {
         Tidemark process = env.process();
         value(process.subscriptions().resume(TopicEnvironment.TOPIC, NAME));
@@ -125,8 +122,8 @@ final class DeliverySimulation {
             starts.forEach(start -> process.subscriptions()
                     .deliver(start, (name, records) -> function.handle(records), WriteStartDeadline.NONE));
             if (minutes == MAX_MINUTES / 2 && status(process).state() == State.WAITING) {
-                // After ten dead-lettered records in a row, delivery keeps retrying the next record. If that record
-                // always fails too, only a resume request unblocks the subscription.
+                // Dead-lettering stops after ten records in a row. The next record that keeps failing blocks the
+                // subscription until it is resumed.
                 value(process.subscriptions().resume(TopicEnvironment.TOPIC, NAME));
             }
         }

@@ -19,8 +19,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Simulated function that a subscription calls. Some records always make it fail, and at times every call fails. It
- * remembers the records that it has handled, so that a test can check their order. Used by one thread at a time.
+ * Simulated subscriber function. It always fails on poison records, and sometimes has an outage. It remembers the
+ * handled records, so that a test can check their order. Used by one thread at a time.
  */
 final class SimulatedFunction {
     private static final String POISON = "poison";
@@ -42,7 +42,7 @@ final class SimulatedFunction {
         this.random = random;
     }
 
-    /** Returns a value for a new record. For about one of 25 values, the function always fails. */
+    /** Returns a record value. About 1 in 25 values is a poison value, which always makes the function fail. */
     static String value(Random random, String name) {
         return random.nextInt(25) == 0 ? POISON + name : name;
     }
@@ -51,7 +51,7 @@ final class SimulatedFunction {
         isBroken = broken;
     }
 
-    /** Remembers that a user moves the subscription to another offset. Call this method before the move. */
+    /** Records a seek of the subscription to {@code offset}. Call this method before the seek. */
     void moved(int partition, long offset) {
         history.add(new Event.Moved(partition, offset));
     }

@@ -50,8 +50,8 @@ record SubscriptionUser(SimulatedProcess process, SimulatedFunction function, To
     private void grow() {
         int partitions = env.partitionCount();
         if (partitions < MAX_PARTITIONS) {
-            // A request whose reply was lost may have added the partition. Checks the partition count first, because
-            // Tidemark would reject a retry in that case.
+            // Check the partition count before each attempt. If only the response was lost, the partition already
+            // exists, and a retry would be rejected.
             repeat(log -> env.partitionCount() > partitions
                     ? ResultOrError.of(partitions)
                     : log.topics().grow(TOPIC, partitions + 1, false));

@@ -83,7 +83,7 @@ public final class ActorScheduler {
         late.add(new DelayedRequest(step + steps, request));
     }
 
-    /** Runs a store call, and then the observer of this scheduler. Returns the result of the store call. */
+    /** Runs a store call and then the {@link #observer} callback. Returns the result of the store call. */
     public <T> T observed(Supplier<T> call) {
         T answer = call.get();
         observer.run();

@@ -25,8 +25,8 @@ import java.util.Random;
 import java.util.Set;
 
 /**
- * Simulated client that deletes records and runs single maintenance operations in random order. Before it deletes
- * orphan objects, it advances the clock by hours. So even the objects of in-flight requests look like old orphans.
+ * Simulated client that deletes records and runs single maintenance operations in random order. It advances the clock
+ * before it deletes orphan objects, so that in-flight uploads also look like orphans.
  */
 record MaintenanceActor(
         SimulatedProcess process,
@@ -76,7 +76,7 @@ record MaintenanceActor(
         }
     }
 
-    /** Parks all producers, even active ones: moves them from the partition head into items of their own. */
+    /** Evicts all producer states, even active ones, from the partition head into separate items. */
     private boolean park(ItemStore items) {
         try {
             PartitionHeadStore heads = new PartitionHeadStore(items);

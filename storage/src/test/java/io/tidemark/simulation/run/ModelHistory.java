@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * History of the states of a log model. The log can change during a request, so an answer is correct if it matches any
- * state between the start and the end of the request.
+ * History of the expected states of a log. The log can change during a request. So a response is correct if it matches
+ * any state that existed during the request.
  */
 public final class ModelHistory<M> {
     private final List<M> moments = new ArrayList<>();

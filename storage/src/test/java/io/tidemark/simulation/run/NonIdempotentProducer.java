@@ -41,7 +41,7 @@ record NonIdempotentProducer(
 
     /**
      * Checks the records of an acknowledged batch. Each record must be stored exactly once, at the offset in the
-     * answer.
+     * response.
      */
     static void acknowledged(PartitionSimulationModel model, String batch, long baseOffset, long... timestampsMs) {
         assertThat(model.now().high()).as(batch).isGreaterThanOrEqualTo(baseOffset + timestampsMs.length);

@@ -18,8 +18,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Remembers all records that the simulated partition has ever stored. After each store call, it checks how the head has
- * changed. Simulated clients can add checks of their results, which run at the end of the simulation.
+ * Reference model of the simulated partition: remembers every record ever stored, and validates the head after each
+ * store call. Simulated clients can register assertions, which run at the end of the simulation.
  */
 final class PartitionSimulationModel {
     private final TopicEnvironment env;
@@ -88,8 +88,8 @@ final class PartitionSimulationModel {
     }
 
     /**
-     * Checks a lookup at the end of the simulation. {@code answer} must equal the result of {@code scan} for at least
-     * one state that the log had during the lookup.
+     * Registers an assertion that a lookup is linearizable. At some moment during the lookup, {@code scan} must give
+     * the same {@code answer}.
      *
      * @param mark start of the lookup, from {@link #mark}
      */

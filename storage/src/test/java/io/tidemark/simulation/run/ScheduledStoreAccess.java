@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 
 /**
  * Connects one simulated process to the {@link ActorScheduler}. Each store call waits for its turn, and then goes
- * through a {@link FaultInjector}. One of three injected faults also crashes the process.
+ * through a {@link FaultInjector}. About a third of the injected faults also crash the process.
  */
 final class ScheduledStoreAccess implements StoreInterceptor, RuntimeEnvironment.Sleeper {
     private static final int MAX_LATE_STEPS = 200;

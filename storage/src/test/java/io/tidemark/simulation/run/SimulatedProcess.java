@@ -52,7 +52,7 @@ public final class SimulatedProcess {
         this.host = host;
     }
 
-    /** Returns another client of the same process, for another thread. */
+    /** Returns a new instance for use by another thread. Both instances share one simulated process. */
     public SimulatedProcess newClient() {
         return new SimulatedProcess(host);
     }
@@ -112,10 +112,7 @@ public final class SimulatedProcess {
         return faulty;
     }
 
-    /**
-     * Returns an executor that ignores about half of its tasks. The calling thread then runs the ignored tasks itself.
-     * So the tasks run in random order.
-     */
+    /** Returns an executor that randomizes the order of tasks. It leaves about half of them for the caller to run. */
     Executor executor() {
         return host.executor();
     }

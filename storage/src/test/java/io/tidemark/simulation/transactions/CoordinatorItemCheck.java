@@ -109,9 +109,7 @@ final class CoordinatorItemCheck {
         return unended.getOrDefault(transaction, Set.of()).contains(partition);
     }
 
-    /**
-     * Returns whether the transaction had timed out by {@code begin}, so that maintenance starting then must abort it.
-     */
+    /** Returns whether a maintenance run that starts at {@code begin} must abort the transaction as timed out. */
     boolean isOverdue(ProducerTransaction transaction, Instant begin) {
         return !deadlines.getOrDefault(transaction, Instant.MAX).isAfter(begin);
     }

@@ -42,10 +42,7 @@ final class TransactionSimulation {
     private static final int MAX_TRANSACTIONAL = 4;
     private static final int READ_ONE_IN = 4;
     private static final String FEW_BYTES = "2000";
-    /**
-     * About one in this many store calls of the slow consumer is delayed. During the delay, maintenance can move the
-     * data that the consumer wants to read.
-     */
+    /** The slow consumer stalls on about 1 in 4 store calls. Meanwhile, maintenance can move the data it is reading. */
     private static final int FEW_CALLS = 4;
 
     private static final int MANY_CALLS = 40;

@@ -40,8 +40,8 @@ final class TransactionSimulationModel {
     private final int readOneIn;
 
     /**
-     * @param readOneIn how often the model also reads the partition after a change that consumers can see: with 4,
-     *     after about one of 4 such changes
+     * @param readOneIn sampling rate: 4 means that the model reads the partition after about every fourth visible
+     *     change
      */
     TransactionSimulationModel(TopicEnvironment env, WrittenKeyRecorder written, Random random, int readOneIn) {
         this.env = env;

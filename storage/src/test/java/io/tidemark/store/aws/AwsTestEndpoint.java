@@ -106,7 +106,7 @@ public final class AwsTestEndpoint {
         return StaticCredentialsProvider.create(AwsBasicCredentials.create("test", "test"));
     }
 
-    /** Sets invented credentials. The AWS SDK requires credentials, but emulators do not check them. */
+    /** Sets dummy credentials. The AWS SDK requires credentials, but emulators do not check them. */
     private static void setCredentials() {
         System.setProperty("aws.accessKeyId", "test");
         System.setProperty("aws.secretAccessKey", "test");

@@ -85,7 +85,7 @@ class DynamoExpressionsTest {
     }
 
     @Test
-    void numberAndTextWithSameDigitsGetDifferentDynamoDbPlaceholders() {
+    void numberAndStringNeverShareAPlaceholder() {
         List<ItemCondition> both =
                 List.of(ItemCondition.equal(HIGH, ItemValue.of(1)), ItemCondition.equal(TAIL, ItemValue.of("1")));
         assertThat(expressions.conditions(both)).contains("#0 = :0 AND #1 = :1");

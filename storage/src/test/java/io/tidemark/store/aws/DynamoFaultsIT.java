@@ -120,7 +120,7 @@ class DynamoFaultsIT {
      * DynamoDB returns the stored item when a condition fails. A truncated response must not be read as "no such item".
      */
     @Test
-    void truncatedConditionFailureIsReportedAsOutage() {
+    void truncatedResponseToFailedConditionIsReportedAsOutage() {
         ItemKey key = given("cut");
         PROXY.injectOnce("PutItem", AwsConnectionFault.CUT_REPLY);
         assertUnavailable(

@@ -51,7 +51,7 @@ final class LogWithLostRequests {
                 .isInstanceOf(ResultOrError.Success.class);
     }
 
-    /** A record as {@link #all} has read it from the log. */
+    /** A record that {@link #all} returns. */
     record Entry(long offset, long timestampMs, String value) {}
 
     /** Appends one record over the unreliable connection. If {@code stamp} is present, the producer is idempotent. */

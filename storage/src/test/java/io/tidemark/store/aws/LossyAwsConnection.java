@@ -11,10 +11,7 @@ import java.time.Duration;
 
 /** Two connections to the same S3 bucket and DynamoDB table: a direct one, and one through a {@link FaultProxy}. */
 final class LossyAwsConnection implements AutoCloseable {
-    /**
-     * Limits for tests that wait until a request times out. The timeout is short, so that these tests are fast. Other
-     * tests use long timeouts, because the machine may be slow.
-     */
+    /** A short timeout, only for tests that wait for it to expire. It could make other tests flaky. */
     private static final Limits SHORT_TIMEOUT =
             new Limits(Duration.ofSeconds(2), Duration.ofSeconds(2), AwsTestEndpoint.LONG_TIMEOUT.call(), 3, 8);
 

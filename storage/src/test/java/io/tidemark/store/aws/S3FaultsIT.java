@@ -76,7 +76,7 @@ class S3FaultsIT {
     }
 
     @Test
-    void failedPutReportsUnknownEffectIfResponseIsLost() {
+    void putReportsUnknownOutcomeIfResponseIsLost() {
         PROXY.inject(operation ->
                 operation.equals("PutObject") ? AwsConnectionFault.DROPPED_REPLY : AwsConnectionFault.NONE);
         assertUnavailable(() -> objects.putIfAbsent("never", CONTENT), Effect.UNKNOWN, Kind.OUTAGE);
@@ -85,7 +85,7 @@ class S3FaultsIT {
     }
 
     @Test
-    void failedReadReportsNoEffect() {
+    void failedReadReportsThatNoDataChanged() {
         PROXY.inject(operation -> AwsConnectionFault.ERROR_503);
         assertUnavailable(() -> objects.get("o", 0, 9), Effect.NONE, Kind.OUTAGE);
         assertUnavailable(() -> objects.list("o", "", 9), Effect.NONE, Kind.OUTAGE);
@@ -94,7 +94,7 @@ class S3FaultsIT {
     }
 
     @Test
-    void failedPutReportsNoEffectIfS3IsUnreachable() throws IOException {
+    void putReportsThatNothingWasWrittenIfS3IsUnreachable() throws IOException {
         // Reserves a port on which no server listens, so that all connections to this port fail.
         try (Socket reserved = new Socket()) {
             reserved.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
@@ -116,7 +116,7 @@ class S3FaultsIT {
 
     @ParameterizedTest
     @MethodSource("quickFaults")
-    void failedReadOrListingOrDeleteIsRetried(AwsConnectionFault fault) {
+    void failedReadsListingsAndDeletesAreRetried(AwsConnectionFault fault) {
         String key = "read/" + fault;
         objects.putIfAbsent(key, CONTENT);
         PROXY.injectOnce("GetObject", fault);

@@ -23,9 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Simulates a crash after each change of the store's files. 1. A store writes items, and the test records all file
- * changes. 2. For each change, the test restores the files as they were then, and opens a store with them. 3. No
- * acknowledged write may be missing.
+ * Checks that a crash never loses an acknowledged write. First records every file change that a store makes. Then
+ * reopens the store with the files as they were after each change.
  */
 class CrashAfterEachFileChangeTest {
     private static final int UPDATES = 180;
@@ -129,10 +128,7 @@ class CrashAfterEachFileChangeTest {
             contents.put(changed.file(), changed(before, changed.change()));
         }
 
-        /**
-         * Returns the files as they can be after a power loss. Some sectors of the changes that were not synced are
-         * missing, chosen at random.
-         */
+        /** Returns the files after a simulated power loss, which drops random sectors of the unsynced changes. */
         private Disk afterPowerLoss(List<Event.Changed> unsynced, SplittableRandom random) {
             Disk disk = new Disk();
             disk.contents.putAll(contents);

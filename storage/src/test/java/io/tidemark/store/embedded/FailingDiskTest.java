@@ -56,7 +56,7 @@ class FailingDiskTest {
     }
 
     @Test
-    void writeIsRejectedIfTheObjectsCannotBeSynced() throws IOException {
+    void itemIsNotWrittenIfFsyncOfObjectsFails() throws IOException {
         store.close();
         AtomicBoolean isFull = new AtomicBoolean(true);
         store = RecordedFileChanges.openStore(directory, () -> {

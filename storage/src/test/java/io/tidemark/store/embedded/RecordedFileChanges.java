@@ -14,8 +14,8 @@ import org.h2.store.fs.FilePath;
 import org.h2.store.fs.FilePathWrapper;
 
 /**
- * Opens an embedded item store whose files record all their changes and syncs, and can simulate a failing disk. Only
- * one such store can be open at a time.
+ * Opens an embedded item store, and records all its file changes and fsyncs. Can simulate a failing disk. Only one such
+ * store can be open at a time.
  */
 public final class RecordedFileChanges extends FilePathWrapper {
     private static final int SMALL_JOURNAL_BYTES = 60_000;

@@ -24,17 +24,17 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /**
- * Stores objects in a local directory. Small objects share files ({@link PackFileStore}). Large objects, and those that
- * are written in parts, have a file each ({@link FileObjectStore}). Thread-safe.
+ * Stores objects in a local directory. Small objects are packed together into files ({@link PackFileStore}). Large
+ * objects, and those that are written in parts, have a file each ({@link FileObjectStore}). Thread-safe.
  *
- * <p>New small objects stay in memory until {@link #sync}, so that many of them need only one sync of a file.
+ * <p>New small objects stay in memory until {@link #sync}, so that many of them share one fsync.
  */
 public final class LocalObjectStore implements ObjectStore, Closeable {
     private static final String PACKED = "packed";
     private static final String FILES = "objects";
     private static final String TEMPORARY_FILES = "side";
 
-    /** Maximum size of an object in a shared file. */
+    /** Maximum size of an object in the {@link PackFileStore}. */
     static final int MAX_PACKED_BYTES = 1 << 20;
 
     /** Limit for the total size of the unsynced objects in memory. The last added object may exceed the limit. */
@@ -50,14 +50,14 @@ public final class LocalObjectStore implements ObjectStore, Closeable {
     private final PackFileStore packed;
     private final FileObjectStore files;
 
-    /** New small objects that are not synced yet. Lock this map to move or delete them. */
+    /** Small objects that are not on disk yet. Synchronize on this map to write them to disk or to delete them. */
     private final ConcurrentNavigableMap<String, Bytes> newObjects = new ConcurrentSkipListMap<>();
 
     private final AtomicLong newBytes = new AtomicLong();
 
     /**
-     * Locks that a thread holds while it creates an object. The object key selects the lock. Without locks, two threads
-     * could create objects with the same key, one in a shared file and one in its own file.
+     * Locks for creating objects, striped by object key. Without them, two threads could store the same key twice: in a
+     * pack file and in its own file.
      */
     private final List<Object> locks = Stream.generate(Object::new).limit(LOCKS).toList();
 
@@ -118,8 +118,8 @@ public final class LocalObjectStore implements ObjectStore, Closeable {
     }
 
     /**
-     * Makes sure that all objects survive a crash. The item store calls this before it confirms a write, because its
-     * items can refer to new objects. If this method fails, the next call tries it again.
+     * Writes all new objects to disk and fsyncs them. The item store calls this before it acknowledges a write, because
+     * items can refer to new objects. After a failure, the next call retries.
      *
      * @throws StoreUnavailableException if the disk is full or broken
      */

@@ -28,7 +28,7 @@ public final class MemoryObjectStore implements ObjectStore {
         this.memory = memory;
     }
 
-    /** Content of an object, in pieces that follow each other. */
+    /** The bytes of an object, split into chunks. */
     private record Content(List<Bytes> pieces) {
         static Content of(Bytes bytes) {
             if (bytes.size() <= PIECE_BYTES) {
@@ -107,7 +107,7 @@ public final class MemoryObjectStore implements ObjectStore {
         private final String key;
         private final List<Bytes> pieces = new ArrayList<>();
 
-        /** Buffer of appended bytes. They move to {@code pieces} when they reach {@code PIECE_BYTES}. */
+        /** Write buffer. It is flushed to {@code pieces} when it holds at least {@code PIECE_BYTES}. */
         private final List<Bytes> parts = new ArrayList<>();
 
         private int partBytes;

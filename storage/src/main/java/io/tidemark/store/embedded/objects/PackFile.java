@@ -106,8 +106,8 @@ final class PackFile implements Closeable {
     }
 
     /**
-     * Returns the object at {@link #end}, or empty if there is no complete one. Reads its content only if a crash may
-     * have damaged it.
+     * Reads the next object, which starts at file position {@link #end}. Returns empty if it is incomplete or damaged.
+     * Verifies the checksum of the content only if {@code checksContent} is true.
      */
     private Optional<PackedObject> readNext(boolean checksContent) throws IOException {
         byte[] bytes = new byte[HEADER_BYTES + ObjectStore.MAX_KEY_LENGTH];

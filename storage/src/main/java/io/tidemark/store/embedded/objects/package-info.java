@@ -1,8 +1,8 @@
 /**
  * Stores objects in a local directory, or in memory.
  *
- * <p>Small objects share files ({@link io.tidemark.store.embedded.objects.PackFileStore}). So several of them need only
- * one sync, and no file has to be created. Each large object is a file.
+ * <p>Small objects share files ({@link io.tidemark.store.embedded.objects.PackFileStore}). This saves fsyncs and file
+ * creations. Each large object has its own file.
  */
 @NullMarked
 package io.tidemark.store.embedded.objects;

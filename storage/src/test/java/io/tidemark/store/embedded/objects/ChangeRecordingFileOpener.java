@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/** Opens files that record all their changes, and that can fail like a full or broken disk. For one thread. */
+/** Opens files that record all their changes, and that can fail like a full or broken disk. Not thread-safe. */
 final class ChangeRecordingFileOpener implements PackFileStore.FileOpener {
     private static final int SECTOR = 512;
 
@@ -47,7 +47,7 @@ final class ChangeRecordingFileOpener implements PackFileStore.FileOpener {
         events.add(event);
     }
 
-    /** Splits a write into the parts that can be lost separately if the power fails. */
+    /** Splits a write into disk sectors, because a power failure can lose each sector separately. */
     static List<Change> sectors(Change change) {
         if (!(change instanceof Change.Written write)) {
             return List.of(change);

@@ -53,7 +53,7 @@ class LocalObjectStoreTest extends ObjectStoreContract {
     }
 
     @Test
-    void smallObjectGetsItsOwnFileIfNoMoreCanBePacked() throws IOException {
+    void smallObjectGetsItsOwnFileIfPackFilesAreFull() throws IOException {
         PackFileStore.Limits limits = new PackFileStore.Limits(1, 9, 9);
         try (LocalObjectStore full = LocalObjectStore.open(directory.resolve("full"), diskFiles, limits, 0)) {
             full.putIfAbsent("a", Bytes.utf8("1"));

@@ -65,7 +65,7 @@ class PackFileStoreTest {
         List<Integer> reads = ConcurrentRunner.run(3, thread -> {
             int count = 0;
             for (int round = 0; thread == 0 && round < 100; round++) {
-                // Deleting its neighbors makes the store move object 0 to a new file.
+                // Deleting the other objects in the file makes the store move object 0 to a new file.
                 put(1, 4);
                 store.delete(names(1, 4).toList());
             }
@@ -111,7 +111,7 @@ class PackFileStoreTest {
 
     /** Object 0 is moved to a new file, but truncating the old file fails. This leaves the stale copy. */
     @Test
-    void deletedObjectStaysDeletedAfterRestartDespiteStaleCopyInOldFile() throws IOException {
+    void staleCopyDoesNotRestoreDeletedObjectOnRestart() throws IOException {
         put(0, 4);
         files.fault = event -> event instanceof Change.Truncated;
         store.delete(names(1, 4).toList());
