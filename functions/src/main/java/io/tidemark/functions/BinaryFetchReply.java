@@ -15,14 +15,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Creates the binary answer to a fetch request. The body contains record batches, and the headers contain offsets and
+ * Creates the binary response to a fetch request. The body contains record batches, and the headers contain offsets and
  * aborted transactions.
  */
 final class BinaryFetchReply {
     private BinaryFetchReply() {}
 
     /**
-     * Returns an answer with as many fetched batches as Lambda's size limit allows. A header contains the offset at
+     * Returns a response with as many fetched batches as Lambda's size limit allows. A header contains the offset at
      * which the client must continue to read.
      *
      * @throws HttpErrorException 413 if not even the first batch fits

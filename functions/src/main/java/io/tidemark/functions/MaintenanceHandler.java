@@ -51,10 +51,7 @@ public final class MaintenanceHandler implements RequestHandler<Map<String, Obje
         return service.invocations().run(NAME, context, call -> maintain(selection, context, call));
     }
 
-    /**
-     * Rejects unknown fields. Otherwise, a misspelled field would be ignored, and maintenance of everything would
-     * start.
-     */
+    /** Rejects unknown fields. Otherwise a typo such as {@code topcis} would start maintenance for all topics. */
     private static void checkFields(Map<String, Object> event) {
         boolean isFromEventBridge = event.containsKey("source");
         if (!isFromEventBridge && !Set.of("steps", "topics").containsAll(event.keySet())) {

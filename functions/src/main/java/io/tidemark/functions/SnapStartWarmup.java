@@ -73,9 +73,8 @@ public final class SnapStartWarmup {
     }
 
     /**
-     * Returns calls to DynamoDB and S3 that load the classes of the AWS SDK, but change no data. They read an item and
-     * an object that do not exist, and send an update that is always rejected. Calls that the function's IAM role does
-     * not allow are left out.
+     * Returns warm-up tasks that load the AWS SDK's classes by calling DynamoDB and S3. The tasks change no data: their
+     * only write is always rejected. Omits calls that the function's IAM role does not allow.
      *
      * @param handler the name of the function's handler
      */

@@ -177,7 +177,7 @@ class AdminHandlerTest {
     }
 
     @Test
-    void topicConfigsAreListedAndUnknownConfigReturns404() {
+    void onlyKnownTopicConfigsCanBeRead() {
         assertThat(api.get(ORDERS + "/configs").json().path("data"))
                 .hasSizeGreaterThan(20)
                 .anySatisfy(

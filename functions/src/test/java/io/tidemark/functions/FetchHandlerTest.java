@@ -111,7 +111,7 @@ class FetchHandlerTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"-0.0", "-0.00", "0.0", "-1.50", "1E+400"})
-    void numberInJsonIsReturnedAsItWasSent(String number) {
+    void fetchReturnsJsonNumbersUnchanged(String number) {
         produce("{\"value\":{\"type\":\"JSON\",\"data\":{\"n\":" + number + "}}}");
 
         assertThat(api.get(RECORDS + "?offset=0").text()).contains("{\"n\":" + number + "}");
@@ -288,7 +288,7 @@ class FetchHandlerTest {
     }
 
     @Test
-    void binarySizeLimitAccountsForBase64Overhead() {
+    void largestBinaryBodyStillFitsAfterBase64Encoding() {
         assertThat((HttpLimits.MAX_BINARY_BYTES + 2L) / 3 * 4).isEqualTo(HttpLimits.MAX_CARRIED_BYTES);
     }
 

@@ -55,7 +55,7 @@ class FetchStartTest {
     }
 
     @Test
-    void binaryFetchWithLimitIsRejected() {
+    void binaryFetchRejectsTheLimitParameter() {
         Map<String, String> octets = Map.of("accept", "application/octet-stream");
         assertThat(api.send("GET", RECORDS + "?offset=2&limit=1", octets, "").status())
                 .isEqualTo(400);

@@ -43,7 +43,7 @@ class HttpApiTest {
     }
 
     @Test
-    void answerToAnUnsupportedHttpMethodListsTheAllowedMethods() {
+    void responseToUnsupportedHttpMethodListsTheAllowedMethods() {
         HttpAnswer answer = api.send("PATCH", TOPICS + "/t/partitions/0/records", Map.of(), "");
         assertThat(answer.status()).isEqualTo(405);
         assertThat(answer.headers()).containsEntry("allow", "GET, POST");
@@ -95,7 +95,7 @@ class HttpApiTest {
     }
 
     @Test
-    void errorIsJsonEvenIfTheClientAcceptsOnlyBinaryAnswers() {
+    void errorIsJsonEvenIfClientAcceptsOnlyBinaryResponses() {
         HttpAnswer answer = api.send("GET", FETCH, Map.of("accept", "application/octet-stream"), "");
         assertThat(answer.status()).isEqualTo(404);
         assertThat(answer.type()).isEqualTo("application/json");
@@ -171,7 +171,7 @@ class HttpApiTest {
     }
 
     @Test
-    void corruptStoredBatchReturnsKafkasErrorCorruptMessage() {
+    void corruptBatchIsReportedAsCorruptMessage() {
         APIGatewayV2HTTPResponse response = failing(new CorruptBatchException(KafkaError.CORRUPT_MESSAGE, "CRC at 5"));
         assertThat(response.getStatusCode()).isEqualTo(503);
         assertThat(StrictJsonMapper.read(response.getBody()).path("kafka_error").textValue())
@@ -180,7 +180,7 @@ class HttpApiTest {
 
     @ParameterizedTest
     @CsvSource({"4499999,200", "4500000,200", "4500001,500"})
-    void tooLargeAnswerIsReplacedByAnError(int size, int status) {
+    void oversizedResponseIsReplacedByAnError(int size, int status) {
         APIGatewayV2HTTPResponse response =
                 answer(dispatcher(request -> ApiReply.binary(Bytes.wrap(new byte[size]))), fetchEvent());
         assertThat(response.getStatusCode()).isEqualTo(status);

@@ -52,7 +52,7 @@ class MaintenanceHandlerTest {
     }
 
     @Test
-    void errorForUnknownMaintenanceStepOrTopicContainsItsName() {
+    void errorMessageNamesTheUnknownStepOrTopic() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> later.handleRequest(
                         Map.of("steps", List.of("polish")), FixedLambdaContext.with(Duration.ofMinutes(1))))

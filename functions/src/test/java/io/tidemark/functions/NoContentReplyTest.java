@@ -14,7 +14,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Checks all answers with status 204. Their body must be an empty string, because API Gateway does not accept null. */
+/**
+ * Checks all responses with status 204. Their body must be an empty string, because API Gateway does not accept null.
+ */
 class NoContentReplyTest {
     private static final String TOPIC = "/v3/clusters/test/topics/logs";
     private static final Map<String, String> JSON = Map.of("content-type", "application/json");
@@ -22,7 +24,7 @@ class NoContentReplyTest {
     private final AdminHandler admin = admin();
 
     @Test
-    void everyAnswerWithStatus204HasAnEmptyStringAsBody() {
+    void every204ResponseHasAnEmptyStringAsBody() {
         send("POST", "/v3/clusters/test/topics", "{\"topic_name\":\"logs\"}");
         Map<String, JsonNode> responses = new LinkedHashMap<>();
         String value = "{\"value\":\"1000\"}";

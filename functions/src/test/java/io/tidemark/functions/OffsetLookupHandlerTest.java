@@ -50,7 +50,7 @@ class OffsetLookupHandlerTest {
     }
 
     @Test
-    void lookupOfEarliestAndLatestReturnsConfluentsFormat() {
+    void earliestAndLatestOffsetsAreReturnedInConfluentFormat() {
         JsonNode both = api.get(OFFSET + "earliest_and_latest").json();
         assertThat(both.path("kind").textValue()).isEqualTo("KafkaPartitionWithOffsets");
         assertThat(both.path("earliest_offset").longValue()).isZero();

@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Checks requests and answers against the API description in docs/openapi.yaml. */
+/** Checks requests and responses against the API description in docs/openapi.yaml. */
 final class OpenApiChecker {
     private static final ObjectMapper MAPPER = new ObjectMapper();
 
@@ -85,7 +85,7 @@ final class OpenApiChecker {
         return errors(content.path("application/json").path("schema"), body);
     }
 
-    /** Checks an answer against the API description. Returns the errors; empty if there are none. */
+    /** Checks a response against the API description. Returns the errors; empty if there are none. */
     List<String> answerErrors(String operationId, int status, String type, List<JsonNode> bodies) {
         JsonNode responses = operation(operationId).node().path("responses");
         JsonNode response = resolve(
@@ -107,10 +107,7 @@ final class OpenApiChecker {
         return errors;
     }
 
-    /**
-     * Checks the answer to a request that matches no route. The body must be an error in the usual JSON format.
-     * Returns a message for each mistake in the body, and an empty list if the body is correct.
-     */
+    /** Checks that a body has the API's error format. Returns the violations; empty if there are none. */
     List<String> problemErrors(JsonNode body) {
         return errors(document.at("/components/schemas/Problem"), body);
     }

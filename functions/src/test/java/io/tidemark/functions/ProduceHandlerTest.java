@@ -298,7 +298,7 @@ class ProduceHandlerTest {
     }
 
     @Test
-    void transactionalIdOfBinaryBatchMayBeInTheQuery() {
+    void binaryProduceAcceptsTransactionalIdAsQueryParameter() {
         api.post("/v3/clusters/test/producers", "{\"transactional_id\":\"ä/b\"}");
         byte[] batch = BatchWriter.write(
                         List.of(record("a")),

@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /**
- * Sends random requests, many of them with a small mistake. No answer may have a status of 500 or higher, and each
- * answer must match the API description.
+ * Sends random requests, many of them with a small mistake. No response may have a status of 500 or higher, and each
+ * response must match the API description.
  *
  * <p>To repeat a failed run, set {@code -Dtidemark.seed=} to the seed that it printed. CI sets
  * {@code -Dtidemark.thorough=true}, which sends more requests.

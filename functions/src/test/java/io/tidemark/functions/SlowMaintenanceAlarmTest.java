@@ -28,14 +28,14 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that an overloaded maintenance run lasts longer than the default threshold of the alarm for slow maintenance.
- * Such a run stops only shortly before Lambda's timeout.
+ * Checks that overloaded maintenance triggers the slow-maintenance alarm at its default threshold. When overloaded,
+ * maintenance runs until shortly before Lambda's timeout.
  */
 class SlowMaintenanceAlarmTest {
     private static final Path VARIABLES = Path.of("../infra/modules/tidemark/variables.tf");
     private static final Pattern THRESHOLD = Pattern.compile("maintenance_p99_ms\\s*=\\s*optional\\(number, (\\d+)\\)");
 
-    /** Lambda's timeout of the maintenance function. */
+    /** Timeout of the maintenance Lambda function. */
     private static final Duration TIMEOUT = Duration.ofMinutes(15);
 
     private static final int PARTITIONS = 1_000;

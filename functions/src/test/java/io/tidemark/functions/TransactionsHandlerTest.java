@@ -162,14 +162,14 @@ class TransactionsHandlerTest {
     }
 
     @Test
-    void decodedSlashInTransactionalIdPathReturns404() {
+    void transactionIsNotFoundIfGatewayDecodesSlashInItsId() {
         init("a/b");
 
         assertThat(routed("GET", "", "a/b", "").status()).isEqualTo(404);
     }
 
     @Test
-    void nextLinkOfTransactionListReturnsRemainingTransactions() {
+    void listOfTransactionsIsPaginatedWithNextLink() {
         for (int i = 0; i < 101; i++) {
             init("pay-%03d".formatted(i));
         }
@@ -215,7 +215,7 @@ class TransactionsHandlerTest {
                 "{\"transactional_id\":\"pay\",\"producer_id\":5,\"producer_epoch\":0}  | 409 | PRODUCER_FENCED",
                 "{\"transactional_id\":\"pay\",\"producer_id\":0,\"producer_epoch\":-3} | 409 | PRODUCER_FENCED",
             })
-    void invalidInitProducerRequestReturnsKafkasError(String body, int status, String error) {
+    void invalidInitProducerRequestFailsAsInKafka(String body, int status, String error) {
         init("pay");
         HttpAnswer rejected = api.post(PRODUCERS, body);
 
@@ -233,7 +233,7 @@ class TransactionsHandlerTest {
         "pay,  0, -1, false, PRODUCER_FENCED",
         "pay,  0,  0, true,  INVALID_TXN_STATE",
     })
-    void invalidEndTransactionRequestReturnsKafkasError(
+    void invalidEndTransactionRequestFailsAsInKafka(
             String id, long producerId, int epoch, boolean committed, String error) {
         init("pay");
         String before = api.get(TRANSACTIONS).text();
@@ -264,7 +264,7 @@ class TransactionsHandlerTest {
     }
 
     @Test
-    void postToTransactionPathWithoutEndSuffixReturns405() {
+    void postingDirectlyToATransactionReturns405() {
         HttpAnswer rejected = api.post(TRANSACTIONS + "/pay", "{}");
 
         assertThat(rejected.status()).isEqualTo(405);

@@ -94,7 +94,7 @@ sealed interface DataLocation {
                 return url;
             }
         } catch (URISyntaxException e) {
-            // The text is not a URL. The code after this block throws the same error as for a URL without a host.
+            // Fall through to the exception below.
         }
         throw new IllegalArgumentException("--endpoint " + text + " is not a URL such as http://127.0.0.1:4566");
     }

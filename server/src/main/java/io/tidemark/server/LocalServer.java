@@ -238,7 +238,7 @@ public final class LocalServer implements AutoCloseable {
         stores.close();
     }
 
-    /** Waits for background store calls, such as seals, that continue after their request was answered. */
+    /** Waits for store calls that still run in the background after their request was answered. */
     private static void awaitStoreCalls(ExecutorService threads) {
         threads.shutdown();
         try {

@@ -81,8 +81,8 @@ class KafkaComparisonsOverNetworkIT {
     }
 
     /**
-     * Reads over the network, but writes the transactions with method calls. The transactions use the Kafka broker's
-     * producer ids, which the server would reject. {@link RandomTransactions} covers writes over the network.
+     * Tests only reads over the network. Writes bypass the server, which would reject the producer ids that the Kafka
+     * broker assigned. {@link RandomTransactions} covers writes over the network.
      */
     @Nested
     class TransactionReads extends TransactionReadsMatchKafkaIT {

@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 
 /**
  * Runs all commands in a documentation page, such as README.md, with the script {@code docs/session.sh}. The script
- * compares their answers with those in the page.
+ * compares their output with the output shown in the page.
  */
 public final class DocumentationCommands {
     private DocumentationCommands() {}
@@ -14,7 +14,7 @@ public final class DocumentationCommands {
     /**
      * The result of the script.
      *
-     * @param status 0 if all answers are the same as in the page
+     * @param status 0 if the output of every command matches the page
      */
     public record Result(int status, String output) {}
 

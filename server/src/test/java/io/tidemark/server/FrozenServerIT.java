@@ -28,12 +28,12 @@ final class FrozenServerIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"classic", "consumer"})
-    void recordsAreCopiedExactlyOnceIfFrozenCoordinatorResumes(String protocol) throws Exception {
+    void processingStaysExactlyOnceAfterFrozenCoordinatorResumes(String protocol) throws Exception {
         AwsSettings stores = AwsTestEndpoint.newStores();
         int firstPort = ServerProcess.freePort();
         int secondPort = ServerProcess.freePort();
         String addresses = "127.0.0.1:" + firstPort + ",127.0.0.1:" + secondPort;
-        // The proxy buffers whole requests and answers, so that a frozen server cannot block the single thread of the
+        // The proxy buffers whole requests and responses, so that a frozen server cannot block the single thread of the
         // AWS emulator.
         try (FaultProxy proxy = new FaultProxy(stores.endpoint().orElseThrow());
                 ServerProcess first = start(stores, proxy, firstPort);

@@ -17,7 +17,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Test;
 
-/** Fills the memory of a server that keeps its data in memory. */
+/** Tests an in-memory server whose memory is full. */
 class FullMemoryIT {
     private static final ProducerRecord<byte[], byte[]> RECORD = new ProducerRecord<>("t", new byte[900_000]);
 

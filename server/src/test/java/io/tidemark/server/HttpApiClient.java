@@ -26,7 +26,7 @@ final class HttpApiClient {
         this.cluster = url + "/v3/clusters/" + LocalFunctions.CLUSTER_ID;
     }
 
-    /** An HTTP answer. */
+    /** An HTTP response. */
     record Answer(int status, String body) {
         JsonNode json() {
             try {
@@ -36,7 +36,7 @@ final class HttpApiClient {
             }
         }
 
-        /** Returns all JSON values of the body. The body of some answers has several values, one after the other. */
+        /** Returns all JSON values of the body. The body of some responses has several values, one after the other. */
         List<JsonNode> several() {
             try (MappingIterator<JsonNode> values =
                     MAPPER.readerFor(JsonNode.class).readValues(body)) {

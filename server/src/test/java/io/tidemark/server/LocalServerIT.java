@@ -93,7 +93,7 @@ class LocalServerIT {
     }
 
     @Test
-    void helpOptionExitsWithStatus0AndUnknownOptionWithStatus2() throws Exception {
+    void serverPrintsUsageForHelpOrUnknownOption() throws Exception {
         try (ServerProcess help = ServerProcess.start("--help")) {
             assertThat(help.line()).hasValueSatisfying(line -> assertThat(line).startsWith("usage: tidemark local"));
             assertThat(help.status()).isZero();
@@ -106,7 +106,7 @@ class LocalServerIT {
     }
 
     @Test
-    void logHasOneLineForEachRequest() throws Exception {
+    void serverLogsOneLinePerRequest() throws Exception {
         try (ServerProcess server =
                 ServerProcess.start("--port", "0", "--kafka-port", "0", "--in-memory", "--log-level", "info")) {
             new RawHttpClient(server.url()).send("GET /v3/clusters?a=b HTTP/1.0\r\n\r\n");

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests how the local server delivers records to functions with URLs. */
+/** Tests how the local server delivers records to subscriber functions over HTTP. */
 class LocalSubscriptionDeliveryIT {
     private static final ObjectMapper MAPPER = new ObjectMapper();
     private static final int HANGING = 10;

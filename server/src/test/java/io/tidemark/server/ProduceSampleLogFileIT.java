@@ -101,9 +101,7 @@ class ProduceSampleLogFileIT {
         }
     }
 
-    /**
-     * Returns the timestamp to look up. Lookups 0 to 6 use fixed cases; later ones are within 1 ms of a random line.
-     */
+    /** Returns the timestamp to look up: fixed cases first, then times within 1 ms of a random line's timestamp. */
     private long time(int lookup, List<Line> lines) {
         long first = lines.stream().mapToLong(Line::timestampMs).min().orElseThrow();
         long last = lines.stream().mapToLong(Line::timestampMs).max().orElseThrow();

@@ -15,14 +15,14 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Checks that the heap size in the start script is large enough. In the worst case, the maximum number of clients read
- * the largest possible answer at the same time.
+ * the largest possible response at the same time.
  */
 class ServerHeapSizeIT {
     private static final int CLIENTS = 64;
     private static final int VALUE_BYTES = 4_300_000;
 
     @Test
-    void allClientsCanFetchAnswersOfMaximumSizeAtTheSameTime() throws Exception {
+    void allClientsCanFetchMaximumSizeResponsesConcurrently() throws Exception {
         byte[] value = new byte[VALUE_BYTES];
         new Random(7).nextBytes(value);
         String data = Base64.getEncoder().encodeToString(value);

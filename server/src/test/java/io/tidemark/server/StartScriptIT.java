@@ -195,8 +195,8 @@ class StartScriptIT {
     }
 
     /**
-     * Creates a directory for JAVA_HOME that has a shell script in place of Java. With {@code -version}, the script
-     * prints this version. With other arguments, it runs the shell code {@code otherwise}.
+     * Creates a fake JDK, and returns its JAVA_HOME. {@code java -version} prints {@code version}. Any other
+     * {@code java} command runs the shell code {@code otherwise}.
      */
     private Path java(String version, String otherwise) throws IOException {
         Path home = Files.createTempDirectory(directory.toRealPath(), "java");

@@ -22,8 +22,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The JSON of Lambda's trigger for Kafka: the event with the records, and the answer of the function. AWS describes
- * both in "Using Lambda with self-managed Apache Kafka".
+ * Writes the events and parses the function responses, in the JSON format of Lambda's Kafka trigger. AWS describes the
+ * format in "Using Lambda with self-managed Apache Kafka".
  */
 final class KafkaTriggerJson {
     private static final ObjectMapper MAPPER = new ObjectMapper();
@@ -106,8 +106,9 @@ final class KafkaTriggerJson {
     }
 
     /**
-     * Reads the answer of a function that ended without an error. The field {@code batchItemFailures} names the records
-     * that the function could not handle. If the field names an unknown record, all records count as failed, as on AWS.
+     * Reads the response of a function that ended without an error. The field {@code batchItemFailures} names the
+     * records that the function could not handle. If the field names an unknown record, all records count as failed, as
+     * on AWS.
      */
     static Answer answer(byte[] body, List<DeliveredRecord> records) {
         JsonNode failures;

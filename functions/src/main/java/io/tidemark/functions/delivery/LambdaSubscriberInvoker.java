@@ -47,7 +47,7 @@ public final class LambdaSubscriberInvoker implements SubscriberInvoker, AutoClo
     /**
      * Creates the {@link SubscriberInvocationConfig} for a handler on AWS Lambda.
      *
-     * @param calls whether the handler needs a Lambda client. Only {@code wake} and {@code deliver} do.
+     * @param calls whether the handler needs a Lambda client. Only the handlers that deliver subscriptions need one.
      */
     public static SubscriberInvocationConfig access(DeliverySettings settings, boolean calls) {
         Function<String, Optional<String>> refusal = SubscriberInvocationConfig.onlyListed(settings.allowed());

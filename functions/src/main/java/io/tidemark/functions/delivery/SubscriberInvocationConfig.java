@@ -12,7 +12,7 @@ import java.util.function.Function;
 /**
  * Permissions and callbacks for invoking the functions of subscriptions.
  *
- * @param refusal maps a function to the reason why it is forbidden; empty if it is allowed
+ * @param refusal validates a function's ARN or URL, and returns an error message if the function is not allowed
  * @param maxPartitions maximum number of partitions of all subscriptions together
  * @param start starts the delivery for a partition asynchronously
  */
@@ -21,7 +21,7 @@ public record SubscriberInvocationConfig(
         int maxPartitions,
         SubscriberInvoker invoker,
         Consumer<SubscribedPartition> start) {
-    /** Access for a process that manages subscriptions, but never calls their functions. */
+    /** Config for a process that manages subscriptions, but never invokes their functions. */
     public static final SubscriberInvocationConfig NONE = new SubscriberInvocationConfig(
             function -> function.startsWith("arn:")
                     ? Optional.empty()
@@ -45,7 +45,7 @@ public record SubscriberInvocationConfig(
     }
 
     /**
-     * Returns a check for {@link #refusal} that allows only the listed Lambda functions.
+     * Returns a check that rejects every Lambda function that is not in {@code allowed}.
      *
      * @param allowed ARNs without a version or an alias
      */

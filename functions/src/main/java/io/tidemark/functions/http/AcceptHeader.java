@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Chooses the media type of an answer by the request's Accept header (RFC 9110, section 12.5.1). */
+/** Chooses the media type of a response from the request's Accept header (RFC 9110, section 12.5.1). */
 final class AcceptHeader {
     private AcceptHeader() {}
 
@@ -27,8 +27,8 @@ final class AcceptHeader {
     }
 
     /**
-     * Returns how much the Accept header prefers this type, from 0 (not accepted) to 1. If several entries of the
-     * header match the type, only the most specific one counts.
+     * Returns the q-value that the Accept header gives to {@code type}, from 0 (not accepted) to 1. If several entries
+     * of the header match the type, only the most specific one counts.
      */
     private static double quality(String header, String type) {
         double quality = 0;

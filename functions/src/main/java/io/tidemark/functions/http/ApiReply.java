@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The answer to an HTTP request.
+ * The response to an HTTP request.
  *
  * @param headers values by header name; the names are in lower case
  */
@@ -31,7 +31,7 @@ public record ApiReply(int status, Map<String, String> headers, MediaType type, 
         return new ApiReply(200, Map.of(), MediaType.OCTETS, body);
     }
 
-    /** Returns an answer with status 204 and an empty body. */
+    /** Returns a response with status 204 and an empty body. */
     public static ApiReply noContent() {
         return new ApiReply(204, Map.of(), MediaType.JSON, Bytes.EMPTY);
     }
@@ -43,7 +43,7 @@ public record ApiReply(int status, Map<String, String> headers, MediaType type, 
     }
 
     /**
-     * Converts the answer to API Gateway's payload format 2.0. A JSON body is sent as text, and a binary body as
+     * Converts the response to API Gateway's payload format 2.0. A JSON body is sent as text, and a binary body as
      * base64.
      */
     APIGatewayV2HTTPResponse toEvent() {
@@ -56,7 +56,7 @@ public record ApiReply(int status, Map<String, String> headers, MediaType type, 
         byte[] bytes = body.toByteArray();
         boolean binary = type == MediaType.OCTETS;
         event.setIsBase64Encoded(binary);
-        // API Gateway does not accept null as body. An answer without content has an empty string.
+        // API Gateway does not accept null as body. A response without content has an empty string.
         event.setBody(binary ? Base64.getEncoder().encodeToString(bytes) : new String(bytes, StandardCharsets.UTF_8));
         event.setHeaders(all);
         return event;

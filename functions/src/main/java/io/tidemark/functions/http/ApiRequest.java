@@ -13,7 +13,7 @@ import java.util.Optional;
  * An HTTP request whose path and method match a route.
  *
  * @param path the variable parts of the path, such as the topic name, by variable name
- * @param headers values by header name; upper and lower case make no difference in names
+ * @param headers values by case-insensitive header name
  */
 public record ApiRequest(
         Map<String, String> path,

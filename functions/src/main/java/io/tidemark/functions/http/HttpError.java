@@ -28,7 +28,7 @@ public record HttpError(
     }
 
     /**
-     * Returns the error as JSON. If the whole request failed, this JSON is the body of the answer. If only one record
+     * Returns the error as JSON. If the whole request failed, this JSON is the body of the response. If only one record
      * failed, it is a part of the body.
      */
     public ObjectNode toJson() {

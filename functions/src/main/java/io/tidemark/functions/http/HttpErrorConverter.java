@@ -22,7 +22,7 @@ public final class HttpErrorConverter {
     }
 
     /**
-     * Returns the value if the request to the log succeeded.
+     * Unwraps the result of a request to the log.
      *
      * @throws HttpErrorException with the HTTP error for Kafka's error, if the request failed
      */
@@ -34,7 +34,7 @@ public final class HttpErrorConverter {
     }
 
     /**
-     * Returns the value if the produce request succeeded.
+     * Unwraps the result of a produce request.
      *
      * <p>Two produce errors do not get the usual status 503, which HTTP clients may retry. CORRUPT_MESSAGE gets 422,
      * because the client's batch is corrupt and a retry would fail again. An append with an unknown outcome gets 504,

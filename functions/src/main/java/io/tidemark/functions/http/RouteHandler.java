@@ -5,7 +5,7 @@ package io.tidemark.functions.http;
 public interface RouteHandler {
 
     /**
-     * Handles a request and returns its answer.
+     * Handles a request and returns its response.
      *
      * @throws HttpErrorException if the client must get an error
      */

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * One invocation of a Lambda function, with its deadline, its metrics and its {@link Subject}.
+ * One invocation of a Lambda function, with its deadline, metrics and {@link Subject} (operation, topic, partition).
  *
  * <p>Only the thread that runs the handler may add metrics. Other threads may read the subject and the deadline.
  */
@@ -68,7 +68,7 @@ public final class FunctionInvocation {
         return deadline.hasPassed(clock);
     }
 
-    /** Returns {@code time}, but at most the time that is left until the deadline. */
+    /** Returns the given duration or the time left until the deadline, whichever is shorter. */
     public Duration capToTimeLeft(Duration time) {
         return deadline.left(clock, time);
     }

@@ -13,9 +13,8 @@ import java.util.TreeMap;
 /**
  * Formats the metrics of one invocation as a log line in CloudWatch's embedded metric format.
  *
- * <p>To save costs, only some of the values become CloudWatch metrics: those that the dashboard or the operations guide
- * uses. The others are only fields of the log line. Zeros are left out, because CloudWatch charges for each metric in
- * each hour in which it is sent.
+ * <p>CloudWatch charges for each hour in which a metric is sent, so zeros are left out. A value becomes a metric only
+ * if the dashboard or the operations guide uses it. Other values are plain log fields.
  *
  * @param functionName the value of the dimension {@code FunctionName}, which every metric has; dashboards and alarms
  *     use it
@@ -32,10 +31,7 @@ public record MetricLogLine(String namespace, String functionName, Map<String, S
         dimensions = Map.copyOf(dimensions);
     }
 
-    /**
-     * Returns whether metric lines already have a field with this name. Such a name cannot be used for an additional
-     * dimension.
-     */
+    /** Returns whether the name is reserved for a built-in field. A custom CloudWatch dimension must not use it. */
     public static boolean hasField(String name) {
         return OTHER_FIELDS.contains(name)
                 || name.startsWith(ERRORS_OF)

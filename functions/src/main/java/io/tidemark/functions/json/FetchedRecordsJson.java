@@ -18,7 +18,7 @@ import java.util.Base64;
 import java.util.Optional;
 
 /**
- * Writes fetched records as JSON. If the answer becomes too large, the last records are left out. The field
+ * Writes fetched records as JSON. If the response becomes too large, the last records are left out. The field
  * {@code next_offset} tells the client where to continue. Not thread-safe.
  */
 public final class FetchedRecordsJson {
@@ -45,10 +45,10 @@ public final class FetchedRecordsJson {
     }
 
     /**
-     * Returns the JSON answer to a fetch request.
+     * Returns the JSON response to a fetch request.
      *
      * @param limit maximum number of records
-     * @throws HttpErrorException 413 if not even the first record fits into an answer
+     * @throws HttpErrorException 413 if not even the first record fits into a response
      */
     public static Bytes encode(FetchRequest request, FetchedBatches fetched, Formats formats, long limit) {
         return new FetchedRecordsJson(request, formats, limit).encode(fetched);
@@ -77,7 +77,7 @@ public final class FetchedRecordsJson {
     }
 
     /**
-     * Adds the records of a batch to the answer. Returns the offset of the first record that does not fit; absent if
+     * Adds the records of a batch to the response. Returns the offset of the first record that does not fit; absent if
      * all fit.
      */
     private Optional<Long> writeRecords(StoredBatch batch) {
@@ -86,7 +86,7 @@ public final class FetchedRecordsJson {
         return writer.cutAt;
     }
 
-    /** Adds the records of one batch to the answer. Stops at the first record that does not fit. */
+    /** Adds the records of one batch to the response. Stops at the first record that does not fit. */
     private final class Writer implements StoredBatch.RecordSink {
         private final StoredBatch batch;
         private Optional<Long> cutAt = Optional.empty();

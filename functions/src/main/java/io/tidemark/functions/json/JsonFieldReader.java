@@ -110,7 +110,7 @@ public final class JsonFieldReader {
         return value.orElseThrow(() -> invalid(name, "is missing"));
     }
 
-    /** Returns the path of a field in the body, such as {@code Record 1, key}. Error messages begin with it. */
+    /** Returns the prefix for error messages about a field, such as {@code Record 1, key}. */
     public String at(String part) {
         return where + ", " + part;
     }

@@ -87,9 +87,9 @@ public final class ListOffsetsJson {
     }
 
     /**
-     * Returns the answer to the client, with a result for each partition.
+     * Returns the response body, with a result for each partition.
      *
-     * @param answers the log's answers to the request from {@link #toRequest}, in the same order
+     * @param answers the results of the request from {@link #toRequest}, in the same order
      */
     public ObjectNode toJson(List<ResultOrError<FoundOffset>> answers) {
         ObjectNode json = StrictJsonMapper.object();

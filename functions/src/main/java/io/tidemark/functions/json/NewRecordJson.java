@@ -31,7 +31,7 @@ public record NewRecordJson(ProduceRecordsRequest.Entry entry, Optional<Payload>
     /** The key or value of a record, with its type in JSON. The bytes are absent if the client sent null. */
     public record Payload(RecordDataFormat type, Optional<Bytes> bytes) {
 
-        /** Adds the type and the size in bytes to the result that the client gets for this record. */
+        /** Adds the type and byte size of this key or value to the JSON of the produce response. */
         ObjectNode putInto(ObjectNode report) {
             return report.put("type", type.name())
                     .put("size", bytes.map(Bytes::size).orElse(0));

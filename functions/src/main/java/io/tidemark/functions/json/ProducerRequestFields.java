@@ -115,8 +115,7 @@ public record ProducerRequestFields(
     /**
      * Reads a number from the body or from a header; absent if it is in neither.
      *
-     * @param min the smallest value of the number's type, such as {@code Short.MIN_VALUE}. All values of the type are
-     *     accepted here, and the log checks Kafka's rules later
+     * @param min the smallest value of the number's type, such as {@code Short.MIN_VALUE}
      */
     private static Optional<Long> number(
             ApiRequest request, JsonFieldReader body, String field, String header, long min) {

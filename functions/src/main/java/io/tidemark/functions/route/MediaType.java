@@ -1,6 +1,6 @@
 package io.tidemark.functions.route;
 
-/** The media types that requests and answers can have. */
+/** The media types that requests and responses can have. */
 public enum MediaType {
     JSON("application/json"),
     /** One or more Kafka record batches (version 2), one after the other. */

@@ -94,7 +94,7 @@ class BackgroundHandlersTest {
     }
 
     @Test
-    void dynamoDbStreamEventStartsADeliveryThatCallsTheFunction() throws IOException {
+    void recordsAreDeliveredAfterDynamoDbStreamEvent() throws IOException {
         assertThat(wake.handleRequest(event(STREAM_EVENT.formatted(topic.id())), left(60)))
                 .isEqualTo(Map.of("started", 1));
         assertThat(started).singleElement().satisfies(partition -> {

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests how {@link HttpSubscriberInvoker} interprets the answers of a real HTTP server. */
+/** Tests how {@link HttpSubscriberInvoker} interprets the responses of a real HTTP server. */
 class HttpSubscriberInvokerIT {
     private static final List<DeliveredRecord> RECORDS = List.of(new DeliveredRecord(
             new TopicPartition(new TopicName("orders"), 0),
@@ -86,7 +86,7 @@ class HttpSubscriberInvokerIT {
     }
 
     @Test
-    void functionThatDoesNotAnswerInTimeIsReportedAsFailed() {
+    void functionTimeoutIsReportedAsFailure() {
         server.createContext("/", exchange -> {
             awaitStop();
             exchange.close();
@@ -96,7 +96,7 @@ class HttpSubscriberInvokerIT {
 
     @Test
     @Timeout(20)
-    void functionThatDoesNotCompleteItsAnswerInTimeIsReportedAsFailed() {
+    void stalledResponseIsReportedAsFailure() {
         server.createContext("/", exchange -> {
             exchange.sendResponseHeaders(200, 2);
             exchange.getResponseBody().write('{');

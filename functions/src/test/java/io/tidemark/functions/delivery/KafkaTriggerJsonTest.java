@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.lambda.powertools.utilities.EventDeserializer;
 
-/** Checks the event and the answer of Lambda's Kafka trigger with AWS's own libraries. */
+/** Checks the event and the response of Lambda's Kafka trigger with AWS's own libraries. */
 class KafkaTriggerJsonTest {
     private static final TopicPartition ORDERS = new TopicPartition(new TopicName("orders"), 0);
     private static final List<DeliveredRecord> RECORDS = List.of(
@@ -105,7 +105,7 @@ class KafkaTriggerJsonTest {
     }
 
     @Test
-    void earliestFailedRecordIsReportedIfFunctionListsSeveralFailures() {
+    void earliestOfSeveralFailedRecordsIsReported() {
         assertThat(answer("{\"batchItemFailures\":["
                         + "{\"itemIdentifier\":{\"partition\":\"orders-0\",\"offset\":18}},"
                         + "{\"itemIdentifier\":{\"partition\":\"orders-0\",\"offset\":16}}]}"))
@@ -132,7 +132,7 @@ class KafkaTriggerJsonTest {
     }
 
     @Test
-    void errorMessageIsReadFromAnswerOfFailedFunction() {
+    void errorMessageIsReadFromResponseOfFailedFunction() {
         assertThat(KafkaTriggerJson.error(
                         "{\"errorMessage\":\"no account\",\"errorType\":\"E\"}".getBytes(StandardCharsets.UTF_8)))
                 .contains("no account");

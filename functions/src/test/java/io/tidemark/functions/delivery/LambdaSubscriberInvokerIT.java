@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests {@link LambdaSubscriberInvoker} with a local server that answers like Lambda's Invoke API. */
+/** Tests {@link LambdaSubscriberInvoker} against a local stub of Lambda's Invoke API. */
 class LambdaSubscriberInvokerIT {
     private static final String ENDPOINT = "aws.endpointUrlLambda";
     private static final List<DeliveredRecord> RECORDS = List.of(new DeliveredRecord(

@@ -23,7 +23,7 @@ class SubscriberInvocationConfigTest {
 
     @ParameterizedTest
     @ValueSource(strings = {BILLING + "2", "billing", "http://127.0.0.1/", ""})
-    void errorForFunctionNotOnAllowListNamesTheSettingToChange(String function) {
+    void errorExplainsHowToAllowAForbiddenFunction(String function) {
         assertThat(onlyBilling.apply(function))
                 .hasValueSatisfying(reason -> assertThat(reason).contains(BILLING, "subscriber_functions"));
     }
@@ -42,7 +42,7 @@ class SubscriberInvocationConfigTest {
 
     @ParameterizedTest
     @ValueSource(strings = {BILLING, "ftp://example.com/", "http:///", "not a url", ""})
-    void functionWithoutAnHttpUrlIsRefusedOnTheLocalServer(String function) {
+    void localServerRejectsSubscriberThatIsNotAnHttpUrl(String function) {
         assertThat(SubscriberInvocationConfig.refuseUnlessUrl(function)).isPresent();
     }
 }

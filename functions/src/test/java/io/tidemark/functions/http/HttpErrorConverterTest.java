@@ -24,7 +24,7 @@ class HttpErrorConverterTest {
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
-    void everyKafkaErrorHasAnHttpStatusAndKeepsItsNameAndCode(KafkaError error) {
+    void everyKafkaErrorMapsToAnEquivalentHttpError(KafkaError error) {
         HttpError problem = HttpErrorConverter.problem(new KafkaErrorDetails(error, "why"));
 
         boolean later = error.retriable() && !RETRIABLE_ONLY_IN_KAFKA.contains(error);

@@ -69,7 +69,7 @@ class InvocationLoggerTest {
     }
 
     @Test
-    void eachMetricIsSentOnceIfNoExtraDimensionsAreSet() {
+    void functionNameIsTheOnlyMetricDimensionByDefault() {
         invocations(Map.of()).run("fetch", FixedLambdaContext.with(Duration.ofSeconds(25)), call -> "");
 
         assertThat(last().at("/_aws/CloudWatchMetrics/0/Dimensions"))
@@ -77,7 +77,7 @@ class InvocationLoggerTest {
     }
 
     @Test
-    void builtInMetricFieldNamesAreReserved() {
+    void namesOfBuiltInLogFieldsAreReserved() {
         run(call -> {
             call.setSubject(new FunctionInvocation.Subject("fetchRecords", Optional.of("orders"), Optional.of("0")));
             call.addError("INVALID_RECORD");

@@ -47,7 +47,7 @@ class JsonLogFormatterTest {
     }
 
     @Test
-    void topicInLogMessageOverridesTopicOfRequest() {
+    void topicFieldIsTakenFromMessageRatherThanFromRequest() {
         lines.started(invocation());
         JsonNode line = line("maintenance skipped, topic=a.b partition=2 step=merge reason=topic is=there");
         assertThat(line.path("topic").textValue()).isEqualTo("a.b");

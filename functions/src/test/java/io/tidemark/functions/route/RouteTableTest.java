@@ -80,7 +80,7 @@ class RouteTableTest {
     }
 
     @Test
-    void pathWithAMillionSlashesIsSplitIntoFewerThan20Segments() {
+    void numberOfParsedPathSegmentsIsLimited() {
         assertThat(PathTemplate.segmentsOf("/".repeat(1_000_000)).orElseThrow()).hasSizeLessThan(20);
     }
 }

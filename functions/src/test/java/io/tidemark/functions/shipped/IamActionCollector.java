@@ -61,7 +61,7 @@ final class IamActionCollector {
     private static final String JSON = "application/json";
     private static final String MAINTENANCE = "maintenance";
 
-    /** Appends per topic: enough that a produce request must move batch references from the head to a page item. */
+    /** Number of appends per topic. High enough to make a produce request write a page item. */
     private static final int APPENDS = 35;
 
     /** A record value that is too large for the table. A batch with it is stored as an object in the bucket. */
@@ -138,8 +138,7 @@ final class IamActionCollector {
     }
 
     private void records() {
-        // This record has the partition's largest timestamp. The next call of records() deletes the record, which
-        // forces maintenance to rebuild the time index.
+        // Give this record the largest timestamp. Deleting it later forces maintenance to rebuild the time index.
         long start = call("POST", TOPICS + "/kept/records", recordJson(2000, LARGE_VALUE))
                 .path("offset")
                 .asLong();

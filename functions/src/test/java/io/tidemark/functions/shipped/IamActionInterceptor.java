@@ -83,8 +83,8 @@ public final class IamActionInterceptor implements ExecutionInterceptor {
     }
 
     /**
-     * Records the action ListBucket if S3 answers 404. Only a function with this permission gets 404 for a missing
-     * object. Without the permission, S3 answers 403.
+     * Records that a 404 response needs {@code s3:ListBucket}. Without this IAM permission, S3 returns 403 for a
+     * missing object.
      */
     @Override
     public void onExecutionFailure(Context.FailedExecution context, ExecutionAttributes attributes) {

@@ -50,10 +50,7 @@ final class LambdaRuntimeApi implements AutoCloseable {
         return "127.0.0.1:" + server.getAddress().getPort();
     }
 
-    /**
-     * Returns a future for the start of the function. It completes when the process asks for its first event, or with
-     * an error if the process cannot start.
-     */
+    /** Returns a future that completes when the function's process polls for its first event, or fails to start. */
     CompletableFuture<Answer> ready() {
         return ready;
     }

@@ -36,17 +36,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Test;
 
-/**
- * Runs the functions {@code wake} and {@code deliver} of the deployment package. A local server takes the place of
- * Lambda's Invoke API.
- */
+/** Tests the packaged Lambda functions {@code wake} and {@code deliver} against a local stub of Lambda's Invoke API. */
 @NeedsAws
 class PackagedDeliveryIT {
     private static final TopicName ORDERS = new TopicName("orders");
     private static final String BILLING = "arn:aws:lambda:us-east-1:111122223333:function:billing";
     private static final String DELIVER = "shipped-deliver:live";
 
-    /** The last event that each function has got, by the name or ARN of the function. */
+    /** The last event that each function received, keyed by function name or ARN. */
     private final Map<String, String> invoked = new ConcurrentHashMap<>();
 
     @Test

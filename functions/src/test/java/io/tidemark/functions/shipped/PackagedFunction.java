@@ -59,7 +59,7 @@ final class PackagedFunction implements AutoCloseable {
                         "-XX:+UseSerialGC",
                         "-XX:TieredStopAtLevel=1",
                         "-Xmx512m",
-                        // AWS's client contains its own API for SnapStart hooks. This option selects it, as on Lambda.
+                        // Use the SnapStart hooks (CRaC) of AWS's runtime interface client, as Lambda does.
                         "-Dorg.crac.Core.Compat=com.amazonaws.services.lambda.crac",
                         "-Dcom.amazonaws.services.lambda.runtime.api.client.runtimeapi.NativeClient.JNI="
                                 + shipped.clientLibrary(),
@@ -113,7 +113,7 @@ final class PackagedFunction implements AutoCloseable {
      * Waits until the function has printed at least {@code count} matching lines. Then returns all lines, also those
      * that do not match.
      *
-     * <p>Waiting is necessary, because a function can print lines after it has sent its answer.
+     * <p>Waiting is necessary, because a function can print lines after it has sent its response.
      */
     List<String> lines(Predicate<String> matching, int count) throws InterruptedException {
         long started = System.nanoTime();

@@ -64,8 +64,8 @@ public final class TerraformRolesCheck {
                 Set<Action> actions = called.getOrDefault(handler, Set.of());
                 roles.checkCalled(handler, function.role(), actions);
                 roles.checkAllowed(handler, function.role(), actions);
-                // Check the SnapStart warmup separately: its calls must be allowed, but do not justify extra
-                // permissions.
+                // The role must also allow the SnapStart warm-up. A permission that only the warm-up needs counts as
+                // unused.
                 SnapStartWarmup.storeCalls(handler, stores.objects(), stores.items())
                         .forEach(Runnable::run);
                 roles.checkAllowed(handler, function.role(), IamActionInterceptor.take());

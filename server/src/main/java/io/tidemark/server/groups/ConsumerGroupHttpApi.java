@@ -45,7 +45,7 @@ public final class ConsumerGroupHttpApi {
         this.groups = new ConsumerGroupStateReader(admin);
     }
 
-    /** Returns the answer; empty if the request does not concern consumer groups. */
+    /** Returns the response; empty if the request does not concern consumer groups. */
     public Optional<HttpReply> answer(HttpRequest request) {
         String prefix = cluster.path() + "/" + COLLECTION;
         String path = request.target().rawPath();

@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One HTTP request and its answer. The methods {@link #send}, {@link #sendEvents}, {@link #endEvents}, {@link #ended}
+ * One HTTP request and its response. The methods {@link #send}, {@link #sendEvents}, {@link #endEvents}, {@link #ended}
  * and {@link #cutOff} are thread-safe. All other methods run on the event loop of the connection.
  */
 final class HttpExchange {
@@ -56,7 +56,7 @@ final class HttpExchange {
         this.access = access;
     }
 
-    /** Returns a future that completes when the client has received the answer or has disconnected. */
+    /** Returns a future that completes when the client has received the response or has disconnected. */
     CompletableFuture<Void> ended() {
         return ended;
     }
@@ -139,7 +139,7 @@ final class HttpExchange {
         }
     }
 
-    /** Sends the answer, unless the client has disconnected. */
+    /** Sends the response, unless the client has disconnected. */
     void send(HttpReply reply) {
         try {
             context.runOnContext(ready -> write(reply));
@@ -183,7 +183,7 @@ final class HttpExchange {
     }
 
     /**
-     * Sends the next part of an event stream. The first call begins the answer.
+     * Sends the next part of an event stream. The first call begins the response.
      *
      * @return a future that completes when the part is sent; it never completes if the client has disconnected
      */

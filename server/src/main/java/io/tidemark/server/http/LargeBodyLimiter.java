@@ -16,7 +16,10 @@ final class LargeBodyLimiter {
         this.free = maxBodies;
     }
 
-    /** Calls {@code whenFree} when there is space for a body. The caller must call {@link #release} once after that. */
+    /**
+     * Acquires a permit for one large body, and then runs {@code whenFree}. Does not block. The caller must later
+     * {@link #release} the permit exactly once.
+     */
     void acquire(Runnable whenFree) {
         synchronized (this) {
             if (free == 0) {

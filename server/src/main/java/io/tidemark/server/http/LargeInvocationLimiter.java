@@ -11,7 +11,7 @@ import java.util.function.BooleanSupplier;
  */
 public final class LargeInvocationLimiter {
     private final Semaphore free;
-    /** The {@code isAbandoned} argument of the {@link #run} call that is active on the current thread. */
+    /** Checks whether the current thread's client has disconnected. Present only during a long poll. */
     private final ThreadLocal<Optional<BooleanSupplier>> current = ThreadLocal.withInitial(Optional::empty);
 
     public LargeInvocationLimiter(int maxCalls) {
@@ -21,8 +21,8 @@ public final class LargeInvocationLimiter {
     /**
      * Waits for a permit, and then runs {@code call}.
      *
-     * <p>Only a long poll releases its permit while it sleeps. If other invocations did, they could deadlock with
-     * permit holders that wait for them.
+     * <p>Only long polls release their permit while they sleep. For other invocations this could deadlock: A waits to
+     * get its permit back, while the permit holders wait for A.
      *
      * @param isAbandoned present only for a long poll. Returns true if the client has disconnected; the long poll is
      *     then interrupted after its sleep.

@@ -18,9 +18,8 @@ final class RequestHeaderValidator {
     static final int MAX_HEAD_BYTES = 10_240;
 
     /**
-     * Values of the Host header that are always allowed: localhost and IP addresses. Other names are a risk: a web site
-     * can let its own host name point to this machine (DNS rebinding), and could then read all data through the browser
-     * of a user.
+     * Host headers that are always allowed: localhost and IP addresses. Other names would let a malicious web site read
+     * all data through DNS rebinding.
      */
     private static final Pattern SAFE_HOST = Pattern.compile("(localhost|[0-9.]+|\\[[0-9a-fA-F:.]+])(:\\d+)?");
 
@@ -63,7 +62,7 @@ final class RequestHeaderValidator {
 
     /**
      * Returns whether a web page of another site tries to change data (cross-site request forgery). Browsers send some
-     * of these requests without a CORS preflight, and only hide the answer from the page.
+     * of these requests without a CORS preflight, and only hide the response from the page.
      */
     private static boolean isChangeByOtherSite(HttpServerRequest request, HttpAccessSettings access) {
         boolean isRead = READS.contains(request.method().name());

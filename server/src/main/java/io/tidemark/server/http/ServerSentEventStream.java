@@ -30,7 +30,7 @@ final class ServerSentEventStream {
     private static final List<String> OWN_PARAMETERS = List.of("offset", "from", "limit", "max_wait_ms");
 
     private static final int MAX_FETCHED_RECORDS = 500;
-    /** Replaces a malformed {@code limit} query parameter, so that the first fetch returns an error. */
+    /** Value used if the client's {@code limit} parameter is malformed. It makes the first fetch fail. */
     private static final long INVALID = -1;
 
     private static final int UNAVAILABLE = 503;

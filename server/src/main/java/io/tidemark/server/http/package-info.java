@@ -1,5 +1,5 @@
 /**
- * The HTTP server. Event loops receive requests and send answers, and worker threads run the functions. A slow client
+ * The HTTP server. Event loops receive requests and send responses, and worker threads run the functions. A slow client
  * occupies no thread, and the memory for large bodies is limited.
  */
 @NullMarked

@@ -165,10 +165,7 @@ public final class KafkaServer implements AutoCloseable {
         return servers.self().host() + ":" + servers.self().port();
     }
 
-    /**
-     * Closes the port and all connections. Then waits some seconds for requests that have already started, because
-     * their appends can still succeed.
-     */
+    /** Closes the port and all connections. Then gives in-flight requests some seconds to finish their appends. */
     @Override
     public void close() {
         try {

@@ -9,7 +9,7 @@ import io.tidemark.functions.http.HttpLimits;
  * binary data is encoded as base64.
  */
 public final class LambdaPayloadLimit {
-    /** Maximum size of a body after it is encoded, for requests and answers. */
+    /** Maximum size of a body after it is encoded, for requests and responses. */
     public static final int LIMIT_BYTES = HttpLimits.MAX_CARRIED_BYTES;
 
     /**
@@ -38,7 +38,7 @@ public final class LambdaPayloadLimit {
     /**
      * Returns whether the response of a function is small enough for Lambda.
      *
-     * @param reply the HTTP answer that was made from the response; its body is already decoded
+     * @param reply the same response, with its body already decoded
      */
     static boolean admits(APIGatewayV2HTTPResponse response, HttpReply reply) {
         int bytes = reply.body().size();

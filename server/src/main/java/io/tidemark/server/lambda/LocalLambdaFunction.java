@@ -19,7 +19,7 @@ public record LocalLambdaFunction<I, O>(String name, Class<I> eventType, Request
     }
 
     /**
-     * Calls the function with an event in JSON, and returns its answer in JSON.
+     * Calls the function with an event in JSON, and returns its response in JSON.
      *
      * @throws IOException if the event is not valid JSON, or does not match {@code eventType}
      */

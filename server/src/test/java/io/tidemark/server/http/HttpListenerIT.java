@@ -117,7 +117,7 @@ class HttpListenerIT {
     }
 
     @Test
-    void bodyWithTooLargeContentLengthIsRejectedBeforeItIsSent() throws IOException {
+    void excessiveContentLengthIsRejectedWithoutWaitingForTheBody() throws IOException {
         String head =
                 "POST /a HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nContent-Length: 999999999999\r\n\r\n";
 

@@ -13,7 +13,7 @@ final class LargeInvocationLimiterTest {
     private final LargeInvocationLimiter limiter = new LargeInvocationLimiter(1);
 
     @Test
-    void sleepingLongPollLetsAnotherLargeCallRun() throws InterruptedException {
+    void longPollReleasesItsPermitWhileSleeping() throws InterruptedException {
         CountDownLatch otherHasRun = new CountDownLatch(1);
         Sleeper sleeper = limiter.pausing(duration -> await(otherHasRun));
         CountDownLatch sleeps = new CountDownLatch(1);
@@ -34,7 +34,7 @@ final class LargeInvocationLimiterTest {
      * permits, and deadlock.
      */
     @Test
-    void sleepingCallKeepsItsPermitUnlessItIsALongPoll() throws InterruptedException {
+    void ordinaryInvocationKeepsItsPermitWhileSleeping() throws InterruptedException {
         AtomicBoolean otherHasRun = new AtomicBoolean();
         Thread other = new Thread(() -> limiter.run(Optional.empty(), () -> otherHasRun.set(true)));
         Sleeper sleeper = limiter.pausing(duration -> {

@@ -105,7 +105,7 @@ final class AdminRequestsIT {
     }
 
     @Test
-    void offsetDeleteRemovesOnlyTheNamedPartition() throws Exception {
+    void deletingOneCommittedOffsetKeepsTheOffsetsOfOtherPartitions() throws Exception {
         OffsetAndMetadata offset = new OffsetAndMetadata(3);
         admin.alterConsumerGroupOffsets("shop", Map.of(FIRST, offset, SECOND, offset))
                 .all()

@@ -125,7 +125,7 @@ final class ConsumerGroupsIT {
         commit(dead, 20);
 
         try (KafkaConsumer<String, String> consumer = member("copiers", "classic")) {
-            // Like a broker, the server does not return the offset before the transaction is committed or aborted.
+            // As in Kafka, reading the committed offset blocks while the transaction is open.
             assertThatThrownBy(() -> consumer.committed(Set.of(INPUT), Duration.ofMillis(500)))
                     .isInstanceOf(TimeoutException.class);
         }

@@ -15,7 +15,7 @@ import org.apache.kafka.common.requests.RequestHeader;
 
 /** A connection that can send any bytes to the server. */
 final class RawClient implements AutoCloseable {
-    /** Timeout for answers. It is much longer than the server needs, and only keeps a failing test from hanging. */
+    /** Timeout for responses. It is much longer than the server needs, and only keeps a failing test from hanging. */
     private static final int TIMEOUT_MS = 120_000;
 
     private final Socket socket;
@@ -35,7 +35,7 @@ final class RawClient implements AutoCloseable {
         out.flush();
     }
 
-    /** Sends a request, and returns its header, which is needed to read the answer. */
+    /** Sends a request, and returns its header, which is needed to read the response. */
     RequestHeader send(AbstractRequest request) throws IOException {
         RequestHeader header = new RequestHeader(request.apiKey(), request.version(), "raw", ++lastCorrelationId);
         send(withSize(request.serializeWithHeader(header)));
@@ -47,7 +47,7 @@ final class RawClient implements AutoCloseable {
         return framed.putInt(message.remaining()).put(message).array();
     }
 
-    /** Reads the next answer, which must belong to this request. */
+    /** Reads the next response, which must belong to this request. */
     AbstractResponse receive(RequestHeader header) throws IOException {
         byte[] answer = new byte[in.readInt()];
         in.readFully(answer);

@@ -58,7 +58,7 @@ final class StartWithManyOffsetCommitsIT {
     }
 
     @Test
-    void startingServerReadsManyOffsetCommitsWithFewStoreCalls() {
+    void serverLoadsManyOffsetCommitsWithFewStoreCalls() {
         Counter counter = new Counter();
         // This server coordinates no groups, so it does not load the offsets.
         try (TestServer server = new TestServer(WITHOUT_GROUPS)) {

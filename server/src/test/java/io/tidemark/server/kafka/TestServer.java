@@ -116,7 +116,7 @@ public final class TestServer implements AutoCloseable {
         server = start(port, process(), settings, NetworkLimits.DEFAULT);
     }
 
-    /** Returns a log that uses the same store, but has its own caches, like another process. */
+    /** Simulates another Tidemark process, with the same store but its own caches. */
     public Tidemark process() {
         return process(StoreInterceptor.NONE);
     }

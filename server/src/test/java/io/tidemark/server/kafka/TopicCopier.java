@@ -61,8 +61,8 @@ public final class TopicCopier implements AutoCloseable {
                 10_000,
                 "max.poll.records",
                 50,
-                // By default, a client forgets all partitions when it can reach no server, and then joins its group
-                // again.
+                // Disable rebootstrap. Otherwise a client that cannot reach any server forgets all partitions and
+                // rejoins its group.
                 "metadata.recovery.strategy",
                 "none"));
         copier.thread.start();
@@ -90,8 +90,8 @@ public final class TopicCopier implements AutoCloseable {
     }
 
     /**
-     * Reads the next records. Kafka's new consumer throws an IllegalStateException if it loses a partition at the wrong
-     * moment of this call. This is a fault of the client, similar to KAFKA-16227. The next call works.
+     * Polls, and ignores a client bug similar to KAFKA-16227. Kafka's new consumer can throw IllegalStateException if
+     * it loses a partition during the poll. The next poll works.
      */
     private static ConsumerRecords<String, String> poll(KafkaConsumer<String, String> consumer) {
         try {

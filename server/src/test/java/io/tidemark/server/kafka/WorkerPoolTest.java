@@ -12,7 +12,7 @@ final class WorkerPoolTest {
     private final WorkerPool pool = new WorkerPool(3, Thread::new);
 
     @Test
-    void tasksWaitOnlyIfTheMaximumNumberOfThreadsIsBusy() {
+    void tasksAreQueuedOnlyWhenThePoolCannotGrow() {
         CountDownLatch mayEnd = new CountDownLatch(1);
         for (int i = 0; i < 5; i++) {
             pool.execute(() -> ConditionWaiter.open(mayEnd));

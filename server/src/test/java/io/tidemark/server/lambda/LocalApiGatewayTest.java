@@ -41,7 +41,7 @@ class LocalApiGatewayTest {
     }
 
     @Test
-    void answerAboveLambdasSizeLimitReturnsStatus500() {
+    void responseAboveLambdaSizeLimitBecomesStatus500() {
         assertThat(answerOf(HttpLimits.MAX_CARRIED_BYTES - 1).status()).isEqualTo(200);
         assertThat(answerOf(HttpLimits.MAX_CARRIED_BYTES).status()).isEqualTo(200);
         assertInternalError(answerOf(HttpLimits.MAX_CARRIED_BYTES + 1));

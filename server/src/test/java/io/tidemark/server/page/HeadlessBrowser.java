@@ -27,7 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
-/** Chromium without a window. Controls one page with the Chrome DevTools Protocol. Used by one thread. */
+/** Headless Chromium. Controls one page with the Chrome DevTools Protocol. Used by one thread. */
 final class HeadlessBrowser implements AutoCloseable {
     private static final List<String> NAMES = List.of("chromium", "chromium-browser", "google-chrome");
     private static final String LISTENING = "DevTools listening on ";
@@ -221,7 +221,7 @@ final class HeadlessBrowser implements AutoCloseable {
         }
     }
 
-    /** Writes a picture of the visible part of the page. */
+    /** Saves a screenshot of the visible part of the page. */
     void takePicture(Path png) throws IOException {
         JsonNode picture = call("Page.captureScreenshot", Map.of("format", "png"));
         Files.write(png, Base64.getDecoder().decode(picture.path("data").textValue()));

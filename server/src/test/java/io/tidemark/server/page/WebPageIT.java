@@ -19,9 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Uses the web page as a person would, with the records that the commands in docs/tour.md have written. Needs Chromium.
- */
+/** Browser tests of the web page. The test data comes from the commands in docs/tour.md. Needs Chromium. */
 class WebPageIT {
     private static final String CONSUMER = "#panel-3 tbody tr";
     private static final String ROWS = "[...document.querySelectorAll('.records tbody tr')]";

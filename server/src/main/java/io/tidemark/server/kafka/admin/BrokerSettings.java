@@ -12,7 +12,7 @@ import java.util.TreeMap;
  * @param createsTopics whether a topic is created when a client asks for it (auto.create.topics.enable)
  * @param maxTransactionTimeout longest timeout that a producer can request (transaction.max.timeout.ms)
  * @param groups settings of Kafka's group coordinator, by name. Missing settings have Kafka's defaults.
- * @param isAlone whether no other server can use the same stores
+ * @param isAlone whether this server has exclusive access to its stores
  * @param advertised the address at which clients and other servers reach this server. If it is empty, clients get
  *     the address on which the server listens.
  */
@@ -26,15 +26,12 @@ public record BrokerSettings(
         groups = Map.copyOf(groups);
     }
 
-    /** Creates the settings of a server whose stores no other server can use. */
+    /** Creates the settings of a server that has exclusive access to its stores. */
     public BrokerSettings(boolean createsTopics, Duration maxTransactionTimeout, Map<String, String> groups) {
         this(createsTopics, maxTransactionTimeout, groups, true, Optional.empty());
     }
 
-    /**
-     * Returns whether the server coordinates consumer groups. If other servers can use the same stores, the server does
-     * so only if it has an advertised address.
-     */
+    /** Returns whether the server coordinates consumer groups. With shared stores, this needs an advertised address. */
     public boolean hasGroups() {
         return isAlone || advertised.isPresent();
     }

@@ -156,8 +156,8 @@ public final class ClusterMembership implements AutoCloseable {
     }
 
     /**
-     * Sets the action that runs when heartbeats work again after a long gap. It runs before this server may answer
-     * requests for groups again.
+     * Sets the action to run when heartbeats resume after {@link #isSilent} was true. The action runs before this
+     * server coordinates consumer groups again.
      */
     public void whenSilent(Runnable action) {
         whenSilent = action;
@@ -177,7 +177,7 @@ public final class ClusterMembership implements AutoCloseable {
         return start;
     }
 
-    /** Returns whether the server process with this id is alive. See {@link #start}. */
+    /** Returns whether a server process is alive. The argument is that process's random id, from {@link #start}. */
     public boolean isLive(String otherStart) {
         return otherStart.equals(start)
                 || live.stream().anyMatch(server -> server.start().equals(otherStart));

@@ -17,7 +17,7 @@ import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.DescribeTopicPartitionsRequest;
 import org.apache.kafka.common.requests.DescribeTopicPartitionsResponse;
 
-/** Answers DescribeTopicPartitions requests. They are like Metadata requests, but the answers are paginated. */
+/** Answers DescribeTopicPartitions requests. They are like Metadata requests, but the responses are paginated. */
 public final class DescribeTopicPartitionsApi {
     private static final int MAX_PARTITIONS = 2_000;
 

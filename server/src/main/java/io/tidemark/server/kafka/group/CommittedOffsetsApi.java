@@ -195,7 +195,7 @@ final class CommittedOffsetsApi {
                         .toList());
     }
 
-    /** Sets the topic id in the answer, if it is missing. Returns false if the topic does not exist. */
+    /** Sets the topic id in the response, if it is missing. Returns false if the topic does not exist. */
     private boolean setId(OffsetFetchResponseTopics topic) {
         if (topic.topicId().equals(Uuid.ZERO_UUID)) {
             topic(topic.name(), Uuid.ZERO_UUID, List.of())

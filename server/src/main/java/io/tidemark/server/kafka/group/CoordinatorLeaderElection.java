@@ -199,7 +199,7 @@ final class CoordinatorLeaderElection {
         failures.remove(partition.number());
     }
 
-    /** Called when a partition could not be loaded. Repeats the load after 1 s, 2 s, 4 s, up to about a minute. */
+    /** Schedules a retry of a failed partition load, with exponential backoff from 1 s to about a minute. */
     void loadFailed(OffsetsTopicPartitionState partition, Throwable reason) {
         int before = failures.merge(partition.number(), 1, Integer::sum) - 1;
         long pauseMs = FIRST_RETRY.toMillis() << Math.min(before, MAX_RETRY_DOUBLINGS);

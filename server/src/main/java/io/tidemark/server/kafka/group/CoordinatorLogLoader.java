@@ -42,8 +42,8 @@ final class CoordinatorLogLoader implements CoordinatorLoader<CoordinatorRecord>
     }
 
     /**
-     * Loads a partition and completes {@code done}. A load that was superseded must not complete {@code done}.
-     * Otherwise the coordinator would use the stale result for the newer load.
+     * Loads a partition and completes {@code done}. If a newer load has started meanwhile, {@code done} must stay
+     * incomplete. Otherwise the coordinator would mistake the stale result for the result of the newer load.
      */
     private void load(
             OffsetsTopicPartitionState partition,

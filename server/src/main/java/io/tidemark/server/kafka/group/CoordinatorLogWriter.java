@@ -31,7 +31,7 @@ final class CoordinatorLogWriter implements PartitionWriter {
     private final Tidemark tidemark;
     private final CoordinatorLeaderElection leaderElection;
 
-    /** The transaction of the offset commit that the current thread passes to the coordinator. */
+    /** The transaction that the current thread has passed to {@link #inTransaction}. */
     private static final ThreadLocal<Transaction> CURRENT = new ThreadLocal<>();
 
     /** The transactions of all offset commits that the coordinator is still working on. */

@@ -37,7 +37,7 @@ final class CoordinatorMetadataUpdater {
         this.coordinator = coordinator;
     }
 
-    /** Records that a client has sent a group request, so the list of topics must be refreshed. */
+    /** Makes the next {@link #refreshIfUsed} reload the list of topics. Call this when a group request arrives. */
     void use() {
         isUsed = true;
     }

@@ -110,7 +110,7 @@ final class OffsetsTopicPartitionState {
         return isLoaded;
     }
 
-    /** Returns a counter that grows each time the coordinator begins to load this partition or gives it up. */
+    /** Returns a counter that grows each time the coordinator starts loading this partition or unloads it. */
     synchronized int loads() {
         return loads;
     }

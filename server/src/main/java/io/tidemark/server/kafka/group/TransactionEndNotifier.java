@@ -34,7 +34,8 @@ final class TransactionEndNotifier {
      */
     void run(OffsetsTopicPartitionState partition) {
         if (!runIfLoaded(partition)) {
-            // COORDINATOR_LOAD_IN_PROGRESS makes the client retry here. NOT_COORDINATOR makes it send FindCoordinator.
+            // After COORDINATOR_LOAD_IN_PROGRESS, the client retries on this server. After NOT_COORDINATOR, it sends
+            // FindCoordinator.
             throw leaderElection.isElected(partition)
                     ? new CoordinatorLoadInProgressException("The coordinator of this group is starting.")
                     : new NotCoordinatorException("Another server coordinates this group.");

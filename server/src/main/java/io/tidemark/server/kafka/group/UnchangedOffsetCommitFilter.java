@@ -35,7 +35,7 @@ final class UnchangedOffsetCommitFilter {
 
     private final LruCache<OffsetCommitRequestData, Instant> stored = new LruCache<>(MAX_COMMITS);
 
-    /** Members whose group uses the protocol of KIP-848. */
+    /** Ids of the group members that use the new consumer protocol (KIP-848). */
     private final LruCache<String, Boolean> modernMembers = new LruCache<>(MAX_COMMITS);
 
     /** Called for each heartbeat of a member whose group uses the protocol of KIP-848. */

@@ -9,7 +9,8 @@ import org.apache.kafka.common.requests.RequestContext;
  *
  * @param context the header of the request, and what is known about the connection
  * @param isOpen whether the client still waits for the response. It may change at any time.
- * @param isServerSilent whether the last heartbeat of this server is too old. It may change at any time.
+ * @param isServerSilent whether this server's cluster heartbeat is overdue, for example after a pause. It may change at
+ *     any time.
  */
 public record ClientRequestContext(RequestContext context, BooleanSupplier isOpen, BooleanSupplier isServerSilent) {
     public String connectionId() {
@@ -20,7 +21,8 @@ public record ClientRequestContext(RequestContext context, BooleanSupplier isOpe
      * Returns whether the client is known to be still connected. Without this check, a delayed request from a closed
      * connection could change the client's next transaction.
      *
-     * <p>Returns false if this server's heartbeat is stale: a paused server may have missed the disconnect.
+     * <p>Returns false if this server's cluster heartbeat is overdue. The server may have been paused, and may not have
+     * noticed a disconnect yet.
      */
     public boolean mayChangeTransaction() {
         return !isServerSilent.getAsBoolean() && isOpen.getAsBoolean();

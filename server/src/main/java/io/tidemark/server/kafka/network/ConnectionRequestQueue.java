@@ -43,7 +43,7 @@ final class ConnectionRequestQueue {
         this.progressMs = nowMs;
     }
 
-    /** Takes a new request. Must not be called while {@link #isFull} is true. */
+    /** Enqueues a new request. Must not be called while {@link #isFull} is true. */
     void received(PendingRequest exchange) {
         waiting.add(exchange);
         startNext();
@@ -104,7 +104,7 @@ final class ConnectionRequestQueue {
      * @param receiving the request that is being received
      */
     boolean isStalled(Optional<NetworkReceive> receiving, long nowMs, long maxMs) {
-        // Ignore a request that has no buffer yet: it is waiting for the server, not for the client.
+        // A request that is waiting for the server to allocate its buffer does not count as a stalled client.
         int received = receiving
                 .filter(NetworkReceive::memoryAllocated)
                 .map(NetworkReceive::bytesRead)
@@ -123,8 +123,8 @@ final class ConnectionRequestQueue {
     }
 
     /**
-     * Runs the remaining requests of a closed connection in order, and releases their memory. The requests must still
-     * run, because a consumer disconnects right after it has sent the request to leave its group.
+     * Runs the remaining requests of a closed connection in order, and releases their memory. They must still run,
+     * because a consumer disconnects right after it sends LeaveGroup.
      */
     void closed() {
         started.forEach(PendingRequest::release);

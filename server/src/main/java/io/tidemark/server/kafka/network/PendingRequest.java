@@ -14,7 +14,7 @@ import org.apache.kafka.common.requests.RequestContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A request and its answer. Only the network thread uses this object, except that another thread sets the answer. */
+/** A Kafka request and its response. Another thread may set the response; all other access is on the network thread. */
 final class PendingRequest {
     private static final Logger LOG = LoggerFactory.getLogger(PendingRequest.class);
 
@@ -24,7 +24,7 @@ final class PendingRequest {
     private final CompletableFuture<WrittenAnswer> answer = new CompletableFuture<>();
     private volatile boolean isReleased;
 
-    /** @param bytes the answer as it is sent; empty if the client does not want one */
+    /** @param bytes the serialized response; empty if the client does not want one */
     private record WrittenAnswer(Optional<Send> bytes, Runnable afterSend) {}
 
     PendingRequest(NetworkReceive receive, RequestContext context, AbstractRequest request) {
@@ -40,7 +40,7 @@ final class PendingRequest {
     /**
      * Starts to work on the request.
      *
-     * @param whenDone called on any thread when the answer is ready or has failed
+     * @param whenDone called on any thread when the response is ready or has failed
      */
     void start(RequestHandlerRegistry served, Runnable whenDone) {
         CompletableFuture<WrittenAnswer> unused = handle(served)
@@ -56,7 +56,7 @@ final class PendingRequest {
                 });
     }
 
-    /** Returns a future that completes when the answer is ready or has failed. It never fails itself. */
+    /** Returns a future that completes when the response is ready or has failed. It never fails itself. */
     CompletableFuture<Void> done() {
         return answer.handle((written, failure) -> null);
     }
@@ -71,7 +71,7 @@ final class PendingRequest {
 
     private KafkaReply error(Throwable failure) {
         ApiException error = KafkaExceptionConverter.toKafka(failure, context);
-        // Kafka has no answer for a Produce request with acks=0. To report the error, the server closes the connection.
+        // A Produce request with acks=0 gets no response. To report the error, the server closes the connection.
         return Optional.ofNullable(request.getErrorResponse(error))
                 .map(KafkaReply::of)
                 .orElseThrow(() -> error);
@@ -91,9 +91,9 @@ final class PendingRequest {
     }
 
     /**
-     * Returns the bytes of the answer; empty if the client does not want an answer.
+     * Returns the bytes of the response; empty if the client does not want a response.
      *
-     * @throws IOException if there is no answer that can be sent. Then the connection must be closed.
+     * @throws IOException if there is no response that can be sent. Then the connection must be closed.
      */
     Optional<Send> bytes() throws IOException {
         try {

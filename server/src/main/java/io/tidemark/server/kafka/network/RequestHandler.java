@@ -4,7 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.requests.AbstractRequest;
 
 /**
- * Answers the requests of one kind. Thread-safe.
+ * Handles the requests of one Kafka API key. Thread-safe.
  *
  * @param <R> Kafka's class for these requests
  */
@@ -12,7 +12,7 @@ import org.apache.kafka.common.requests.AbstractRequest;
 public interface RequestHandler<R extends AbstractRequest> {
 
     /**
-     * Starts to work on the request, and returns without waiting for the answer.
+     * Starts to work on the request, and returns without waiting for the response.
      *
      * @return the reply. If it completes with an exception, the client gets the Kafka error for this exception.
      */

@@ -15,7 +15,7 @@ import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.RequestContext;
 
-/** The kinds of requests that the server answers, with their versions and handlers. Filled once, at the start. */
+/** Maps each supported Kafka API key to its versions and its handler. Filled once, at startup. */
 public final class RequestHandlerRegistry {
     private final Executor workers;
     private final BooleanSupplier isSilent;
@@ -76,7 +76,7 @@ public final class RequestHandlerRegistry {
         limited.versions().setMaxVersion((short) maxVersion);
     }
 
-    /** Returns the kinds of requests and their versions, for the answer to ApiVersions. */
+    /** Returns the supported API keys and their versions, for the ApiVersions response. */
     public ApiVersionCollection versions() {
         ApiVersionCollection versions = new ApiVersionCollection(served.size());
         served.values().forEach(each -> versions.add(each.versions().duplicate()));

@@ -28,9 +28,7 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 
-/**
- * Converts a client's Fetch request to one read for each partition. Converts the results of these reads to the answer.
- */
+/** Splits a Kafka Fetch request into one read per partition, and builds the response from the results. */
 final class FetchRequestConverter {
     private static final long UNKNOWN_OFFSET = -1;
 
@@ -82,9 +80,9 @@ final class FetchRequestConverter {
     }
 
     /**
-     * Returns the answer to the request.
+     * Returns the Fetch response.
      *
-     * @param answers the answers for {@link #reads}, in the same order
+     * @param answers the results of {@link #reads}, in the same order
      * @param buffers returns a buffer of a given size, for the records of one partition
      */
     FetchResponse response(List<FetchResult> answers, IntFunction<ByteBuffer> buffers) {

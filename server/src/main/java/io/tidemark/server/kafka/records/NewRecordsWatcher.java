@@ -18,12 +18,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Wakes Fetch requests that wait for new records. All fetches that wait for the same partition share the reads of its
- * offsets. Thread-safe.
+ * Wakes Fetch requests that wait for new records. One poll of a partition serves all fetches that wait for it.
+ * Thread-safe.
  *
  * <p>Appends of this process wake the fetches at once, through {@link #changed}. To see the appends of other processes,
- * {@link #checkDuePartitions} reads the offsets of many partitions together. The longer a partition has no new records,
- * the less often its offsets are read.
+ * {@link #checkDuePartitions} polls the offsets of many partitions together. The longer a partition is idle, the less
+ * often it is polled.
  */
 final class NewRecordsWatcher {
     /** How often {@link #checkDuePartitions} must be called. */
@@ -107,7 +107,7 @@ final class NewRecordsWatcher {
     }
 
     /**
-     * Returns a future that completes with true at the next change of one of these partitions.
+     * Returns a future that completes as soon as a partition in {@code seen} changes.
      *
      * @param seen the offsets that the fetch has read
      * @param changes the change count that {@link #startWatching} returned to the fetch
@@ -156,10 +156,7 @@ final class NewRecordsWatcher {
         woken.forEach(Runnable::run);
     }
 
-    /**
-     * Stores a change of a partition, and returns the fetches to wake. The caller must release the lock before it wakes
-     * them.
-     */
+    /** Marks a partition as changed, and returns the waiting fetches. Wake them only after releasing the lock. */
     private List<Runnable> change(Watched watched, Optional<PartitionOffsets> offsets) {
         watched.offsets = offsets;
         watched.changeCount++;

@@ -25,7 +25,7 @@ import java.util.stream.IntStream;
  */
 final class PendingFetch {
     /**
-     * Maximum time for which a fetch waits for records. If the client allows a longer time, it gets an empty answer
+     * Maximum time for which a fetch waits for records. If the client allows a longer time, it gets an empty response
      * earlier, and sends its request again.
      */
     private static final Duration MAX_WAIT = Duration.ofMinutes(1);
@@ -154,10 +154,10 @@ final class PendingFetch {
         }
     }
 
-    /** Predicts the consumer's next fetch for each partition in which it is more than one fetch behind. */
+    /** Returns the consumer's likely next reads, for partitions whose lag exceeds what was just fetched. */
     private List<FetchRequest> readsToPrefetch(List<FetchResult> answers) {
         List<FetchRequest> next = new ArrayList<>();
-        // If the partition limits add up to more than fetch.max.bytes, the size of the next reads is unpredictable.
+        // The next reads are unpredictable if the per-partition size limits add up to more than fetch.max.bytes.
         if (reads.stream().mapToLong(FetchRequest::maxSizeBytes).sum() > topics.maxBytes()) {
             return next;
         }

@@ -20,9 +20,9 @@ import java.util.function.Supplier;
 /**
  * Combines consecutive Produce requests of a connection into request groups, and appends these in order. Thread-safe.
  *
- * <p>A busy client sends several requests without waiting for answers. Appending them together saves object writes and
- * head updates. A group waits until it has as many requests as the client recently had in flight. A client that sends
- * one request at a time never waits. Several groups of a connection can run at the same time.
+ * <p>A busy client sends several requests without waiting for responses. Appending them together saves object writes
+ * and head updates. A group waits until it has as many requests as the client recently had in flight. A client that
+ * sends one request at a time never waits. Several groups of a connection can run at the same time.
  */
 final class ProduceQueue {
     /** Maximum time that a request group waits for more requests. */
@@ -111,7 +111,9 @@ final class ProduceQueue {
         private final CompletableFuture<List<List<ResultOrError<BatchAppendResult>>>> answers =
                 new CompletableFuture<>();
 
-        /** Completes once this group's batches are queued. The connection's next group waits for this future. */
+        /**
+         * Completes once this group's batches are queued for appending. The connection's next group waits until then.
+         */
         private final CompletableFuture<Boolean> queued = new CompletableFuture<>();
 
         private long sizeBytes;

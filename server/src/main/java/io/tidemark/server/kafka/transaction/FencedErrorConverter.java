@@ -10,10 +10,10 @@ final class FencedErrorConverter {
     /**
      * Returns the error code, with INVALID_PRODUCER_EPOCH instead of PRODUCER_FENCED for old clients.
      *
-     * @param isKnown whether the request version supports PRODUCER_FENCED
+     * @param supportsProducerFenced whether the request version supports PRODUCER_FENCED
      */
-    static short code(KafkaErrorDetails refusal, boolean isKnown) {
-        return refusal.error() == KafkaError.PRODUCER_FENCED && !isKnown
+    static short code(KafkaErrorDetails refusal, boolean supportsProducerFenced) {
+        return refusal.error() == KafkaError.PRODUCER_FENCED && !supportsProducerFenced
                 ? KafkaError.INVALID_PRODUCER_EPOCH.code()
                 : refusal.error().code();
     }

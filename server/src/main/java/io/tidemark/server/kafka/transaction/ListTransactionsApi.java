@@ -21,8 +21,8 @@ import org.apache.kafka.common.requests.ListTransactionsResponse;
 /** Answers ListTransactions requests. */
 public final class ListTransactionsApi {
     /**
-     * Kafka's names for the states of transactions. If a client filters by another name, the answer lists this name as
-     * unknown.
+     * Kafka's names for the states of transactions. If a client filters by another name, the response lists this name
+     * as unknown.
      */
     private static final Set<String> STATES = Set.of(
             "Empty",

@@ -178,7 +178,7 @@ final class ConnectionRequestQueueTest {
     }
 
     @Test
-    void requestThatNeedsNoAnswerDoesNotHoldBackTheNextAnswer() throws IOException {
+    void requestWithoutResponseDoesNotDelayTheNextResponse() throws IOException {
         receiveProduce();
         receiveProduce();
         complete(0, KafkaReply.none());
@@ -189,7 +189,7 @@ final class ConnectionRequestQueueTest {
     }
 
     @Test
-    void unserializableAnswerCausesAnIoException() {
+    void unserializableResponseCausesAnIoException() {
         receiveProduce();
         MetadataResponseData unwritable = new MetadataResponseData().setTopics(null);
         complete(0, KafkaReply.of(new MetadataResponse(unwritable, VERSION)));
@@ -234,7 +234,7 @@ final class ConnectionRequestQueueTest {
     }
 
     @Test
-    void connectionCountsAsStalledIfAnswerIsNotReadInTime() throws IOException {
+    void connectionCountsAsStalledIfResponseIsNotReadInTime() throws IOException {
         receiveProduce();
         complete(0, PRODUCED);
         assertThat(connection.nextToSend(1_000)).isPresent();

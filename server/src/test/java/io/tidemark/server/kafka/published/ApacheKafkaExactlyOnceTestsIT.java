@@ -34,10 +34,7 @@ final class ApacheKafkaExactlyOnceTestsIT extends ApacheKafkaTestRunner {
                 .toList());
     }
 
-    /**
-     * Selects at most one invocation of a parameterized test per group protocol. The other invocations differ only in
-     * their threading.
-     */
+    /** Selects which invocations of a parameterized test to run. Skips those that differ only in their threading. */
     private static DiscoverySelector variants(Method test) {
         DiscoverySelector all = selectMethod(EosIntegrationTest.class, test);
         boolean hasThreads = test.getParameterCount() == 2;

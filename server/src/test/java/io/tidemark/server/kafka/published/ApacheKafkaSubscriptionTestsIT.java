@@ -5,7 +5,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.platform.engine.DiscoverySelector;
 
-/** Kafka's tests of topic subscriptions, and of consumers that poll too late. */
+/** Runs Kafka's own tests of the consumer's {@code subscribe()} and {@code poll()}. */
 @EnabledIfSystemProperty(named = "tidemark.thorough", matches = "true")
 final class ApacheKafkaSubscriptionTestsIT extends ApacheKafkaTestRunner {
     static Stream<List<DiscoverySelector>> tests() {

@@ -23,9 +23,8 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
 /**
- * Runs tests that the Kafka project has published for its clients and tools. They use a Tidemark server instead of
- * brokers: see {@link org.apache.kafka.common.test.junit.RaftClusterInvocationContext}. Each subclass selects some of
- * them in its method {@code tests}. The build runs two subclasses at once.
+ * Runs Apache Kafka's own client and tool tests against a Tidemark server. Each subclass selects tests in its
+ * {@code tests} method. {@link org.apache.kafka.common.test.junit.RaftClusterInvocationContext} starts the server.
  */
 abstract class ApacheKafkaTestRunner {
     private static final String BROKER_OBJECT = "uses the object of a broker, which Tidemark lacks";

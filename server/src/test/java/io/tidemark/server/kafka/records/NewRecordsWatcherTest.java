@@ -127,7 +127,7 @@ final class NewRecordsWatcherTest {
     }
 
     @Test
-    void offsetsOfPartitionWithoutWaitingFetchAreNotRead() {
+    void partitionIsNotPolledIfNoFetchIsWaiting() {
         ends.put(ORDERS, 5L);
         CompletableFuture<Boolean> change = waitAtEnd(ORDERS);
         assertThat(change.complete(false)).isTrue();
