@@ -7,8 +7,6 @@ import io.tidemark.store.StoredObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentNavigableMap;
-import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
  * Stores objects only in memory, so they are lost when the process ends. Rejects new objects when the memory is full.
@@ -21,7 +19,7 @@ public final class MemoryObjectStore implements ObjectStore {
      */
     private static final int PIECE_BYTES = 256 << 10;
 
-    private final ConcurrentNavigableMap<String, Content> objects = new ConcurrentSkipListMap<>();
+    private final ObjectIndex<Content> objects = new ObjectIndex<>();
     private final StoreMemoryLimiter memory;
 
     public MemoryObjectStore(StoreMemoryLimiter memory) {
@@ -65,7 +63,7 @@ public final class MemoryObjectStore implements ObjectStore {
     public boolean putIfAbsent(String key, Bytes content) {
         ObjectStore.checkKey(key);
         memory.addObject(content.size());
-        boolean isNew = objects.putIfAbsent(key, Content.of(content)) == null;
+        boolean isNew = objects.putIfAbsent(key, Content.of(content));
         if (!isNew) {
             memory.removeObject(content.size());
         }
@@ -80,8 +78,12 @@ public final class MemoryObjectStore implements ObjectStore {
     @Override
     public Optional<Bytes> get(String key, long position, int length) {
         ObjectStore.checkRange(position, length);
-        return Optional.ofNullable(objects.get(ObjectStore.checkKey(key)))
-                .map(content -> content.read(position, length));
+        Optional<Content> found = objects.get(key);
+        if (found.isEmpty()) {
+            // stored keys are always valid, so only an unknown key needs validation
+            ObjectStore.checkKey(key);
+        }
+        return found.map(content -> content.read(position, length));
     }
 
     @Override
@@ -92,14 +94,13 @@ public final class MemoryObjectStore implements ObjectStore {
     @Override
     public List<StoredObject> list(String prefix, String after, int limit) {
         ObjectStore.checkLimit(limit);
-        return new ObjectListing(prefix, after, limit).of(objects, Content::sizeBytes);
+        return objects.list(new ObjectListing(prefix, after, limit), Content::sizeBytes);
     }
 
     @Override
     public void delete(List<String> keys) {
         for (String key : keys) {
-            Optional.ofNullable(objects.remove(ObjectStore.checkKey(key)))
-                    .ifPresent(content -> memory.removeObject(content.sizeBytes()));
+            objects.remove(ObjectStore.checkKey(key)).ifPresent(content -> memory.removeObject(content.sizeBytes()));
         }
     }
 
@@ -141,7 +142,7 @@ public final class MemoryObjectStore implements ObjectStore {
             checkNotCommitted();
             committed = true;
             joinParts();
-            boolean isNew = objects.putIfAbsent(key, new Content(List.copyOf(pieces))) == null;
+            boolean isNew = objects.putIfAbsent(key, new Content(List.copyOf(pieces)));
             if (isNew) {
                 countedBytes = 0;
             }

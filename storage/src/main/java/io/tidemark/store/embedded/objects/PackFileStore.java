@@ -18,12 +18,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentNavigableMap;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -47,7 +44,7 @@ final class PackFileStore implements Closeable {
     private final Path directory;
     private final FileOpener opener;
     private final Limits limits;
-    private final ConcurrentNavigableMap<String, PackedObject> index = new ConcurrentSkipListMap<>();
+    private final ObjectIndex<PackedObject> index = new ObjectIndex<>();
     private final Set<PackFile> files = ConcurrentHashMap.newKeySet();
 
     // The following fields are guarded by the lock of this object.
@@ -63,7 +60,7 @@ final class PackFileStore implements Closeable {
     /**
      * Limits of the store.
      *
-     * @param objects maximum number of objects. Each needs about 150 bytes of memory.
+     * @param objects maximum number of objects. Each needs about 200 bytes of memory.
      * @param files maximum number of files. All of them are open.
      * @param fileBytes size at which a file is full. The last write can make the file larger.
      */
@@ -109,7 +106,7 @@ final class PackFileStore implements Closeable {
             PackFile file = openFile(newestNumber);
             newest = Optional.of(file);
             for (PackedObject object : file.readAll(i == numbers.size() - 1)) {
-                Optional.ofNullable(index.put(object.key(), object)).ifPresent(oldCopies::add);
+                index.put(object.key(), object).ifPresent(oldCopies::add);
             }
         }
         deleteFromFiles(oldCopies);
@@ -129,7 +126,7 @@ final class PackFileStore implements Closeable {
     }
 
     boolean contains(String key) {
-        return index.containsKey(key);
+        return index.get(key).isPresent();
     }
 
     /**
@@ -176,7 +173,7 @@ final class PackFileStore implements Closeable {
         List<PackedObject> objects = keys.stream()
                 .distinct()
                 .map(index::get)
-                .filter(Objects::nonNull)
+                .flatMap(Optional::stream)
                 .toList();
         try {
             // First remove the leftovers of failed writes. Otherwise, a leftover copy of a deleted object could
@@ -197,7 +194,11 @@ final class PackFileStore implements Closeable {
         for (Map.Entry<PackFile, List<PackedObject>> entry : byFile.entrySet()) {
             entry.getKey().delete(entry.getValue());
             // keep the index entry if it already points to a newer copy of the object
-            entry.getValue().forEach(object -> index.remove(object.key(), object));
+            for (PackedObject object : entry.getValue()) {
+                if (index.get(object.key()).equals(Optional.of(object))) {
+                    index.remove(object.key());
+                }
+            }
         }
     }
 
@@ -246,12 +247,12 @@ final class PackFileStore implements Closeable {
 
     /** Reads a part of an object. Returns empty if the object does not exist. */
     Optional<Bytes> get(String key, long position, int length) {
-        Optional<PackedObject> object = Optional.ofNullable(index.get(key));
+        Optional<PackedObject> object = index.get(key);
         while (object.isPresent()) {
             try {
                 return Optional.of(object.get().file().read(object.get(), position, length));
             } catch (IOException e) {
-                Optional<PackedObject> current = Optional.ofNullable(index.get(key));
+                Optional<PackedObject> current = index.get(key);
                 if (current.equals(object)) {
                     throw unavailable(Effect.NONE, Kind.OUTAGE, "cannot read object " + key, e);
                 }
@@ -263,7 +264,7 @@ final class PackFileStore implements Closeable {
     }
 
     List<StoredObject> list(String prefix, String after, int limit) {
-        return new ObjectListing(prefix, after, limit).of(index, PackedObject::sizeBytes);
+        return index.list(new ObjectListing(prefix, after, limit), PackedObject::sizeBytes);
     }
 
     /** Waits until the running write has ended, and then closes all files. Later calls fail. */
