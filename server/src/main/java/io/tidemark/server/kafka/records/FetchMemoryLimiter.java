@@ -7,6 +7,8 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Limits the memory for records in Fetch responses that are not sent yet. Thread-safe. */
@@ -20,12 +22,14 @@ final class FetchMemoryLimiter {
     private static final ByteBufAllocator POOL =
             new PooledByteBufAllocator(true, 0, 1, PAGE_BYTES, GROWTH_EXPONENT, 0, 0, false);
 
+    /** Kafka's default for {@code max.partition.fetch.bytes}. */
+    private static final int SPARE_BYTES = 1 << 20;
+
     /**
-     * Never released, to keep the pool's memory allocated. An empty pool would free and reallocate its memory for each
-     * response.
+     * Holds one reusable buffer, which is cheaper to take than a buffer from the pool. The buffer never returns to the pool, because an empty pool would free its memory.
      */
-    @SuppressWarnings("unused")
-    private static final ByteBuf PINNED = POOL.directBuffer(1);
+    private static final Queue<ByteBuffer> SPARE =
+            new ConcurrentLinkedQueue<>(List.of(POOL.directBuffer(SPARE_BYTES).nioBuffer(0, SPARE_BYTES)));
 
     private final AtomicLong freeBytes;
 
@@ -48,7 +52,7 @@ final class FetchMemoryLimiter {
     /** Memory that one response has reserved. */
     final class Reserved {
         private final AtomicLong bytes;
-        private final List<ByteBuf> buffers = new ArrayList<>();
+        private final List<Runnable> releaseActions = new ArrayList<>();
 
         private Reserved(long bytes) {
             this.bytes = new AtomicLong(bytes);
@@ -61,14 +65,19 @@ final class FetchMemoryLimiter {
 
         /** Returns a buffer for records. After {@link #release}, other responses use its memory. */
         synchronized ByteBuffer allocate(int sizeBytes) {
+            ByteBuffer spare = sizeBytes <= SPARE_BYTES ? SPARE.poll() : null;
+            if (spare != null) {
+                releaseActions.add(() -> SPARE.add(spare));
+                return spare.slice(0, sizeBytes);
+            }
             ByteBuf buffer = POOL.directBuffer(sizeBytes);
-            buffers.add(buffer);
+            releaseActions.add(buffer::release);
             return buffer.nioBuffer(0, sizeBytes);
         }
 
         synchronized void release() {
-            buffers.forEach(ByteBuf::release);
-            buffers.clear();
+            releaseActions.forEach(Runnable::run);
+            releaseActions.clear();
             shrinkTo(0);
         }
     }
