@@ -116,6 +116,15 @@ public sealed interface BatchReference {
         return references.get(0);
     }
 
+    /** Returns the total number of offsets in these batches. */
+    static long offsetCount(List<BatchReference> references) {
+        long count = 0;
+        for (BatchReference reference : references) {
+            count += reference.lastOffsetDelta() + 1L;
+        }
+        return count;
+    }
+
     static Bytes packAll(List<? extends BatchReference> references) {
         ByteBuffer buffer = ByteBuffer.allocate(references.size() * MAX_PACKED_SIZE_BYTES);
         references.forEach(reference -> pack(reference, buffer));

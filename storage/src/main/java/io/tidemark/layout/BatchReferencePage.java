@@ -69,9 +69,7 @@ public record BatchReferencePage(long baseOffset, List<BatchReference> reference
 
     @Override
     public long lastOffset() {
-        return baseOffset
-                + references.stream().mapToLong(r -> r.lastOffsetDelta() + 1L).sum()
-                - 1;
+        return baseOffset + BatchReference.offsetCount(references) - 1;
     }
 
     @Override
@@ -97,7 +95,11 @@ public record BatchReferencePage(long baseOffset, List<BatchReference> reference
 
     @Override
     public long sizeBytes() {
-        return references.stream().mapToLong(BatchReference::sizeBytes).sum();
+        long sizeBytes = 0;
+        for (BatchReference reference : references) {
+            sizeBytes += reference.sizeBytes();
+        }
+        return sizeBytes;
     }
 
     public Item encode() {

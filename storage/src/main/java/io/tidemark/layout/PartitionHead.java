@@ -242,16 +242,10 @@ public record PartitionHead(
                 attributes.number(SIZE),
                 ProducerStateCodec.decode(attributes),
                 OpenTransactions.decode(attributes));
-        if (head.offsets.sealed() + head.tailOffsets() != head.offsets.high()) {
+        if (head.offsets.sealed() + BatchReference.offsetCount(head.tail) != head.offsets.high()) {
             throw attributes.damaged(TAIL.attribute(), "the batches from sealed to high");
         }
         return head;
-    }
-
-    private long tailOffsets() {
-        return tail.stream()
-                .mapToLong(reference -> reference.lastOffsetDelta() + 1L)
-                .sum();
     }
 
     private static BatchReference reference(AttributeReader attributes, ItemValue element) {

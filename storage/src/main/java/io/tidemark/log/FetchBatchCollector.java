@@ -46,6 +46,9 @@ record FetchBatchCollector(FetchRequest request, PartitionSnapshot snapshot) {
      */
     private static List<FetchedBatches.AbortedRecords> abortedWithin(
             List<StoredBatch> batches, long end, List<AbortedTransaction> aborted) {
+        if (aborted.isEmpty()) {
+            return List.of();
+        }
         Set<Long> markers = batches.stream()
                 .filter(StoredBatch::isControl)
                 .map(StoredBatch::lastOffset)

@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Reads batches from their objects, and checks the length, checksum and offsets of each batch. Thread-safe. */
 public final class BatchLoader {
@@ -67,7 +66,12 @@ public final class BatchLoader {
      */
     public List<StoredBatch> load(List<LogSpan> spans) {
         List<List<LogSpan>> groups = adjacent(spans);
-        List<ObjectRange> ranges = groups.stream().flatMap(BatchLoader::range).toList();
+        List<ObjectRange> ranges = new ArrayList<>(groups.size());
+        for (List<LogSpan> group : groups) {
+            if (group.get(0).source() instanceof Source.Stored source) {
+                ranges.add(new ObjectRange(source.objectKey(), source.position(), sizeBytes(group)));
+            }
+        }
         Iterator<Optional<Bytes>> contents = objects.getAll(ranges).iterator();
         List<StoredBatch> batches = new ArrayList<>();
         for (List<LogSpan> group : groups) {
@@ -100,13 +104,12 @@ public final class BatchLoader {
         return groups;
     }
 
-    /** Returns the byte range to read. Returns nothing for a transaction marker, which is not stored in an object. */
-    private static Stream<ObjectRange> range(List<LogSpan> adjacent) {
-        if (!(adjacent.get(0).source() instanceof Source.Stored source)) {
-            return Stream.empty();
+    private static int sizeBytes(List<LogSpan> spans) {
+        int sizeBytes = 0;
+        for (LogSpan span : spans) {
+            sizeBytes += span.sizeBytes();
         }
-        int sizeBytes = adjacent.stream().mapToInt(LogSpan::sizeBytes).sum();
-        return Stream.of(new ObjectRange(source.objectKey(), source.position(), sizeBytes));
+        return sizeBytes;
     }
 
     /** Splits the result of one ranged GET into batches, and adds them to {@code batches}. */

@@ -50,9 +50,15 @@ public record LogSpan(Source source, int sizeBytes, long baseOffset, long lastOf
 
     /** Splits a segment into its blocks, or a page into its batches. Returns them in offset order. */
     static List<LogSpan> of(PartitionId partition, SegmentOrPage part) {
-        return part instanceof LogSegment segment
-                ? of(partition, segment)
-                : ((BatchReferencePage) part).placed().stream().map(LogSpan::of).toList();
+        return part instanceof LogSegment segment ? of(partition, segment) : of((BatchReferencePage) part);
+    }
+
+    private static List<LogSpan> of(BatchReferencePage page) {
+        List<LogSpan> spans = new ArrayList<>(page.references().size());
+        for (BatchReferenceAtOffset batch : page.placed()) {
+            spans.add(of(batch));
+        }
+        return spans;
     }
 
     static LogSpan of(BatchReferenceAtOffset batch) {

@@ -7,12 +7,12 @@ import io.tidemark.record.StoredBatch;
 import io.tidemark.store.ItemQueryResult;
 import io.tidemark.store.ItemStore;
 import io.tidemark.topic.PartitionId;
+import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.List;
+import java.util.NoSuchElementException;
 import java.util.Optional;
-import java.util.Spliterator;
-import java.util.Spliterators;
-import java.util.stream.StreamSupport;
+import java.util.Queue;
 
 /**
  * The state of a partition at the moment when its head was read. Used by one thread.
@@ -99,10 +99,29 @@ public final class PartitionSnapshot {
     }
 
     private Iterator<LogSpan> spans(Iterator<SegmentOrPage> parts, long offset) {
-        return StreamSupport.stream(Spliterators.spliteratorUnknownSize(parts, Spliterator.ORDERED), false)
-                .flatMap(part -> LogSpan.of(partition, part).stream())
-                .filter(span -> span.lastOffset() >= offset)
-                .iterator();
+        return new Iterator<>() {
+            private final Queue<LogSpan> unread = new ArrayDeque<>();
+
+            @Override
+            public boolean hasNext() {
+                while (unread.isEmpty() && parts.hasNext()) {
+                    for (LogSpan span : LogSpan.of(partition, parts.next())) {
+                        if (span.lastOffset() >= offset) {
+                            unread.add(span);
+                        }
+                    }
+                }
+                return !unread.isEmpty();
+            }
+
+            @Override
+            public LogSpan next() {
+                if (!hasNext()) {
+                    throw new NoSuchElementException();
+                }
+                return unread.remove();
+            }
+        };
     }
 
     /** Reads all batches of one {@link LogSpan}, and checks their checksums and offsets. */

@@ -40,13 +40,11 @@ public final class SizeRoutingObjectStore implements ObjectStore {
     private final ObjectStore objects;
     private final ItemStore items;
     private final Executor executor;
-    private final Executor readers;
 
     private SizeRoutingObjectStore(ObjectStore objects, ItemStore items, Executor executor) {
         this.objects = objects;
         this.items = items;
         this.executor = executor;
-        this.readers = objects.isLocal() ? Runnable::run : executor;
     }
 
     /**
@@ -123,6 +121,9 @@ public final class SizeRoutingObjectStore implements ObjectStore {
      */
     @Override
     public List<Optional<Bytes>> getAll(List<ObjectRange> ranges) {
+        if (isLocal()) {
+            return ObjectStore.super.getAll(ranges);
+        }
         List<List<ObjectRange>> requests = new ArrayList<>();
         List<ObjectRange> small = new ArrayList<>();
         for (ObjectRange range : ranges) {
@@ -136,7 +137,7 @@ public final class SizeRoutingObjectStore implements ObjectStore {
             requests.add(small.subList(from, Math.min(from + ItemStore.MAX_KEYS, small.size())));
         }
         Map<ObjectRange, Optional<Bytes>> read = new HashMap<>();
-        ParallelCalls.map(readers, requests, this::read).forEach(read::putAll);
+        ParallelCalls.map(executor, requests, this::read).forEach(read::putAll);
         return ranges.stream()
                 .map(range -> Objects.requireNonNull(read.get(range)))
                 .toList();

@@ -1,6 +1,7 @@
 package io.tidemark.store;
 
 import io.tidemark.record.Bytes;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -71,9 +72,11 @@ public interface ObjectStore {
      * @return one result for each range, in the same order
      */
     default List<Optional<Bytes>> getAll(List<ObjectRange> ranges) {
-        return ranges.stream()
-                .map(range -> get(range.key(), range.position(), range.length()))
-                .toList();
+        List<Optional<Bytes>> contents = new ArrayList<>(ranges.size());
+        for (ObjectRange range : ranges) {
+            contents.add(get(range.key(), range.position(), range.length()));
+        }
+        return contents;
     }
 
     /**
