@@ -198,9 +198,9 @@ public final class Tidemark {
     }
 
     /**
-     * Returns and resets a metric: the length of the longest tail that this process has seen. The tail is the list of
-     * newest batches in a partition's head item. Growing values mean that tails are moved to separate items ("sealed")
-     * too slowly.
+     * Returns the longest tail length that this process has seen, and resets this metric. The tail is the list of
+     * newest batches in a partition's head item. A growing value means that batches are moved out of the tail too
+     * slowly.
      */
     public int takeSealLag() {
         return tails.takeLongestTail();
@@ -261,7 +261,7 @@ public final class Tidemark {
         return deleteRecords.delete(request);
     }
 
-    /** Returns the list of servers that clients can reach. */
+    /** Returns the registry of Kafka-protocol servers. */
     public ServerRegistry servers() {
         return servers;
     }

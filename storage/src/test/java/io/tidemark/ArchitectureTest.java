@@ -98,7 +98,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void allowListForClockAndRandomnessHasOnlyExistingClasses() {
+    void everyClassOnTheAllowListExists() {
         assertThat(UNPREDICTABLE_BY_DESIGN.keySet()).allSatisfy(name -> Class.forName(name));
     }
 

@@ -51,7 +51,7 @@ final class RequestCostTest {
     private int produced;
 
     @Test
-    void requestsCostNoMoreAsTheLogGrows() {
+    void costPerRequestDoesNotGrowWithLogSize() {
         for (int length : LENGTHS) {
             while (produced < length) {
                 append();
@@ -79,7 +79,7 @@ final class RequestCostTest {
     }
 
     @Test
-    void fetchOfAThousandSmallBatchesNeedsAtMostTwelveItemRequests() {
+    void fetchingManySmallBatchesNeedsFewStoreRequests() {
         for (int i = 0; i < 1_000; i++) {
             append();
         }
@@ -111,7 +111,7 @@ final class RequestCostTest {
     }
 
     @Test
-    void writeUnitsPerAppendStayLowWithManyActiveProducers() {
+    void writeCostStaysLowWithManyActiveProducers() {
         Map<Integer, Double> maxUnits = new TreeMap<>(Map.of(1, 2.25, 8, 2.3, 64, 4.0, 500, 6.0));
         maxUnits.forEach((producers, max) -> {
             double units = writeUnitsPerAppend(producers);
@@ -138,7 +138,7 @@ final class RequestCostTest {
     }
 
     @Test
-    void concurrentAppendsOfOneProcessShareObjectsAndHeadUpdates() throws Exception {
+    void concurrentAppendsAreCombinedIntoFewStoreWrites() throws Exception {
         VirtualTime time = new VirtualTime();
         RuntimeEnvironment environment = new RuntimeEnvironment(env.clock(), new Random(17), time, Runnable::run);
         SlowStores stores = new SlowStores(time);

@@ -70,7 +70,7 @@ final class InMemoryBenchmarkLog {
                         .get(0));
     }
 
-    /** Calls ListOffsets with the first timestamp of this batch. Batches are numbered from 0. */
+    /** Calls ListOffsets with the first timestamp of batch number {@code batch}, counted from 0. */
     FoundOffset lookUp(long batch) {
         return checked(tidemark.listOffsets(new ListOffsetsRequest(
                         IsolationLevel.READ_UNCOMMITTED,

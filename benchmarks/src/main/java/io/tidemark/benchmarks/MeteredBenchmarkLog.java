@@ -46,8 +46,8 @@ final class MeteredBenchmarkLog {
     private Duration passed = Duration.ZERO;
 
     /**
-     * Creates a log with {@code partitions} partitions. At most 1,000 of them belong to the topic that is measured. The
-     * others belong to topics without records.
+     * Creates a log with {@code partitions} partitions. The measured topic gets up to 1,000 partitions. Any further
+     * partitions go to empty topics.
      */
     MeteredBenchmarkLog(EmbeddedStore store, int partitions) {
         InstantSource system = Clock.systemUTC();

@@ -73,8 +73,8 @@ public final class SnapStartWarmup {
     }
 
     /**
-     * Returns warm-up tasks that load the AWS SDK's classes by calling DynamoDB and S3. The tasks change no data: their
-     * only write is always rejected. Omits calls that the function's IAM role does not allow.
+     * Returns warm-up tasks that load the AWS SDK's classes by calling DynamoDB and S3. The only write has a false
+     * condition, so no data changes. Omits calls that the function's IAM role forbids.
      *
      * @param handler the name of the function's handler
      */

@@ -63,8 +63,8 @@ public final class TransactionsHandler implements RequestHandler<APIGatewayV2HTT
     }
 
     /**
-     * Returns the transactional id of a request. Usually it is in the path. If the path has only the placeholder
-     * {@link RouteTable#IN_THE_QUERY}, the id is in the query.
+     * Returns the transactional id from the URL path or the query string. With an id in the query string, the path must
+     * contain the placeholder {@link RouteTable#IN_THE_QUERY}.
      */
     private static String id(ApiRequest request) {
         String inPath = request.variable(TRANSACTIONAL_ID);

@@ -51,7 +51,7 @@ class AdminHandlerTest {
     }
 
     @Test
-    void nextLinkOfTopicListReturnsRemainingTopics() {
+    void longTopicListIsPaginated() {
         for (int i = 0; i < 1_100; i++) {
             api.post(TOPICS, "{\"topic_name\":\"t%04d\"}".formatted(i));
         }

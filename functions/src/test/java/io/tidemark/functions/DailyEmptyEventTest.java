@@ -49,7 +49,7 @@ class DailyEmptyEventTest {
             new TransactionsHandler(service));
 
     @Test
-    void emptyEventCausesNoStoreCallAndNoLogLineAndNoMetric() {
+    void emptyEventIsASilentNoOp() {
         StoreUsage before = meter.reading();
         List<String> logged = logLinesOf(() -> assertThat(handlers)
                 .allSatisfy(handler -> assertThat(statusOfEmptyEvent(handler)).isEqualTo(204)));

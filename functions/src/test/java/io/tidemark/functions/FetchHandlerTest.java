@@ -75,7 +75,7 @@ class FetchHandlerTest {
     }
 
     @Test
-    void valueThatDoesNotHaveTheRequestedFormatIsReturnedAsBinary() {
+    void valueFallsBackToBinaryIfRequestedFormatDoesNotFit() {
         produce("{\"value\":{\"type\":\"JSON\",\"data\":1}}{\"value\":{\"type\":\"BINARY\",\"data\":\"/w==\"}}");
 
         for (String format : List.of("json", "string")) {
@@ -118,7 +118,7 @@ class FetchHandlerTest {
     }
 
     @Test
-    void fetchAtHighWatermarkReturnsNoRecordsAndFetchAboveItFails() {
+    void fetchAcceptsOffsetsOnlyUpToTheHighWatermark() {
         produce("{}{}");
         JsonNode end = api.get(RECORDS + "?offset=2&max_wait_ms=200").json();
         assertThat(end.path("data")).isEmpty();
@@ -200,7 +200,7 @@ class FetchHandlerTest {
     }
 
     @Test
-    void fetchCutOffBySizeLimitCanBeContinuedAtNextOffset() {
+    void truncatedFetchCanBeContinuedAtNextOffset() {
         String value = "\\\"".repeat(100_000);
         for (int i = 0; i < 6; i++) {
             produce(("{\"value\":{\"type\":\"STRING\",\"data\":\"" + value + "\"}}").repeat(4));

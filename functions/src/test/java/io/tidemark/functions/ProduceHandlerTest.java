@@ -34,7 +34,7 @@ class ProduceHandlerTest {
     }
 
     @Test
-    void produceReturnsOffsetTimestampAndSizes() {
+    void produceReturnsMetadataOfTheStoredRecord() {
         HttpAnswer answer = api.post(RECORDS, """
             {"partition_id":1,"key":{"type":"STRING","data":"ä"},"value":{"type":"JSON","data":{"n": 1.50}},
              "headers":[{"name":"h","value":"AQI="},{"name":"h","value":null}],
@@ -81,7 +81,7 @@ class ProduceHandlerTest {
     }
 
     @Test
-    void batchProduceReturnsTheIdOfEachEntry() {
+    void batchEndpointReturnsTheIdOfEachEntry() {
         HttpAnswer answer = api.post(BATCH, """
             {"entries":[{"id":"a","partition_id":0},{"id":"b","partition_id":9},{"id":"c","partition_id":0}]}\
             """);
@@ -143,7 +143,7 @@ class ProduceHandlerTest {
                         + " entry",
                 "{\"entries\":[{\"id\":\"a\"},{\"id\":\"b\",\"key\":0}]} | entries[1], key is not a JSON object",
             })
-    void batchProduceWithInvalidBodyIsRejectedAndStoresNothing(String body, String message) {
+    void batchEndpointRejectsInvalidBody(String body, String message) {
         HttpAnswer rejected = api.post(BATCH, body);
         assertThat(rejected.status()).isEqualTo(400);
         assertThat(rejected.json().path("message").textValue()).contains(message);
@@ -152,7 +152,7 @@ class ProduceHandlerTest {
 
     @ParameterizedTest
     @CsvSource({"79,207", "80,207", "81,400"})
-    void batchEntryIdLongerThan80CharactersIsRejected(int length, int status) {
+    void batchEndpointRejectsIdsLongerThan80Characters(int length, int status) {
         assertThat(api.post(BATCH, "{\"entries\":[{\"id\":\"" + "x".repeat(length) + "\"}]}")
                         .status())
                 .isEqualTo(status);
@@ -276,7 +276,7 @@ class ProduceHandlerTest {
     }
 
     @Test
-    void producerIdMinusOneMeansThatTheRecordIsNotIdempotent() {
+    void producerIdOfMinusOneDisablesIdempotence() {
         String record = "{\"partition_id\":0,\"producer_id\":-1,\"producer_epoch\":-1,\"base_sequence\":-1}";
         api.post(RECORDS, record);
         api.post(RECORDS, record);

@@ -131,8 +131,7 @@ class TransactionsHandlerTest {
         JsonNode described = api.get(address).json();
         assertThat(described.path("transactional_id").textValue()).isEqualTo(id);
         String self = described.at("/metadata/self").textValue();
-        // HTTP clients remove path segments such as ".." from a URL before they send a request. The link must not
-        // contain such segments, so that clients do not change it.
+        // The "self" link must not contain path segments such as "..", because HTTP clients remove them.
         assertThat(URI.create(self).normalize()).hasToString(self);
         assertThat(api.get(self).json()).isEqualTo(described);
         assertThat(api.post(TRANSACTIONS + "/-:end?transactional_id=" + encoded, end)
@@ -286,7 +285,7 @@ class TransactionsHandlerTest {
                 .isZero();
     }
 
-    /** Sends an event with a decoded path and a route key. API Gateway sends such events if it has found the route. */
+    /** Sends the event that API Gateway creates for a matched route: with a route key and a decoded path. */
     private HttpAnswer routed(String method, String verb, String id, String body) {
         APIGatewayV2HTTPEvent event = InMemoryApiClient.event(
                 method, TRANSACTIONS + "/" + id + verb, Map.of("content-type", "application/json"), body, false);

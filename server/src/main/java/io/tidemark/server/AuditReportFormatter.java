@@ -8,10 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/**
- * Formats the report of {@code tidemark audit}. The errors in the data are grouped by the rule that they break, and
- * each rule is explained. The totals are at the end.
- */
+/** Formats the report of {@code tidemark audit}: the problems, grouped by violated rule, and then the totals. */
 final class AuditReportFormatter {
     private AuditReportFormatter() {}
 

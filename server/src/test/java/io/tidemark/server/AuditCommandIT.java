@@ -44,7 +44,7 @@ class AuditCommandIT {
                 assertThat(api.post("/topics", "{\"topic_name\":\"" + topic + "\",\"configs\":" + configs + "}")
                                 .status())
                         .isEqualTo(201);
-                // An object of more than 1 MiB has a file of its own.
+                // Exceed 1 MiB, so that the object is stored in its own file, which tests can damage.
                 String text = topic.repeat(200_000);
                 assertThat(api.post(
                                         "/topics/" + topic + "/records",

@@ -12,9 +12,9 @@ public final class DocumentationCommands {
     private DocumentationCommands() {}
 
     /**
-     * The result of the script.
+     * The result of {@code docs/session.sh}.
      *
-     * @param status 0 if the output of every command matches the page
+     * @param status exit code; 0 if every command printed the documented output
      */
     public record Result(int status, String output) {}
 

@@ -57,7 +57,7 @@ class DocumentationCommandsIT {
     }
 
     @Test
-    void documentationTestFailsIfAnswerDiffersFromThePage(@TempDir Path directory) throws Exception {
+    void checkFailsIfOutputDiffersFromTheDocumentation(@TempDir Path directory) throws Exception {
         assertThat(run(directory, "3").status()).isZero();
         assertThat(run(directory, "…").status()).isZero();
         assertThat(run(directory, "4").status()).isEqualTo(1);

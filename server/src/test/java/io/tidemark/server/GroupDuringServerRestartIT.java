@@ -14,8 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /**
- * Stops and kills the only server while a group copies a topic with transactions. {@code -Dtidemark.thorough=true} and
- * {@code -Dtidemark.endurance=true} increase the number of restarts.
+ * Restarts the only server, gracefully and by killing it, while a consumer group copies a topic with transactions.
+ * {@code -Dtidemark.thorough=true} and {@code -Dtidemark.endurance=true} increase the number of restarts.
  */
 final class GroupDuringServerRestartIT {
     private static final int ROUNDS = rounds();

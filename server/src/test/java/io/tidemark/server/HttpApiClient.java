@@ -36,7 +36,7 @@ final class HttpApiClient {
             }
         }
 
-        /** Returns all JSON values of the body. The body of some responses has several values, one after the other. */
+        /** Parses a body that consists of concatenated JSON values. */
         List<JsonNode> several() {
             try (MappingIterator<JsonNode> values =
                     MAPPER.readerFor(JsonNode.class).readValues(body)) {

@@ -101,7 +101,7 @@ class ProduceSampleLogFileIT {
         }
     }
 
-    /** Returns the timestamp to look up: fixed cases first, then times within 1 ms of a random line's timestamp. */
+    /** Returns the timestamp for the n-th lookup. Edge cases come first, then times within 1 ms of a random line. */
     private long time(int lookup, List<Line> lines) {
         long first = lines.stream().mapToLong(Line::timestampMs).min().orElseThrow();
         long last = lines.stream().mapToLong(Line::timestampMs).max().orElseThrow();

@@ -94,7 +94,7 @@ class StartScriptIT {
     }
 
     @Test
-    void sourceFileChangedDuringABuildIsCompiledAtTheNextStart() throws Exception {
+    void nextStartRecompilesIfSourceChangedDuringTheBuild() throws Exception {
         Path root = Files.createDirectory(directory.resolve("my clone"));
         for (String module : List.of("storage", "functions", "server")) {
             Files.createDirectories(root.resolve(module).resolve("src/main/java"));

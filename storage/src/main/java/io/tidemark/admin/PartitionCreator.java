@@ -103,10 +103,10 @@ final class PartitionCreator {
     }
 
     /**
-     * Creates the head of a new partition, which rejects batches uploaded before {@code floorMs}.
+     * Creates the head of a new partition, or reuses a head that a crashed request has left.
      *
-     * <p>If a head remains from a crashed request, makes that head reject such batches too. Otherwise, the partition
-     * could accept a batch whose object the orphan sweep has deleted.
+     * @param floorMs the partition must reject batches uploaded before this time, even with a reused head. Otherwise it
+     *     could accept a batch whose S3 object was already deleted as an orphan.
      */
     private void putHead(PartitionId partition, long floorMs) {
         ItemKey key = PartitionHead.key(partition);

@@ -87,8 +87,7 @@ public final class TopicAdmin {
     }
 
     /**
-     * Adds empty partitions to a topic. New records can go to another partition than older records with the same key,
-     * because the partition count decides where a key goes.
+     * Adds empty partitions to a topic. As in Kafka, a key may then map to a different partition.
      *
      * @param partitionCount the new number of partitions, which must be higher than the current one
      * @param validateOnly if true, only checks the request and changes nothing

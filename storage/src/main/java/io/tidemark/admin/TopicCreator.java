@@ -29,14 +29,14 @@ import org.slf4j.LoggerFactory;
 /** Creates topics. Thread-safe. */
 final class TopicCreator {
     /**
-     * Maximum number of times that a request tries to write the topic item. A try fails if an older topic with the same
-     * name is still being deleted. Then the request finishes this deletion, and tries again.
+     * Maximum attempts to write the topic item. An attempt fails if an older topic with the same name is still being
+     * deleted.
      */
     static final int MAX_TRIES = 5;
 
     /**
-     * Maximum time to create a topic. If a request needs more time, it returns an error, and the topic is not created.
-     * This limit is needed because maintenance may delete the new heads as orphans one hour after the request began.
+     * Timeout for creating a topic. Must stay well below one hour. After one hour, maintenance assumes that the
+     * creation crashed, and may delete the new partitions.
      */
     static final Duration MAX_TIME = Duration.ofMinutes(15);
 
@@ -129,8 +129,8 @@ final class TopicCreator {
     /**
      * Writes the topic item if the name is free. If the name is taken, returns the existing topic.
      *
-     * <p>If the reply of the store is lost, reads the item to find out whether it was written. Never retry the write.
-     * Otherwise, a topic that was deleted meanwhile would reappear without partition heads.
+     * <p>After a lost response, reads the item to see whether the write succeeded. Never retry the write. Otherwise, a
+     * topic that was deleted meanwhile would reappear without its partitions.
      */
     private Optional<Topic> putIfAbsent(Topic topic) {
         ItemKey key = TopicItem.key(topic.name());
@@ -157,8 +157,8 @@ final class TopicCreator {
     }
 
     /**
-     * Deletes the purge entry, which asks maintenance to clean up after a crashed topic creation. Ignores failures:
-     * maintenance sees that the topic exists, and deletes only the purge entry.
+     * Cancels the cleanup that was scheduled in case the topic creation crashed. A failure is harmless, because
+     * maintenance does not purge a live topic.
      */
     private void removePurgeEntry(PendingTopicPurge entry) {
         try {

@@ -26,8 +26,8 @@ public enum AuditRule {
             "Reads of these offsets return KAFKA_STORAGE_ERROR. Restore the table to a time before the problem, or"
                     + " delete the records up to the end of the gap."),
     /**
-     * The partition head covers every stored page and segment. The newest page and the newest segment are exempt,
-     * because they are written before the head is updated.
+     * Every stored page and segment lies within the offsets that the partition head records. Exception: the newest page
+     * and the newest segment, which are written before the head is updated.
      */
     NO_UNEXPECTED_ITEM(
             "A page or segment exists that the head does not include. Readers ignore it, but a later seal or merge may"
@@ -54,8 +54,8 @@ public enum AuditRule {
             "Stop these consumers for the partition, keep copies of its head and of its A# items, report the problem,"
                     + " and restore the table to a time before it."),
     /**
-     * No batch has a timestamp above the maximum in the time index entry that covers the batch. Lookups by timestamp
-     * rely on this maximum to skip batches.
+     * Each time index entry has a correct maximum timestamp: none of its batches has a higher one. Otherwise a lookup
+     * by timestamp could skip a matching batch.
      */
     INDEX_IS_CORRECT(
             "A time-index entry lets lookups skip a batch that may match: they may return wrong offsets.",

@@ -13,7 +13,7 @@ import java.util.Set;
  * @param topics the topics to check; if empty, all stored data is checked
  */
 public record AuditScope(boolean deep, Duration maxOrphanAge, Set<TopicName> topics) {
-    /** Two days, because the deletion of orphan objects starts once a day and can take a day. */
+    /** Default age at which an orphan object is reported. Garbage collection starts daily and can take another day. */
     public static final Duration DEFAULT_MAX_ORPHAN_AGE = Duration.ofDays(2);
 
     public AuditScope {

@@ -156,8 +156,8 @@ public final class DataIntegrityAudit {
     }
 
     /**
-     * Returns whether data of the partition was moved or deleted since the audit has read the head {@code before}.
-     * Appends do not count, because they cannot cause a false alarm.
+     * Returns whether the partition's data was moved or deleted since the head {@code before} was read. Ignores
+     * appends.
      */
     private boolean hasChanged(PartitionId partition, Optional<Item> before) {
         Optional<Item> now = items.get(PartitionHead.key(partition));

@@ -88,7 +88,7 @@ final class OrphanObjectAudit {
                 .forEach(reference -> referenced.add(reference.object()));
     }
 
-    /** Returns true unless an {@code OrphanObjectSweep} is known to have started recently. */
+    /** Returns whether the last {@code OrphanObjectSweep} started too long ago, or its start time is unknown. */
     private boolean isSweepLate() {
         try {
             return items.get(OrphanSweepCursor.key())

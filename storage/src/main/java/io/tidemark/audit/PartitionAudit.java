@@ -157,8 +157,8 @@ record PartitionAudit(
     }
 
     /**
-     * Reports stored pages that the head does not include yet. One such page is allowed, because sealing copies
-     * the tail into a page before it updates the head. This page must contain the same batches as the tail.
+     * Reports uncommitted pages: stored pages that the partition head does not include yet. A copy of the head's tail
+     * is allowed, because a new page is written before the head is updated.
      */
     private void checkPagesAhead() {
         long sealed = partition.offsets().sealed();

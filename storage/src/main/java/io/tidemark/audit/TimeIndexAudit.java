@@ -68,9 +68,8 @@ final class TimeIndexAudit {
     }
 
     /**
-     * Reports the time-index entries whose {@code previousMaxMs} is too low for a range of batches.
-     *
-     * <p>Skips entries that point into the range, because the largest timestamp may come after their offset.
+     * Checks the time index against a range of batches. Reports later index entries whose {@code previousMaxMs} is
+     * below {@code maxTimestampMs}.
      *
      * @param firstOffset base offset of the first batch
      * @param lastOffset base offset of the last batch; may also be a higher offset in the same range

@@ -126,7 +126,7 @@ final class TransactionAudit {
         boolean isAbort = marker.transactionResult()
                 .filter(TransactionResult.ABORT::equals)
                 .isPresent();
-        // the aborted-transaction item is written after the marker; until then, the head lists the marker as "aborting"
+        // While an abort is still in progress, its AbortedTransaction item may not exist yet.
         boolean isAborting = head.transactions().aborting().containsValue(offset);
         Optional<AbortedTransaction> item = Optional.ofNullable(aborted.get(offset));
         if (item.isPresent()) {

@@ -67,13 +67,12 @@ public final class InternalTopicWriter {
     }
 
     /**
-     * Replaces the leader of a partition. After this call, appends of the earlier leader are rejected, even if it has
-     * already sent them.
+     * Replaces the leader of a partition with a compare-and-set. Afterwards, even in-flight appends of the old leader
+     * are rejected.
      *
-     * @param expected the leader that the caller has seen. If the partition has another leader now, this method changes
-     *     nothing.
-     * @param next a text that identifies the new leader. It must never have been used before.
-     * @return the high watermark, which includes all appends of earlier leaders; or FENCED_LEADER_EPOCH
+     * @param expected id of the current leader
+     * @param next id of the new leader; must never have been used before
+     * @return the high watermark when the leader changed; FENCED_LEADER_EPOCH if {@code expected} is not the leader
      * @throws io.tidemark.store.StoreUnavailableException if it is unknown whether the leader was replaced
      */
     public ResultOrError<Long> lead(TopicPartition partition, Optional<String> expected, String next) {
@@ -107,10 +106,10 @@ public final class InternalTopicWriter {
     }
 
     /**
-     * Appends one batch.
+     * Appends one batch, and returns its offsets or an error.
      *
-     * @return the offsets of the batch. The error FENCED_LEADER_EPOCH is final: another server leads the partition.
-     *     After REQUEST_TIMED_OUT, the batch may be in the log.
+     * <p>Do not retry after FENCED_LEADER_EPOCH: another server is the leader now. After REQUEST_TIMED_OUT, the batch
+     * may or may not be in the log.
      */
     public ResultOrError<BatchAppendResult> append(
             PartitionBatch batch, Optional<String> transactionalId, boolean adds, ProduceRequest.Leader leader) {

@@ -56,7 +56,7 @@ final class AbortedTransactionLoader {
         return to;
     }
 
-    /** Returns the offset at which compaction must stop, because later aborted transactions may not be loaded. */
+    /** Returns the offset up to which all aborted transactions are loaded. Compaction must stop there. */
     long end() {
         return end;
     }

@@ -25,7 +25,7 @@ public record CompactionInput(Topic topic, PartitionId partition, PartitionHead 
     }
 
     /**
-     * Returns the offset at which compaction must stop: the end of the segments, or the last stable offset if lower.
+     * Returns the offset at which compaction must stop. Only segment data below the last stable offset is compacted.
      */
     long compactableTo() {
         return Math.min(head.offsets().merged(), head.lastStableOffset());

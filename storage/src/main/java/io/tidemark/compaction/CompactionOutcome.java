@@ -18,8 +18,7 @@ public sealed interface CompactionOutcome {
      * Compaction has finished.
      *
      * @param head the partition head after the compaction
-     * @param more whether uncompacted segments remain, because of time or memory limits or
-     *     {@code min.compaction.lag.ms}
+     * @param more whether segments remain for a later compaction, for example because of a memory limit
      */
     record Passed(PartitionHead head, boolean more) implements CompactionOutcome {}
 

@@ -20,8 +20,8 @@ record CompactionPassOffsets(long mapTo, long next, Set<Long> openProducers, boo
     /**
      * Returns where to resume an unfinished compaction, or else where to start a new one.
      *
-     * <p>A resumed compaction must keep its saved end offset. Otherwise it would read more keys, and their outdated
-     * records would survive in the segments that are already rewritten.
+     * <p>A resumed compaction must keep its saved end offset. It does not revisit the segments that it has rewritten.
+     * With a higher end offset, outdated records would survive in those segments.
      *
      * @param cursor the saved progress; ignored if another compaction has completed since it was saved
      */
@@ -40,8 +40,11 @@ record CompactionPassOffsets(long mapTo, long next, Set<Long> openProducers, boo
     }
 
     /**
-     * Returns the deadline for building the key map, which leaves time to rewrite the segments. A new compaction may
-     * use 50% of the remaining time. A resumed one may use 75%, because it must rebuild its earlier map.
+     * Returns the deadline for reading record keys into the key map. The time after the deadline is for rewriting
+     * segments.
+     *
+     * <p>A new compaction gets 50% of the remaining time. A resumed compaction gets 75%, because it must read all its
+     * earlier keys again.
      */
     Instant mapUntil(Instant now, Instant end) {
         Duration quarter = Duration.between(now, end).dividedBy(4);

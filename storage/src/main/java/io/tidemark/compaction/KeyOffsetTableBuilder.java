@@ -18,8 +18,8 @@ final class KeyOffsetTableBuilder {
     private boolean isFull;
 
     /**
-     * Creates an empty map for the offsets {@code from} to {@code end - 1}. If the keys outgrow {@code maxSizeBytes},
-     * the range ends earlier; see {@link #end()}.
+     * Creates an empty key-to-offset map for the offsets {@code from} to {@code end - 1}. If the keys outgrow
+     * {@code maxSizeBytes}, the range ends earlier; see {@link #end()}.
      */
     KeyOffsetTableBuilder(long from, long end, int maxSizeBytes) {
         this.newestOffsets = new KeyOffsetTable(end - from, maxSizeBytes);
@@ -35,7 +35,7 @@ final class KeyOffsetTableBuilder {
         return isFull;
     }
 
-    /** Returns the exclusive end of the offset range that this map covers. */
+    /** Returns the exclusive end of the offset range whose record keys are collected. */
     long end() {
         return end;
     }
@@ -46,8 +46,8 @@ final class KeyOffsetTableBuilder {
     }
 
     /**
-     * Adds the record keys of a segment, until the map reaches its size limit. Ignores the records of aborted
-     * transactions, because compaction removes them anyway.
+     * Adds the record keys of a segment, until the key-to-offset map reaches its size limit. Ignores the records of
+     * aborted transactions, because compaction removes them anyway.
      */
     void add(PartitionId partition, LogSegment segment, BatchLoader batches, RemovableTransactionTracker transactions) {
         for (List<LogSpan> piece : BatchLoader.chunks(partition, List.of(segment), from)) {

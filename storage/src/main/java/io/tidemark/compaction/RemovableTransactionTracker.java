@@ -45,8 +45,8 @@ final class RemovableTransactionTracker {
     }
 
     /**
-     * Marks the batch's transaction as non-empty, so that compaction keeps its marker. Must also be called for batches
-     * that compaction removes.
+     * Records that the batch's transaction has data, so that this compaction keeps the transaction marker. Call it for
+     * every data batch, whether the batch is kept or removed.
      */
     void addBatch(StoredBatch batch) {
         if (batch.isTransactional()) {

@@ -12,7 +12,7 @@ import java.util.Optional;
 
 /**
  * Writes a new version of a segment, without the records that a filter removes. Writes nothing if the filter changes
- * nothing. Keeps only a part of the segment in memory. Used by one thread.
+ * nothing. Streams the segment to save memory. Used by one thread.
  *
  * <p>If the rewrite is closed before it is complete, no new object remains in the store.
  */

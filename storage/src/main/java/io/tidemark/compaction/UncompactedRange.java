@@ -58,7 +58,7 @@ record UncompactedRange(long from, long to, long cleanSizeBytes, long dirtySizeB
     }
 
     /**
-     * Returns whether a compaction pass is due. There are two possible reasons:
+     * Returns whether compaction should start now. One of these reasons is enough:
      *
      * <ul>
      *   <li>The share of data that is not compacted exceeds {@code min.cleanable.dirty.ratio}.

@@ -13,12 +13,10 @@ import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
 /**
- * Commits the requests of several threads together, because this is faster and cheaper than one commit for each
- * request. Thread-safe.
+ * Group commit: combines the requests of several threads into one commit, to save time and cost. Thread-safe.
  *
- * <p>If no commit is running, a request is committed at once. Requests that arrive during a commit wait. After this
- * commit, the thread of the first waiting request commits all waiting requests, and gives the other threads their
- * results. So this class needs no thread of its own.
+ * <p>If no commit is running, a request is committed at once. Requests that arrive during a commit are queued. The
+ * first waiting thread then commits the queued requests together. There is no background thread.
  *
  * @param <Q> type of a request
  * @param <R> type of the result of a request
@@ -38,7 +36,7 @@ public final class ConcurrentWriteBatcher<Q, R> {
      *
      * @param parallel maximum number of commits that run at the same time
      * @param size returns the size of a request
-     * @param maxSize maximum total size of the requests in one group. A larger request is committed alone.
+     * @param maxSize maximum total size of the requests in one commit. A larger request is committed alone.
      */
     public record Limits<Q>(int parallel, ToIntFunction<Q> size, int maxSize) {}
 
@@ -46,8 +44,8 @@ public final class ConcurrentWriteBatcher<Q, R> {
      * Creates a batcher.
      *
      * @param waiter waits until the given future is complete
-     * @param commit commits a group of requests, and returns their results in the same order. Each result is a
-     *     supplier. If the supplier throws an exception, only the caller of this request gets it.
+     * @param commit commits a group of requests, and returns one result supplier per request, in order. A supplier that
+     *     throws fails only its own request.
      */
     public ConcurrentWriteBatcher(
             Limits<Q> limits, Consumer<CompletableFuture<?>> waiter, Function<List<Q>, List<Supplier<R>>> commit) {

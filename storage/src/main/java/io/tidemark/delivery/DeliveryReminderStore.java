@@ -33,9 +33,7 @@ final class DeliveryReminderStore {
         put(DeliveryReminder.notBefore(now.plus(DeliveryReminder.STEP), partition), now);
     }
 
-    /**
-     * Stores the reminder. Skips the write if this process has just stored the same reminder, and it is not due yet.
-     */
+    /** Stores the reminder. No-op if this process has just stored it and its time is still in the future. */
     void put(DeliveryReminder reminder, Instant now) {
         boolean isThere =
                 written.get(reminder.partition()).filter(reminder::equals).isPresent()

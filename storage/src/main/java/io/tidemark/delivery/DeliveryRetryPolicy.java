@@ -55,7 +55,7 @@ record DeliveryRetryPolicy(Subscription subscription) {
         }
     }
 
-    /** Decides how delivery continues after this answer of the function. */
+    /** Decides how delivery continues, based on the result of invoking the subscriber. */
     Decision afterCall(SubscriptionCursor cursor, RecordsToDeliver sent, Answer answer, Instant now) {
         if (answer instanceof Answer.Failed failed) {
             return afterFailure(cursor, sent, failed, now);
@@ -83,7 +83,7 @@ record DeliveryRetryPolicy(Subscription subscription) {
         return cursor.at(next).with(State.ACTIVE, new Attempts(batchSize, 0, 0, Instant.EPOCH, 0, ""));
     }
 
-    /** Returns the new cursor after the function was unavailable. The same records are retried after a backoff. */
+    /** Returns the cursor to store if the subscriber was unavailable. The same records are retried after a backoff. */
     SubscriptionCursor afterRefusal(SubscriptionCursor cursor, Answer.Unavailable answer, Instant now) {
         Attempts before = cursor.attempts();
         int refusals = before.refusals() + 1;

@@ -78,8 +78,8 @@ final class DeliveryStarter {
     }
 
     /**
-     * Handles each {@link DeliveryReminder} whose time has come. A reminder that fails is retried later, and does not
-     * block other reminders.
+     * Handles all expired {@link DeliveryReminder} timers. If handling one timer fails, it is retried later, and the
+     * other timers are still handled.
      */
     void wakeDue(Consumer<SubscribedPartition> start) {
         Instant now = environment.clock().instant();
@@ -123,7 +123,7 @@ final class DeliveryStarter {
         return cursor.state() != State.PAUSED && cursor.next() < cursor.end(head);
     }
 
-    /** Returns the earliest time for a new delivery run: when both the lease and the retry delay have ended. */
+    /** Returns when the next delivery may start: after the lease has expired and the retry backoff has ended. */
     private static Instant busyUntil(SubscriptionCursor cursor) {
         Instant leaseEnd = leaseEnd(cursor);
         Instant notBefore = cursor.attempts().notBefore();

@@ -92,7 +92,7 @@ final class PartitionDelivery {
             return;
         }
         if (subscription.get().paused()) {
-            // Pause the cursor too. It may still be active if its partition was added during the pause request.
+            // Pause the cursor too. The pause request may have missed a partition that was added concurrently.
             SubscriptionCursor paused =
                     cursor.get().with(State.PAUSED, cursor.get().attempts());
             subscriptions.replace(id, cursor, paused);
@@ -275,8 +275,9 @@ final class PartitionDelivery {
         }
 
         /**
-         * Releases the lease, and returns empty to stop delivery. If another process has changed the cursor first,
-         * returns that cursor, and delivery continues with it.
+         * Releases the lease.
+         *
+         * @return empty if delivery must stop; or the cursor to continue with, if another process has changed it
          */
         private Optional<SubscriptionCursor> ended(SubscriptionCursor cursor) {
             boolean hasLease =

@@ -7,7 +7,7 @@ import java.util.Optional;
  * A request to create or change a subscription. The values come from the client and are not checked yet.
  *
  * @param function the ARN of a Lambda function, or a URL on the local server
- * @param start where delivery begins: a time in epoch milliseconds, or one of the constants of
+ * @param start where delivery begins: a time in epoch milliseconds, or {@code EARLIEST} or {@code LATEST} from
  *     {@link io.tidemark.layout.Subscription.Settings}. By default, only new records are delivered.
  * @param batchSize maximum number of records in one invocation
  * @param tries maximum number of attempts for a failing record

@@ -58,7 +58,7 @@ public final class SubscriptionService {
     /**
      * The services through which subscriptions access the log.
      *
-     * @param produce appends dead letters
+     * @param produce used to write to dead-letter topics
      */
     public record LogAccess(
             TopicAdmin topics,
@@ -201,7 +201,7 @@ public final class SubscriptionService {
                 cursor -> cursor.with(State.PAUSED, cleared(cursor).attempts()));
     }
 
-    /** Resumes a subscription that a user has paused, or that waits because its function has failed. */
+    /** Resumes a subscription that is paused, or is backing off after a failed invocation. */
     public ResultOrError<Subscription> resume(TopicName topic, String name) {
         return change(
                 topic,
@@ -248,9 +248,10 @@ public final class SubscriptionService {
     }
 
     /**
-     * Redelivers the existing dead letters of a subscription to its function. Skips dead letters that were already
-     * redelivered. Uses a second subscription, named {@code redrive}, on the dead-letter topic. If the function fails
-     * again, the record becomes a new dead letter.
+     * Delivers a subscription's dead letters again, like an SQS redrive. Skips dead letters that were already
+     * redelivered. A record that fails again becomes a new dead letter.
+     *
+     * <p>The delivery uses a second subscription, named {@code redrive}, on the dead-letter topic.
      */
     public ResultOrError<Subscription> redrive(TopicName topic, String name) {
         return topics.describe(topic).then(found -> find(found, name)).then(subscription -> {

@@ -17,10 +17,10 @@ import java.util.Optional;
 record SubscriptionStartFinder(ListOffsetsService listOffsets) {
 
     /**
-     * Returns the offset of the first committed record at or after a time. If there is none, returns the end of the
-     * committed records.
+     * Returns the offset of the first committed record at or after a time. If there is none, returns the last stable
+     * offset.
      *
-     * @param start a time in epoch milliseconds, or one of the constants of {@link Settings}
+     * @param start a time in epoch milliseconds, {@link Settings#EARLIEST} or {@link Settings#LATEST}
      * @throws StoreUnavailableException if the store does not answer
      */
     long find(Topic topic, int partition, long start) {

@@ -43,7 +43,7 @@ public sealed interface BatchReference {
     long maxTimestampMs();
 
     /**
-     * The reference to a batch in a batch object: the object that a produce request has uploaded.
+     * The reference to a batch inside an object that a produce request has uploaded.
      *
      * @param position where the batch begins in the object, in bytes
      */

@@ -10,8 +10,8 @@ import java.util.Optional;
 
 /**
  * A page: a list of references to consecutive batches. New references are first added to the tail, a list in the
- * partition's head. Sealing later moves them to a new page. The item of a page has the sort key {@code B#<base offset>}
- * and never changes.
+ * partition's head. Later they are moved ("sealed") into a new page. The item of a page has the sort key {@code B#<base
+ * offset>} and never changes.
  *
  * @param baseOffset the base offset of the first batch
  * @param references 1 to {@link #MAX_REFERENCES} references, in offset order

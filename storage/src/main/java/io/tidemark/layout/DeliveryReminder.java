@@ -18,7 +18,7 @@ import java.time.Instant;
  * @param at when the timer fires; a multiple of {@link #STEP}
  */
 public record DeliveryReminder(Instant at, SubscribedPartition partition) {
-    /** Polling interval for these timers. Each firing time is rounded up to a multiple of the interval. */
+    /** Interval at which reminders are polled. A reminder's time is rounded up to a multiple of this interval. */
     public static final Duration STEP = Duration.ofMinutes(1);
 
     private static final String PARTITION_KEY = "W";
@@ -33,7 +33,7 @@ public record DeliveryReminder(Instant at, SubscribedPartition partition) {
         return new DeliveryReminder(Instant.ofEpochMilli(steps * stepMs), partition);
     }
 
-    /** Returns the query for the timers that fire at or before {@code now}, oldest first. */
+    /** Returns the query for the reminders that fire at or before {@code now}, oldest first. */
     public static ItemRangeQuery due(Instant now, int limit) {
         return ItemRangeQuery.ascending(
                 PARTITION_KEY, LOWEST, PartitionItemKeys.sortable(now.toEpochMilli()) + "~", limit);

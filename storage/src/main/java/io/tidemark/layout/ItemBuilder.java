@@ -6,7 +6,7 @@ import io.tidemark.store.ItemValue;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Builds an item from its attributes. Adds the current layout version as one more attribute. */
+/** Builds an item from its attributes. Adds the current {@link ItemFormatVersion} as one more attribute. */
 final class ItemBuilder {
     private final Map<String, ItemValue> attributes =
             new HashMap<>(Map.of(ItemFormatVersion.ATTRIBUTE, ItemValue.of(ItemFormatVersion.CURRENT)));

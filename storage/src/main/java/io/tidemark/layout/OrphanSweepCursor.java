@@ -13,7 +13,7 @@ import java.util.List;
  * the sort key {@code sweep}.
  *
  * <p>The sweep keeps the ids of referenced objects in memory. If they do not all fit, it checks one range of key
- * prefixes at a time. A {@linkplain ObjectId#SLICES slice} is the number of a key prefix.
+ * prefixes at a time. The key prefixes are numbered from 0, and are called {@linkplain ObjectId#SLICES slices}.
  *
  * <p>A lost or stale cursor is harmless: maintenance always reloads the referenced ids before it deletes anything.
  *
@@ -47,8 +47,8 @@ public record OrphanSweepCursor(Instant begunAt, int fromSlice, int toSlice, Str
     }
 
     /**
-     * Returns a cursor for a shorter range of key prefixes, which ends before {@code slice}. Use it if the ids of the
-     * referenced objects do not fit into memory.
+     * Returns a cursor for a shorter range of key prefixes, which ends before prefix number {@code slice}. Use it if
+     * the ids of the referenced objects do not fit into memory.
      */
     public OrphanSweepCursor narrowedTo(int slice) {
         return new OrphanSweepCursor(begunAt, fromSlice, slice, after, done);

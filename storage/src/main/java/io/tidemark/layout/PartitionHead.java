@@ -46,8 +46,8 @@ public record PartitionHead(
     public static final AttributePath SIZE = AttributePath.of("bytes");
 
     /**
-     * Attribute that is set to {@link #PUSHED} once the partition gets its first subscription. The DynamoDB Streams
-     * filter matches this value, so only these heads trigger deliveries.
+     * Flag attribute, set to {@link #PUSHED} when the partition gets its first subscription. The DynamoDB Streams
+     * filter ignores heads without this flag.
      */
     public static final AttributePath PUSH = AttributePath.of("push");
 
@@ -83,20 +83,20 @@ public record PartitionHead(
     public record SealedMax(long maxTimestampMs, long indexVersion, long since) {}
 
     /**
-     * Fencing values, which make stale appends fail. The numbers never decrease. An append is a conditional update that
-     * fails if a number is higher than the append allows.
+     * Fencing values, which make stale appends fail. An append checks them in its conditional update of the head. The
+     * numbers never decrease.
      *
      * @param floorMs cutoff time in epoch milliseconds. Older batch objects cannot be committed, because maintenance
      *     may have deleted them as orphans.
      * @param turn a counter. Incrementing it fences all appends in flight, such as one that timed out but may still
      *     arrive.
-     * @param parked an offset above the last batch of every producer that was evicted from the head to a
-     *     {@link ParkedProducerItem}; 0 if none was ever evicted
+     * @param parked every producer evicted to a {@link ParkedProducerItem} wrote its last batch below this offset; 0 if
+     *     no producer was ever evicted
      * @param lead token of the leader, the only server that may append. Each new leader writes a unique token. Empty
      *     for client topics, which have no leader.
      */
     public record Guards(long floorMs, long turn, long parked, Optional<String> lead) {
-        /** Creates the fencing values of a partition to which any server may append. */
+        /** Creates the fencing values of a partition that has no leader. */
         public Guards(long floorMs, long turn, long parked) {
             this(floorMs, turn, parked, Optional.empty());
         }
@@ -108,9 +108,9 @@ public record PartitionHead(
     }
 
     /**
-     * Returns the head of a new partition without batches. Its time index begins with version 1.
+     * Returns the head of a new, empty partition.
      *
-     * @param floorMs batch objects that are older than this time cannot be committed
+     * @param floorMs cutoff time for batch objects; see {@link Guards#floorMs}
      */
     public static PartitionHead empty(long floorMs) {
         return new PartitionHead(
@@ -184,10 +184,10 @@ public record PartitionHead(
     }
 
     /**
-     * Returns the last stable offset (KIP-98). All transactions that began below this offset have ended. If one of them
-     * was aborted, its {@link AbortedTransaction} item is already stored.
+     * Returns the last stable offset (KIP-98). It never decreases, and is never below the log start.
      *
-     * <p>The last stable offset is never below the log start, and never decreases.
+     * <p>Every transaction that began below this offset is either committed, or stored as an
+     * {@link AbortedTransaction}.
      */
     public long lastStableOffset() {
         return transactions

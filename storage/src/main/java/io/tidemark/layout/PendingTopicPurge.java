@@ -14,16 +14,16 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Request for maintenance to delete the orphaned items of a deleted or half-created topic. The item has the partition
- * key {@code N} and the sort key {@code purge#<topic id>}.
+ * Item that tells maintenance to clean up after a deleted or half-created topic. It has the partition key {@code N} and
+ * the sort key {@code purge#<topic id>}.
  *
- * <p>Write this entry before creating or deleting a topic. Otherwise a crash leaves items that maintenance cannot find.
+ * <p>Write this item before creating or deleting a topic. Otherwise a crash leaves items that maintenance cannot find.
  *
- * <p>Maintenance never purges a live topic: one whose topic item has this id and is not marked as deleting. For
+ * <p>Maintenance never purges a topic that still exists with this id, unless it is marked as deleting. For
  * {@link Cause#CREATING}, it first waits one hour, so that the creation cannot still be in progress.
  *
  * @param name the topic's name, needed to read the topic item
- * @param since when the entry was written, with millisecond precision
+ * @param since when this item was written, with millisecond precision
  */
 public record PendingTopicPurge(TopicId topic, TopicName name, int partitionCount, Cause cause, Instant since) {
     private static final String PARTITION_KEY = "N";
@@ -38,7 +38,7 @@ public record PendingTopicPurge(TopicId topic, TopicName name, int partitionCoun
     public enum Cause {
         /**
          * A process is creating the topic, or has crashed while creating it. After the topic is created, the process
-         * deletes this entry.
+         * deletes this item.
          */
         CREATING,
         /** The topic is being deleted. */

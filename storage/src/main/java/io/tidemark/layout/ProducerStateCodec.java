@@ -82,7 +82,7 @@ public final class ProducerStateCodec {
             if (i == 1) {
                 Varints.putUnsigned(buffer, batch.baseOffset());
             } else if (i > 1) {
-                // store the distance to the next newer batch, because this number needs fewer bytes than the offset
+                // delta encoding: the difference between two base offsets needs fewer bytes than an offset
                 Varints.putUnsigned(buffer, state.batches().get(i - 1).baseOffset() - batch.baseOffset());
             }
         }

@@ -4,7 +4,7 @@ import java.util.Optional;
 
 /**
  * A contiguous offset range of a partition: a {@link LogSegment} or a {@link BatchReferencePage}. Retention deletes it
- * only as a whole. Readers treat each batch in the tail as a one-batch page.
+ * only as a whole.
  */
 public sealed interface SegmentOrPage permits LogSegment, BatchReferencePage {
     /** The value of {@link #maxTimestampMs} if no record has a timestamp. */

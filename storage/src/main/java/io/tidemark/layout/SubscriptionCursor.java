@@ -16,13 +16,12 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The progress of a subscription in one partition. The item has the same partition key as the {@link PartitionHead},
- * and the sort key {@code V#<name>}.
+ * The progress of a subscription in one partition. Every change replaces the whole item with compare-and-set.
  *
- * <p>Each change replaces the whole item. The change fails if another process has changed the item since it was read.
+ * <p>The item has the same partition key as the {@link PartitionHead}, and the sort key {@code V#<name>}.
  *
- * @param subscription the {@link Subscription#stamp} of the subscription. A cursor with another stamp belongs to a
- *     deleted subscription with the same name.
+ * @param subscription the {@link Subscription#stamp}, which distinguishes this subscription from a deleted one with the
+ *     same name
  * @param next the offset at which delivery continues
  * @param lease the lease of the worker that is delivering records now, if any
  * @param until delivery ends before this offset; empty if it never ends
@@ -60,7 +59,7 @@ public record SubscriptionCursor(
         ACTIVE,
         /** A user has paused the subscription. */
         PAUSED,
-        /** Delivery is blocked by a record on which the function keeps failing. It is retried every 15 minutes. */
+        /** The function keeps failing on one record, which blocks delivery. The record is retried every 15 minutes. */
         WAITING;
 
         private String stored() {
@@ -102,8 +101,8 @@ public record SubscriptionCursor(
     /**
      * Returns the cursor of a new subscription, positioned at the offset {@code next}.
      *
-     * <p>If the subscription redrives dead letters, {@link #until} also starts at {@code next}. So nothing is delivered
-     * before the first redrive request.
+     * <p>A subscription that redelivers dead letters starts with an empty range ({@code until == next}). It delivers
+     * nothing until a user requests a redrive.
      */
     public static SubscriptionCursor first(Subscription subscription, long next) {
         return new SubscriptionCursor(

@@ -10,12 +10,12 @@ import io.tidemark.topic.PartitionId;
 import java.util.List;
 
 /**
- * An entry of the time index. It only says where a search for a timestamp can start. The result of the search always
- * comes from the records. The item has the sort key {@code I<index version>#<timestamp>}.
+ * An entry of the time index: a hint that tells a timestamp search where to start reading records. The item has the
+ * sort key {@code I<index version>#<timestamp>}.
  *
- * <p>The entry guarantees: <b>no batch from {@code since} (included) to {@code offset} (excluded) has a timestamp above
- * {@code previousMaxMs}.</b> This stays true for ever. So searches stay correct even if an entry is missing, or if a
- * slow process writes it again much later.
+ * <p>The entry guarantees: <b>no batch in {@code [since, offset)} has a timestamp above {@code previousMaxMs}.</b> This
+ * stays true for ever. So searches stay correct even if an entry is missing, or if a slow process writes it again much
+ * later.
  *
  * @param timestampMs the largest timestamp of the page or segment that contains {@code offset}; 0 or above
  * @param offset the base offset of the first batch with a timestamp above {@code previousMaxMs}

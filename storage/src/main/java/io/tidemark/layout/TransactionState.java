@@ -15,15 +15,14 @@ import java.util.Set;
  */
 public sealed interface TransactionState {
 
-    /** Returns the name that Kafka uses for this state. The item contains this name. */
+    /** Returns Kafka's name for this state, as stored in the {@link TransactionItem}. */
     String text();
 
     /**
-     * The producer has got a new epoch, and has not begun a transaction with this epoch yet.
+     * The producer has a new epoch, and has not begun a transaction with it yet.
      *
-     * @param before the previous epoch, if the producer sent it when it asked for the new epoch. If the reply was lost,
-     *     the producer sends the same request again. The stored previous epoch identifies the request as a retry, so
-     *     the producer gets the same new epoch again (KIP-360).
+     * @param before the previous epoch, if the InitProducerId request contained it. Used to recognize a retry of that
+     *     request, which must get the same new epoch (KIP-360).
      */
     record Empty(Optional<ProducerEpoch> before) implements TransactionState {
         static final String TEXT = "Empty";

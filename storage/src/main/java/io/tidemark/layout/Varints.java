@@ -3,8 +3,8 @@ package io.tidemark.layout;
 import java.nio.ByteBuffer;
 
 /**
- * Encodes whole numbers in 1 to 10 bytes; small numbers need fewer bytes. Each byte contains 7 bits of the number, the
- * lowest bits first. Signed numbers use zigzag encoding.
+ * Varint encoding, as in Protocol Buffers: 7 bits per byte, lowest bits first, at most 10 bytes. Signed numbers use
+ * zigzag encoding.
  */
 final class Varints {
     static final int MAX_SIZE_BYTES = 10;

@@ -4,7 +4,7 @@ import io.tidemark.topic.TopicName;
 import java.util.List;
 import java.util.Optional;
 
-/** A DeleteRecords request of Kafka (KIP-107) for partitions of one topic. Each partition gets its own answer. */
+/** A DeleteRecords request of Kafka (KIP-107) for partitions of one topic. Each partition gets its own result. */
 public record DeleteRecordsRequest(TopicName topic, List<Entry> partitions) {
 
     /**

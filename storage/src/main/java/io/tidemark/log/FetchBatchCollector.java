@@ -77,7 +77,7 @@ record FetchBatchCollector(FetchRequest request, PartitionSnapshot snapshot) {
             if (!batches.isEmpty()) {
                 return batches;
             }
-            // Compaction may have left a gap at the requested offset. Continue with the next LogSpan.
+            // Compaction may have removed the records at this offset. Try the next batch or segment block.
             from = spans.get(0).lastOffset() + 1;
         }
         return List.of();
@@ -88,7 +88,7 @@ record FetchBatchCollector(FetchRequest request, PartitionSnapshot snapshot) {
     }
 
     /**
-     * Chooses the batches and segment blocks to read, up to the size limit. The first one is always read completely,
+     * Chooses the batches and segment blocks to read, up to the size limit. Never truncates the first batch or block,
      * because the requested offset can be anywhere in it.
      */
     private List<LogSpan> spansToRead(long from, long end) {

@@ -21,8 +21,7 @@ import java.util.concurrent.Executor;
 
 /**
  * Finds offsets by timestamp, or special offsets such as the earliest and the latest, like Kafka's ListOffsets.
- * {@link TimestampLookup} searches by timestamp, and also finds the largest timestamp. The other special offsets are
- * stored in the head. Thread-safe.
+ * Delegates searches by timestamp to {@link TimestampLookup}. Thread-safe.
  *
  * <p>Kafka's implementation is {@code kafka.server.ReplicaManager.fetchOffset} and
  * {@code UnifiedLog.fetchOffsetByTimestamp}.
@@ -49,7 +48,7 @@ public final class ListOffsetsService {
     /** Asks for the last offset that is in a segment (KIP-1005). */
     static final int LATEST_TIERED = -5;
 
-    /** Asks for the first offset that is not in a segment yet (KIP-1023). */
+    /** Asks for the first offset that is not in tiered storage yet (KIP-1023). Segments count as tiered storage. */
     static final int EARLIEST_PENDING_UPLOAD = -6;
 
     /**
@@ -142,8 +141,8 @@ public final class ListOffsetsService {
         }
 
         /**
-         * Returns {@code found}, or throws to force a retry if compaction may have removed the correct match. See
-         * {@link PartitionSnapshot#requireNoneCompactedAbove} for an example.
+         * Returns {@code found}. Throws to force a retry if the search may have missed a record because of concurrent
+         * compaction. See {@link PartitionSnapshot#requireNoneCompactedAbove} for an example.
          *
          * <p>Do not skip this check for uncompacted topics: the cached {@code cleanup.policy} may be stale.
          */

@@ -26,7 +26,7 @@ public final class MultiPartitionFetcher {
      * Returns one result for each request, in the order of the requests. Ignores their {@code maxWait}.
      *
      * @param maxSizeBytes maximum size of all batches together. As in Kafka, the first batch is returned even if it is
-     *     too large. If no space is left for a partition, its result contains only the offsets.
+     *     too large. If no space is left for a partition, its result has watermarks but no batches.
      */
     public List<FetchResult> fetch(List<FetchRequest> requests, int maxSizeBytes) {
         List<FetchResult> answers = new ArrayList<>(requests.size());

@@ -110,7 +110,7 @@ public final class PartitionStatusReader {
                 ? Optional.empty()
                 : Optional.of((state.nextSequence() - 1) & Integer.MAX_VALUE);
         Instant lastAppend = now.truncatedTo(ChronoUnit.MINUTES).minus(Duration.ofMinutes(state.idleMinutes(now)));
-        // The head can still list an aborted transaction as open, so check for an abort marker.
+        // A transaction with an abort marker has ended, even if the partition head still lists it as open.
         Optional<Long> transactionStart = head.transactions()
                 .openOf(producerId)
                 .filter(open -> open.producer().equals(producer)

@@ -72,10 +72,10 @@ final class TimestampLookup {
     }
 
     /**
-     * Finds the first record with the largest timestamp by scanning each {@link LogSpan}. Used when the maximum stored
-     * in the partition head belongs to a deleted record.
+     * Scans the whole partition for the first record with the largest timestamp. Used when the maximum in the partition
+     * head belongs to a deleted record.
      *
-     * <p>Reads the records of a partly deleted {@code LogSpan}, because its stored maximum may be stale too.
+     * <p>Uses the stored maximum of each {@link LogSpan}. If a span is partly deleted, reads its records instead.
      */
     private Optional<OffsetAndTimestamp> maximumOfAllSpans() {
         Optional<OffsetAndTimestamp> inFirstSpan = Optional.empty();

@@ -19,8 +19,8 @@ final class EndTransactionsStep {
     }
 
     /**
-     * Runs this step for one transactional id. Failures are added to the report instead of being thrown. After a
-     * failure, the id stays in the maintenance queue for the next run.
+     * Runs maintenance for one transactional id. Adds failures to the report instead of throwing them. After a failure,
+     * the id stays in the maintenance queue and is retried later.
      */
     void run(TransactionMaintenanceEntry entry, Instant now, MaintenanceReportBuilder report) {
         try {

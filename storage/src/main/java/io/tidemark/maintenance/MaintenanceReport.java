@@ -11,9 +11,8 @@ import java.util.Optional;
  *
  * @param partitionsVisited number of partitions that were handled
  * @param leftDue number of partitions and transactions that this run had no time for
- * @param done number of committed changes per step
- * @param skipped steps that changed nothing, because another run or a client changed the same data first; the next run
- *     repeats these steps
+ * @param done number of committed changes per {@link MaintenanceStep}
+ * @param skipped steps that lost a race with a concurrent write; the next maintenance run retries them
  * @param failed steps that failed
  * @param swept result of the deletion of unused objects; empty if it did not run
  * @param lags how late maintenance is
@@ -31,10 +30,10 @@ public record MaintenanceReport(
     /**
      * How late maintenance is.
      *
-     * @param sinceLastRun time between the starts of the last scheduled run and of this run. After a restart, the value
-     *     can be up to ten minutes too high, because not every run stores its start time. Empty if there was no earlier
-     *     run, or if an operator requested this run.
-     * @param merge how long the oldest pages have waited to be merged into a segment, among the partitions of this run
+     * @param sinceLastRun time since the previous scheduled maintenance run started. After a restart, the value can be
+     *     up to ten minutes too high, because not every run stores its start time. Empty if there was no earlier run,
+     *     or if an operator requested this run.
+     * @param merge longest time that a page of a visited partition has waited to be merged into a segment
      */
     public record Lags(Optional<Duration> sinceLastRun, Optional<Duration> merge) {}
 

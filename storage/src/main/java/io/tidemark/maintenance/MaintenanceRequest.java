@@ -7,8 +7,8 @@ import java.util.Set;
 /**
  * Request for a maintenance run.
  *
- * @param budget after this time, the run starts no new work; at most one minute less than
- *     {@link MaintenanceRunner#MAX_RUN_TIME}
+ * @param budget how long the run may start new work. The maximum is {@link MaintenanceRunner#MAX_RUN_TIME} minus one
+ *     minute.
  * @param steps the steps to run; if empty, all steps run
  * @param topics topics to maintain now, regardless of their schedule; if empty, the run follows the maintenance queue
  */

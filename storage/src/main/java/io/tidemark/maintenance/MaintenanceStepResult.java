@@ -11,8 +11,7 @@ sealed interface MaintenanceStepResult {
      * The maintenance step had nothing to do.
      *
      * @param next when the step will have work again, if known
-     * @param unmergedSince since when the oldest batches in pages have been waiting for a merge; set only by
-     *     {@link MergePagesStep}
+     * @param unmergedSince when the oldest unmerged batch in a page began to wait; set only by {@link MergePagesStep}
      */
     record Idle(Optional<Instant> next, Optional<Instant> unmergedSince) implements MaintenanceStepResult {
         Idle(Optional<Instant> next) {

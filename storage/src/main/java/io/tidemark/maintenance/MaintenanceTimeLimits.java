@@ -37,12 +37,12 @@ final class MaintenanceTimeLimits {
         return start;
     }
 
-    /** Returns the time after which the maintenance run starts no new work for partitions and transactions. */
+    /** Returns the deadline for starting maintenance of a partition or a transaction. */
     Instant partitionsEnd() {
         return partitionsEnd;
     }
 
-    /** Returns the deadline for writes to partitions. A later write could be based on stale reads. */
+    /** Returns the deadline for writes to partitions. After the deadline, data that maintenance read may be stale. */
     WriteStartDeadline writeDeadline() {
         return new WriteStartDeadline(start.plus(MaintenanceRunner.MAX_RUN_TIME));
     }

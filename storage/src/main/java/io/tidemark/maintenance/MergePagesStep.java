@@ -32,8 +32,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Maintenance step that copies the batches of many pages into one segment, so that readers need fewer requests. Streams
- * the data to limit memory use. Commits by advancing the head's {@code merged} offset. Thread-safe.
+ * Maintenance step that copies the batches of many {@link BatchReferencePage}s into one {@link LogSegment}. Readers
+ * then need fewer requests. Thread-safe.
+ *
+ * <p>The merge takes effect when this step advances the {@code merged} offset in the partition head.
  */
 final class MergePagesStep implements MaintenanceStep {
     private static final int PAGES_PER_QUERY = 100;
@@ -134,8 +136,7 @@ final class MergePagesStep implements MaintenanceStep {
     }
 
     /**
-     * Returns the segment that another merge has stored for the same pages, but not committed in the head. The caller
-     * commits that segment instead of writing a new one.
+     * Returns the segment that an unfinished merge has already written for the same pages, so that it can be reused.
      */
     private Optional<LogSegment> readUncommitted(MaintenanceStepInput job) {
         ItemKey key = LogSegment.key(job.partition(), job.head().offsets().merged());

@@ -19,8 +19,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Maintenance step that parks idle producers: it moves their state from the head into separate items. It deletes these
- * items after a day. Thread-safe.
+ * Maintenance step that evicts ("parks") idle producers from the partition head. Each producer's state moves to a
+ * {@link ParkedProducerItem}, which is deleted after a day. Thread-safe.
  */
 final class ParkIdleProducersStep implements MaintenanceStep {
     /**

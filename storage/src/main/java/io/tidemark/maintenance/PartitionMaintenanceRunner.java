@@ -24,8 +24,8 @@ final class PartitionMaintenanceRunner {
     private static final int MAX_ROUNDS = 1_000;
 
     /**
-     * Steps that delete segments or pages. Requesting one of them also runs {@link RebuildTimeIndexStep} first, because
-     * the rebuild must read the data before it is deleted.
+     * Maintenance steps that delete segments or pages. {@link RebuildTimeIndexStep} needs that data, so it always runs
+     * before these steps, even if it was not requested.
      */
     private static final Set<MaintenanceStepName> AFTER_INDEX =
             Set.of(MaintenanceStepName.REMOVE, MaintenanceStepName.MERGE);
@@ -96,7 +96,7 @@ final class PartitionMaintenanceRunner {
         if (!result.finished()) {
             queue.postpone(entry, time.start());
         } else if (runsAllSteps) {
-            // reschedule only after running all maintenance steps; otherwise a skipped step could be forgotten
+            // Reschedule only if all maintenance steps ran. Otherwise the omitted steps might never run.
             queue.replace(entry, result.next());
         }
     }

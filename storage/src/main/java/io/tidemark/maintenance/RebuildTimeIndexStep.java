@@ -27,11 +27,13 @@ import org.slf4j.LoggerFactory;
  * Maintenance step that builds a new version of a partition's time index, and then switches to it atomically.
  * Thread-safe.
  *
- * <p>Runs if there is no index yet, or before the record with the largest timestamp is deleted. Example: a record has a
- * timestamp in the year 2100. Later pages are not indexed, because they do not raise the maximum timestamp. If the
- * record were deleted without a rebuild, lookups in those pages would be slow.
+ * <p>Runs if there is no index yet, or before the record with the largest timestamp is deleted.
  *
- * <p>Compaction never triggers a rebuild: detecting that it removed such a record would need a full scan.
+ * <p>The index lists only pages that raise the maximum timestamp. So after a record from the year 2100, no normal page
+ * is indexed. Once that record is deleted, lookups need a new index to stay fast.
+ *
+ * <p>Compaction never triggers a rebuild, even if it removes such a record. Detecting the removal would need a full
+ * scan.
  */
 final class RebuildTimeIndexStep implements MaintenanceStep {
     /**
@@ -77,7 +79,7 @@ final class RebuildTimeIndexStep implements MaintenanceStep {
             if (outcome instanceof ConditionalWriteResult.Applied<PartitionHead> applied) {
                 log("time index rebuilt", job, builder, start);
                 deleteEntriesBefore(job.partition(), builder.newVersion());
-                // the log start may have moved during the rebuild, so check again whether a new rebuild is due
+                // Another rebuild may be needed, because the log start may have moved in the meantime.
                 return new MaintenanceStepResult.Done(applied.item(), true);
             }
             head = ((ConditionalWriteResult.ConditionFailed<PartitionHead>) outcome)
@@ -132,8 +134,8 @@ final class RebuildTimeIndexStep implements MaintenanceStep {
     }
 
     /**
-     * Returns the largest timestamp in {@code range}. Counts only segments or pages that are below the log start and
-     * covered by the current time index.
+     * Returns the largest timestamp of the segments or pages in {@code range} that are below the log start. Ignores
+     * data from before the start of the current time index.
      */
     private long maxTimestamp(
             ItemRangeQuery range, BiFunction<ItemKey, Item, SegmentOrPage> decoder, PartitionHead head) {

@@ -8,8 +8,8 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * Maintenance step that moves the tail of a low-traffic partition into a page ("seals" it). Only pages can be merged
- * into segments. Thread-safe.
+ * Maintenance step that "seals" a low-traffic partition: it moves the newest batch references (the tail) into a page.
+ * Only pages can be merged into segments. Thread-safe.
  */
 final class SealTailStep implements MaintenanceStep {
     /** Maintenance moves the tail into a page when the tail's oldest batch reaches this age. */

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the two maintenance steps that do not belong to a single partition. The purge deletes the items of deleted
- * topics, and the sweep deletes unused objects. Thread-safe.
+ * Deletes the items of deleted topics ({@link DeletedTopicPurge}) and unused objects ({@link OrphanObjectSweep}).
+ * Thread-safe.
  */
 final class TopicAndObjectCleanup {
     /**
@@ -37,8 +37,8 @@ final class TopicAndObjectCleanup {
     private volatile Instant nextCheck = Instant.MIN;
 
     /**
-     * How many more maintenance runs must delete orphan objects, to free space after topic deletion or a merge. One
-     * run is not enough, because it skips recent objects. Always 0 if other processes share the stores.
+     * Number of upcoming maintenance runs that must delete orphan objects. Set after a topic deletion or a merge, but
+     * only in single-process mode. One run is not enough, because it skips recent objects.
      */
     private volatile int sweepsLeft;
 

@@ -17,12 +17,12 @@ import java.util.stream.Collectors;
  * The aborted transactions that a READ_COMMITTED reader must skip, from a given offset on.
  *
  * <p>Load the partition head first, then this list, then the segments and pages. Otherwise, aborted records could be
- * returned as committed. Maintenance first deletes the segment or page with the abort marker, and only then the
- * {@link AbortedTransaction}. So a reader that misses an aborted transaction also misses that segment or page, and
+ * returned as committed. This order is safe because maintenance deletes an {@link AbortedTransaction} only after the
+ * segment or page with its marker. If this list is incomplete, reading that segment or page fails, and the reader
  * retries.
  *
- * <p>The order does not protect the tail (the newest batch references), which is loaded with the head. So this class
- * checks that the list has a transaction for each abort marker in the tail.
+ * <p>The tail (the newest batch references) is part of the head, so it is loaded before this list. So this class checks
+ * that the list has a transaction for each abort marker in the tail.
  *
  * @param transactions the aborted transactions that end at or above the reader's offset and begin below {@code end}, in
  *     the order of their markers
@@ -45,8 +45,8 @@ public record AbortedTransactionList(List<AbortedTransaction> transactions, long
             stored.nextPage().forEach(entry -> found.add(AbortedTransaction.decode(entry.key(), entry.item())));
             if (stored.hasNextPage() && !found.isEmpty()) {
                 AbortedTransaction last = found.get(found.size() - 1);
-                // All aborted transactions that begin below last.stableOffset() are loaded. End the fetch at that
-                // offset, to avoid more queries.
+                // The list is already complete for records below last.stableOffset(). End the fetch there, to avoid
+                // more queries.
                 if (last.stableOffset() > offset) {
                     checkTail(head, found, offset, last.markerOffset());
                     return new AbortedTransactionList(found, Math.min(lastStable, last.stableOffset()));
@@ -59,7 +59,7 @@ public record AbortedTransactionList(List<AbortedTransaction> transactions, long
 
     /**
      * Checks that {@code found} has a transaction for each abort marker in the tail, within the given offset range.
-     * Skips aborts in progress, because the reader stops before their records.
+     * Ignores transactions that are still being aborted, because the reader stops before their records.
      *
      * @throws DataMovedException if an aborted transaction is missing
      */

@@ -153,10 +153,7 @@ public final class LogIterator<T extends SegmentOrPage> implements Iterator<T> {
         return (int) Math.min(ITEMS_PER_QUERY, expectedBytes / lastPageBytes + SPARE_PAGES);
     }
 
-    /**
-     * Returns whether the iterator has not read any item yet. Its first query reads only one item, because most callers
-     * need only one.
-     */
+    /** Returns whether the iterator is still at its start offset. */
     private boolean isFirst() {
         return next == bounds.from();
     }

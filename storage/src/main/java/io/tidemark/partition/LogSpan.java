@@ -30,13 +30,11 @@ public record LogSpan(Source source, int sizeBytes, long baseOffset, long lastOf
          */
         record Stored(String objectKey, long position, Content content) implements Source {}
 
-        /**
-         * The span is a transaction marker. No object contains the marker: its bytes are built when they are needed.
-         */
+        /** A transaction marker. Markers are not stored in objects; their bytes are built on demand. */
         record Marker(TransactionMarker marker) implements Source {}
     }
 
-    /** What the bytes of a span contain. */
+    /** The kind of data in a {@link LogSpan}. */
     public enum Content {
         /** One batch. Its base offset is stored as 0, because it was not known when the object was written. */
         BATCH,

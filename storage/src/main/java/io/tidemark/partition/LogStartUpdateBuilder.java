@@ -12,12 +12,10 @@ public final class LogStartUpdateBuilder {
     private LogStartUpdateBuilder() {}
 
     /**
-     * Builds an update that raises the log start. The update fails if another process has changed the log start since
-     * the head was read.
+     * Builds an update that raises the log start. The update fails if the log start was changed concurrently.
      *
-     * <p>If all segments and pages are below the new log start, the update also resets the maximum timestamp in the
-     * head. Without the reset, new pages with smaller timestamps than the deleted records would get no time-index
-     * entries.
+     * <p>If no segment or page remains in the log, the update also resets the head's maximum timestamp. Otherwise the
+     * time index would skip new pages until their timestamps exceed the old maximum.
      *
      * @param head the head as it was last read
      * @param low the new log start offset: above the current log start, and at most the high watermark

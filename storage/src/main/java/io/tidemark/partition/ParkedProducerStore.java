@@ -28,14 +28,14 @@ import java.util.concurrent.Executor;
  * Evicts ("parks") idle producers from the {@link PartitionHead}, each into its own {@link ParkedProducerItem}.
  * Otherwise the head would grow with every client restart, and appends would cost more. Thread-safe.
  *
- * <p>When an evicted producer appends again, its state is read from its item. {@link PartitionHead.Guards#parked} shows
- * whether that state may be stale.
+ * <p>When an evicted producer appends again, its state is read from its item. A concurrent eviction can make that read
+ * stale; {@link PartitionHead.Guards#parked} is used to detect this race.
  */
 public final class ParkedProducerStore {
     /** Idle producers are moved out of the head when it holds more than this many producers. */
     public static final int PARK_IDLE_ABOVE = 8;
 
-    /** If the head holds more producers than this, even active ones are evicted, least recently used first. */
+    /** Maximum number of producers in the head. Above it, even active producers are evicted (LRU). */
     static final int PARK_ANY_ABOVE = 64;
 
     /** A producer is idle if it has not appended for more than this time. */
@@ -93,13 +93,13 @@ public final class ParkedProducerStore {
         return Optional.of(heads.update(partition, removal(head, idle)));
     }
 
-    /** Reads the producer's state from its {@link ParkedProducerItem}. Returns empty if there is no such item. */
+    /** Returns the state of a producer that was evicted from the partition head, or empty if none is stored. */
     public Optional<ProducerState> read(PartitionId partition, long producerId) {
         ItemKey key = ParkedProducerItem.key(partition, producerId);
         return items.get(key).map(item -> ParkedProducerItem.decode(key, item).state());
     }
 
-    /** Returns whether some producers will have to be evicted from the head once they are idle. */
+    /** Returns whether the head holds so many producers that idle ones must be evicted, now or later. */
     public static boolean mayBecomeIdle(PartitionHead head) {
         return head.producers().size()
                 > PARK_IDLE_ABOVE + head.transactions().open().size();

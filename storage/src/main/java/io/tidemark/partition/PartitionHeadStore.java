@@ -35,9 +35,10 @@ public final class PartitionHeadStore {
     }
 
     /**
-     * A head that this process has seen.
+     * A partition head in the cache.
      *
-     * @param requestedAt the logical time at which the head was requested; see {@link PartitionHeadStore#nextMoment}
+     * @param requestedAt value of the counter {@link PartitionHeadStore#nextMoment} when the head was requested from
+     *     the store
      */
     public record CachedHead(PartitionHead head, long requestedAt) {
         /** Returns whether this head was requested after {@code moment}, and so reflects all earlier writes. */

@@ -32,8 +32,8 @@ public final class PartitionReader {
      * times, so it must not have side effects.
      *
      * @return the result; empty if the partition has no head
-     * @throws StoreUnavailableException if the query did not find its data in any of {@link #MAX_ATTEMPTS} attempts. In
-     *     this case, the data is probably lost
+     * @throws StoreUnavailableException if data is still missing after {@link #MAX_ATTEMPTS} attempts, and so is
+     *     probably lost
      */
     public <T> Optional<T> read(PartitionId partition, Function<PartitionSnapshot, T> query) {
         String reason = "";

@@ -66,7 +66,7 @@ public final class PartitionSnapshot {
     }
 
     /**
-     * Checks that concurrent compaction cannot have invalidated a search that stopped at offset {@code bound}.
+     * Throws if a search up to offset {@code bound} may have missed a record because of concurrent compaction.
      *
      * <p>Example: {@code bound} is 10, and a key has records at offsets 5 and 12. Compaction deletes offset 5 during
      * the search, so the search sees neither record.

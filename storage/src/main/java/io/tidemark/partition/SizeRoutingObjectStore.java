@@ -116,8 +116,8 @@ public final class SizeRoutingObjectStore implements ObjectStore {
     }
 
     /**
-     * Reads the byte ranges in parallel, unless the store is local. Up to {@link ItemStore#MAX_KEYS} small objects need
-     * only one request.
+     * Reads the byte ranges in parallel, unless the store is local. One request reads up to {@link ItemStore#MAX_KEYS}
+     * small objects.
      */
     @Override
     public List<Optional<Bytes>> getAll(List<ObjectRange> ranges) {
@@ -143,7 +143,7 @@ public final class SizeRoutingObjectStore implements ObjectStore {
                 .toList();
     }
 
-    /** Reads either one range of any object, or several ranges of small objects, with one store call. */
+    /** Reads byte ranges with one store request. If there are several ranges, all must be in small objects. */
     private Map<ObjectRange, Optional<Bytes>> read(List<ObjectRange> request) {
         if (request.size() == 1) {
             ObjectRange range = request.get(0);

@@ -43,8 +43,7 @@ public final class TailSealer {
     /**
      * Moves the batch references of the tail into a page.
      *
-     * @return the new head, or {@code ConditionFailed} if another process sealed the tail first or moved the log start
-     *     past all segments and pages
+     * @return the new head, or {@code ConditionFailed} after a conflict with a concurrent seal or record deletion
      */
     public ConditionalWriteResult<PartitionHead> seal(PartitionId partition, PartitionHead head) {
         BatchReferencePage own = new BatchReferencePage(head.offsets().sealed(), head.tail());

@@ -16,13 +16,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Housekeeping after an append: moves a long tail into a page ("seals" it), moves idle producers out of the partition
- * head, and schedules maintenance. Thread-safe.
+ * Housekeeping after an append. Thread-safe.
+ *
+ * <p>The "tail" is the list of the newest batches in the partition head. This class moves a long tail into a page
+ * ("seals" it). It also moves idle producers out of the head, and schedules maintenance.
  */
 public final class TailWriter {
     /**
-     * An append moves the tail into a page when the tail reaches 16 batches. If that fails, the next attempts are at
-     * 32, 48, and so on. With a smaller number, concurrent appends would often race to move the same tail.
+     * Number of batches in the tail at which an append moves them into a page. After a failure, appends retry at 32,
+     * 48, and so on. A smaller number would make concurrent appends race more often.
      */
     static final int SEAL_LENGTH = 16;
 
@@ -67,7 +69,7 @@ public final class TailWriter {
     }
 
     /**
-     * Schedules maintenance and calls {@link #seal}, each only if needed. Call this after every head update that
+     * Schedules maintenance if needed, and moves a long tail into a page. Call this after every head update that
      * appends batches or markers.
      *
      * @param head the head after the update

@@ -24,9 +24,10 @@ sealed interface AppendDecision {
     int MAX_PRODUCERS = 1_000;
 
     /**
-     * Retriable error for a batch that reuses a sequence number of an earlier transaction. If the batch is new, the
-     * client retries, and Tidemark accepts the retry. If it is a delayed duplicate, no retry comes, so it is never
-     * appended.
+     * Retriable error for a batch that reuses a sequence number of an earlier transaction.
+     *
+     * <p>Such a batch is either new or a delayed duplicate. The client retries only a new batch. So Tidemark rejects
+     * the first attempt and accepts the retry.
      */
     KafkaErrorDetails USED_SEQUENCE = new KafkaErrorDetails(
             KafkaError.NOT_LEADER_OR_FOLLOWER,
@@ -79,7 +80,7 @@ sealed interface AppendDecision {
 
     record Reject(KafkaErrorDetails details) implements AppendDecision {}
 
-    /** What the caller must do before the batch can be appended or rejected. Afterwards, the caller decides again. */
+    /** An action that the caller must perform before it calls {@link AppendDecision#decide} again. */
     enum Need implements AppendDecision {
         /** Read the head again, because the cached one may be stale. */
         NEWER_HEAD,
@@ -89,7 +90,7 @@ sealed interface AppendDecision {
         TRANSACTION,
         /** Store the batch again, because its object is so old that maintenance may have deleted it as an orphan. */
         NEW_OBJECT,
-        /** Move idle producers out of the head, because it contains too many. */
+        /** Evict idle producers, because the head has reached its producer limit. */
         FEWER_PRODUCERS
     }
 
@@ -155,8 +156,8 @@ sealed interface AppendDecision {
     }
 
     /**
-     * Detects a batch that reuses a sequence number of an earlier transaction, as some older clients do. Returns how to
-     * append such a batch; empty for any other batch.
+     * Returns the sequence state for a batch that reuses a sequence number of an earlier transaction. Some older
+     * clients send such batches. Returns empty for any other batch.
      */
     private static Optional<SequenceRules.Verdict.Next> reuse(
             ProducerState known, PendingBatch batch, PartitionHead head) {
@@ -189,7 +190,7 @@ sealed interface AppendDecision {
         ProducerIdAndSequence stamp = batch.content().producer().orElseThrow();
         Optional<ProducerTransaction> begun = Optional.empty();
         if (batch.content().transactional()) {
-            // a transaction with an abort marker has ended, although the head still lists it
+            // ignore a transaction that has an abort marker: it has ended, although the head still lists it
             Optional<ProducerTransaction> open = head.transactions()
                     .openOf(stamp.producerId())
                     .filter(each -> head.transactions().abortMarker(each).isEmpty());

@@ -40,7 +40,7 @@ final class AppendPlan {
      * A producer's last batch in this plan.
      *
      * @param count how many batches the producer has in this plan
-     * @param offsetsBefore the base offset of the batch, relative to the first offset of this plan
+     * @param offsetsBefore how many records come before the batch in this plan
      * @param after the producer's state after the batch
      * @param head the partition head before the batch
      */
@@ -128,13 +128,13 @@ final class AppendPlan {
                 .setFrom(PartitionHead.producerOffset(id), PartitionHead.HIGH, newest.offsetsBefore()));
         long high = seen.head().offsets().high();
         if (mayBeParked) {
-            // A producer was not in the head, so it was treated as new. Meanwhile, another process may have added the
-            // producer and evicted it to a ParkedProducerItem. This condition makes the update fail in that case.
+            // A producer was not in the head, so it was treated as new. Fail if another process may have added and
+            // evicted that producer meanwhile. Otherwise its stored sequence numbers would be ignored.
             update.when(ItemCondition.atMost(PartitionHead.PARKED, high));
         }
         if (needsExactOffsets) {
-            // Require an unchanged high watermark. Otherwise a concurrent append would invalidate the offsets that were
-            // precomputed for a producer with several batches.
+            // If a producer has several batches, its new state contains absolute offsets. Fail if the high watermark
+            // has moved. Otherwise these offsets would be wrong.
             update.when(ItemCondition.atMost(PartitionHead.HIGH, high));
         }
         // Fence a server that has lost leadership. All batches in the plan carry the same leader token.

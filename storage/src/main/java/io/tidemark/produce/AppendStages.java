@@ -53,9 +53,7 @@ final class AppendStages {
             "This partition has " + AppendDecision.MAX_PRODUCERS + " producers with open transactions, which is the"
                     + " limit. Try again when some of them have ended, or use fewer producers.");
 
-    /**
-     * Maximum attempts to accept or reject one batch. A concurrent head update, for example, causes another attempt.
-     */
+    /** Maximum attempts to append one batch, for example after conflicts with concurrent appends. */
     private static final int MAX_DECISIONS = 20;
 
     private static final int MAX_USED_SEQUENCES = 1_000;
@@ -68,7 +66,7 @@ final class AppendStages {
     private final TransactionPartitionAdder partitionAdder;
     private final RuntimeEnvironment environment;
 
-    /** Remembers batches that were rejected for reusing a sequence number, to recognize the client's retry. */
+    /** Batches that were rejected for reusing a sequence number. Used to detect when a client resends one. */
     private final LruCache<UsedSequence, Boolean> usedSequences = new LruCache<>(MAX_USED_SEQUENCES);
 
     private record UsedSequence(PartitionId partition, Optional<ProducerIdAndSequence> stamp) {
@@ -121,10 +119,11 @@ final class AppendStages {
     }
 
     /**
-     * Filters out duplicates and batches with invalid sequence numbers, before anything is stored. Also adds new
-     * partitions to their transactions.
+     * Filters out duplicates and batches with invalid sequence numbers, before anything is stored. Also adds partitions
+     * to transactions, like AddPartitionsToTxn.
      *
-     * <p>Checks only the first pending batch of each producer, because its later batches depend on the outcome.
+     * <p>Checks only each producer's first pending batch. Whether later batches are valid depends on the first batch's
+     * result.
      */
     private void checkProducers(List<PendingBatch> batches) {
         List<PendingBatch> first = new ArrayList<>(batches);
@@ -264,8 +263,8 @@ final class AppendStages {
     }
 
     /**
-     * Commits batches of one partition. Alternates two steps until every batch has a result: a group commit of all
-     * remaining batches, then a separate commit of the oldest remaining batch.
+     * Commits batches of one partition. First tries all batches in one group commit. If some get no result, commits the
+     * oldest of those alone, and repeats.
      */
     private void commit(List<PendingBatch> batches) {
         for (PendingBatch batch : batches) {
@@ -329,8 +328,8 @@ final class AppendStages {
         }
         TopicName topic = batch.name().topic();
         if (isLate(batch)) {
-            // Past the deadline, leave a long tail for a later append to seal. But still schedule maintenance: only an
-            // append to an empty tail does that, so later appends will not.
+            // The deadline has passed, so skip moving the tail into a page. Still schedule maintenance: later appends
+            // see a non-empty tail and assume that maintenance is already scheduled.
             tails.scheduleIfBegun(topic, batch.partition(), appended.head(), appended.added());
         } else {
             tails.appended(topic, batch.partition(), appended.head(), appended.added());

@@ -48,8 +48,8 @@ final class BatchGroupAppender {
     private final RuntimeEnvironment environment;
 
     /**
-     * The queue of waiting batches for each partition. Evicting a queue is safe, because concurrent appends to one
-     * partition are allowed.
+     * The group commit queue of each partition. Eviction is safe: appends stay correct even if a partition briefly has
+     * two queues.
      */
     private final LruCache<PartitionId, ConcurrentWriteBatcher<List<PendingBatch>, List<Supplier<Outcome>>>>
             partitions = new LruCache<>(MAX_CACHED_PARTITIONS);
@@ -67,14 +67,14 @@ final class BatchGroupAppender {
         /**
          * The batch is in the log, and its produce result is set.
          *
-         * @param added number of batches appended together, reported only on the first one. For example, three batches
-         *     get 3, 0 and 0.
+         * @param added how many batches the head update appended. Only the update's first batch has this count; later
+         *     batches have 0.
          */
         record Appended(PartitionHead head, int added) implements Outcome {}
 
         /** The append has failed, or its outcome is unknown. */
         enum NotConfirmed implements Outcome {
-            /** The partition's current state does not allow this append. The caller must recheck the batch. */
+            /** The batch cannot be appended to the current head. The caller must validate the batch again. */
             DECIDE_AGAIN,
             /** The partition's head item does not exist. */
             NO_HEAD,
@@ -117,8 +117,9 @@ final class BatchGroupAppender {
     }
 
     /**
-     * Tries to append batches of one partition with a single head update, bypassing the group commit queue. A batch
-     * that is missing from the result was not appended.
+     * Tries to append batches of one partition with a single head update, bypassing the group commit queue.
+     *
+     * @return the outcome by batch. A batch without an entry was not appended.
      */
     Map<PendingBatch, Supplier<Outcome>> tryOnce(List<PendingBatch> batches) {
         return new Group(batches.get(0).partition(), batches).run(1);
@@ -133,8 +134,8 @@ final class BatchGroupAppender {
         private int fullTails;
 
         /**
-         * Maximum number of batches per producer in one head update. Drops to 1 after the first conflict. An update
-         * with several batches of one producer conflicts with every concurrent append.
+         * Maximum number of batches per producer in one head update. With more than one batch, any concurrent append
+         * makes the update fail. So the limit drops to 1 after the first conflict.
          */
         private int maxPerProducer = ProducerState.MAX_BATCHES;
 
@@ -151,7 +152,7 @@ final class BatchGroupAppender {
                     removeDone();
                 }
             } catch (RuntimeException | Error e) {
-                // fail only the batches without an outcome: earlier head updates may have appended the others
+                // Some batches may already be in the log. Fail only the batches that have no outcome yet.
                 removeDone();
                 left.forEach(batch -> outcomes.put(batch, () -> {
                     throw e;

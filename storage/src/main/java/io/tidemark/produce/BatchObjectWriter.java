@@ -44,8 +44,10 @@ final class BatchObjectWriter {
     private final ConcurrentWriteBatcher<List<PendingBatch>, Optional<KafkaErrorDetails>> puts;
 
     /**
-     * @param appendTogether callback that appends all batches of a written object, so that their requests need not
-     *     queue again. Only used with a local store.
+     * Creates the writer.
+     *
+     * @param appendTogether commits batches of several requests right after their shared object is written. Only used
+     *     with a local store.
      */
     BatchObjectWriter(
             ObjectStore objects,
@@ -97,10 +99,10 @@ final class BatchObjectWriter {
     }
 
     /**
-     * Returns a new object id, normally with the current time.
+     * Returns a new object id, which contains the current time.
      *
-     * <p>A partition rejects objects that are older than its minimum time, {@code floorMs}. If the local clock lags,
-     * the id therefore gets a time just above the highest known minimum.
+     * <p>Partitions reject objects older than their cutoff time, {@code floorMs}. If the local clock is behind a known
+     * cutoff, the id uses the highest cutoff plus 1 ms.
      */
     private ObjectId newId() {
         long timeMs = Math.max(environment.clock().millis(), heads.highestFloorMs() + 1);

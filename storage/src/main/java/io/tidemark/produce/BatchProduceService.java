@@ -24,7 +24,7 @@ import java.util.function.Supplier;
  *
  * <ol>
  *   <li>Validate the batches. An invalid batch is never stored.
- *   <li>Check the producers of the batches. A duplicate is answered, but not stored again.
+ *   <li>Check producer epochs and sequence numbers. A duplicate is acknowledged, but not stored again.
  *   <li>Tell the transaction coordinator to which partitions the transaction writes.
  *   <li>Store all batches in one object.
  *   <li>Commit each batch with an update of the head of its partition.
@@ -96,9 +96,12 @@ public final class BatchProduceService {
     }
 
     /**
-     * Rejects a transactional batch if the request has no transactional id, as Kafka does. Also rejects a producer id
-     * from the range reserved for {@link IdempotencyKey}s. Otherwise every batch after the producer's first would be
-     * dropped as a duplicate.
+     * Checks the transactional id and the producer id of a batch.
+     *
+     * <p>A transactional batch needs a transactional id, as in Kafka.
+     *
+     * <p>A producer must not use an id that is reserved for {@link IdempotencyKey}s. Otherwise all its batches except
+     * the first would be dropped as duplicates.
      */
     static ResultOrError<ValidatedBatch> checkProducer(
             Optional<String> transactionalId, boolean hasIdempotencyKey, ValidatedBatch batch) {

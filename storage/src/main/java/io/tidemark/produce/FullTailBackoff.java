@@ -14,13 +14,13 @@ import java.time.Duration;
  * seal the tail, so most processes wait a moment.
  */
 final class FullTailBackoff {
-    /** In its first attempts, only one process in this many seals the tail. The other processes wait. */
+    /** Phase 1 of the backoff: a process seals the tail with a chance of 1 in this number, and otherwise sleeps. */
     private static final int ONE_SEALS_IN = 10;
 
-    /** After this many attempts, every process seals the tail, until {@link #TRIES_BEFORE_HALF_SEAL} applies. */
+    /** Phase 2 starts after this many attempts: a process always tries to seal the tail. */
     private static final int TRIES_BEFORE_ALL_SEAL = 2;
 
-    /** After this many attempts, a process seals with a 50% chance, so that processes do not keep colliding. */
+    /** Phase 3 starts after this many attempts: a process seals with a 50% chance, to avoid repeated conflicts. */
     private static final int TRIES_BEFORE_HALF_SEAL = 6;
 
     private static final int MAX_PAUSE_DOUBLINGS = 5;
@@ -35,8 +35,8 @@ final class FullTailBackoff {
     }
 
     /**
-     * Either seals the tail or sleeps while another process may seal it, then rereads the head. If this process is
-     * already sealing in the background, only waits for that to finish.
+     * Chooses between sealing the tail and backing off, then rereads the head. If this process is already sealing in
+     * the background, only waits for that seal.
      *
      * @param tries number of earlier calls for the same batches
      */

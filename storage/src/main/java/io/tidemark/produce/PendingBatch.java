@@ -61,7 +61,7 @@ final class PendingBatch {
             Optional<ProduceRequest.Leader> leader) {}
 
     /**
-     * Cached state of a parked producer: one that was moved out of the head into its own item.
+     * Cached state of a producer that was evicted ("parked") from the partition head.
      *
      * @param validUpTo the state may be stale once {@link PartitionHead.Guards#parked} exceeds this offset
      */
@@ -75,11 +75,10 @@ final class PendingBatch {
      */
     private record ConfirmedTransaction(ProducerTransaction transaction, long turn, long highWatermark) {
         /**
-         * Returns whether the transaction may have ended in this partition since the coordinator call.
+         * Returns whether the transaction may have ended in this partition since the coordinator confirmed it.
          *
-         * <p>Ending a transaction either increments the fencing counter or bumps the producer's epoch. Evicting the
-         * producer from the head can hide an epoch bump, because evicted state expires. So a recent eviction also
-         * counts as a possible end.
+         * <p>A transaction ends with a new fencing counter or a new producer epoch. The new epoch can be lost if the
+         * producer is evicted from the head. So this method also returns true after a recent eviction.
          */
         boolean mayHaveEnded(PartitionHead now) {
             return now.guards().turn() != turn || now.guards().parked() > highWatermark;
@@ -131,16 +130,16 @@ final class PendingBatch {
         return client.deadline();
     }
 
-    /** Returns the leader's fencing token, which must match the one in the head. Empty for a client's batch. */
+    /** Returns the fencing token of the server that appends to an internal topic. Empty for a client's batch. */
     Optional<String> lead() {
         return client.leader().map(ProduceRequest.Leader::lead);
     }
 
     /**
-     * Returns the logical time ({@code PartitionHeadStore.nextMoment}) before which a read of the head may be stale.
-     * Never use such a head to reject the batch or to report a duplicate.
+     * Returns the logical time at which the batch arrived, or at which the coordinator last confirmed its transaction.
      *
-     * <p>The time is set when the batch arrives, and whenever the coordinator confirms its transaction.
+     * <p>A partition head that was read before this time may be stale. Never use such a head to reject the batch or to
+     * report a duplicate.
      */
     long staleUntil() {
         return staleUntil;
@@ -170,7 +169,8 @@ final class PendingBatch {
     }
 
     /**
-     * Returns whether the cached {@link ParkedState} is still valid. Call this only if the producer is not in the head.
+     * Returns whether the cached state of the evicted producer is still valid. Call this only if the producer is not in
+     * the head.
      */
     boolean knowsParkedState(PartitionHead head) {
         return head.guards().parked() <= parked.validUpTo();
@@ -200,8 +200,9 @@ final class PendingBatch {
     /**
      * Returns whether the batch may be appended to this transaction.
      *
-     * <p>A batch stays bound to the first transaction for which {@code isCurrent} was true. Otherwise a delayed batch
-     * could join the producer's next transaction. With clients before Kafka 4.0, both transactions have the same epoch.
+     * <p>The batch is bound to the first transaction that is seen open after the batch arrived. Otherwise a delayed
+     * batch could join the producer's next transaction. The epoch cannot prevent that: clients before Kafka 4.0 keep
+     * their epoch across transactions.
      *
      * @param isCurrent whether the transaction was open after the batch arrived
      */

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Request to append records that are not yet batched to one topic. The records of each partition become one batch, in
- * the order of the request.
+ * Request to append individual records to one topic. The records of each partition become one batch, in the order of
+ * the request.
  *
  * @param producer the producer id, epoch and sequence number of an idempotent request. All records of the request must
  *     go to one partition. A repeated request must use the same partition.

@@ -18,17 +18,17 @@ final class ProducerBatchOrderEnforcer {
     private final Map<Sender, Place> last = new HashMap<>();
 
     /**
-     * The sender of batches.
+     * Key of a queue: each sender has one queue per partition.
      *
-     * @param id the producer id; for batches without one, the source of the request, such as a connection
+     * @param id the producer id, or the request's source (such as a connection) if the batch has no producer id
      */
     private record Sender(PartitionId partition, Object id) {}
 
     /**
      * Adds each batch of a request to its producer's queue. This must be atomic, or two requests could deadlock.
      *
-     * @param source identifies the queue for batches without a producer id, for example by connection. If empty, such
-     *     batches are not ordered.
+     * @param source where the request came from, such as a connection. Batches without a producer id are ordered per
+     *     source. If the source is empty, they are not ordered.
      */
     synchronized void enter(List<PendingBatch> batches, Optional<Object> source, long moment) {
         for (PendingBatch batch : batches) {
@@ -76,8 +76,8 @@ final class ProducerBatchOrderEnforcer {
         }
 
         /**
-         * Returns whether this batch can be appended together with {@code batches}. If the previous batch is
-         * unfinished, it must be in {@code batches}. If it has finished, it must have no retriable error.
+         * Returns whether this batch can be appended together with {@code batches}. The previous batch must have
+         * finished without a retriable error, or still be pending in {@code batches}.
          */
         boolean mayFollow(List<PendingBatch> batches) {
             if (isFirst()) {
@@ -124,7 +124,7 @@ final class ProducerBatchOrderEnforcer {
                                             + " both again.")));
         }
 
-        /** Leaves the queue when the request ends. An unfinished batch counts as timed out. */
+        /** Removes this batch from the queue when its request ends. An unfinished batch counts as timed out. */
         void leave() {
             leave(Optional.of(new KafkaErrorDetails(KafkaError.REQUEST_TIMED_OUT, "")));
         }

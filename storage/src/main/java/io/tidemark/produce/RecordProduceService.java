@@ -36,8 +36,8 @@ import java.util.TreeMap;
  * Appends single records. Chooses their partitions as Kafka's producer does, and creates one batch for each partition.
  * Invalid records are rejected, and the valid records are appended. Thread-safe.
  *
- * <p>In an idempotent request, one invalid record rejects all records for its partition. So the client can correct the
- * record and retry the whole request.
+ * <p>In an idempotent request, nothing is appended to a partition if one of its records is invalid. The client can then
+ * correct that record and safely resend the whole request.
  */
 public final class RecordProduceService {
     private final BatchProduceService append;
@@ -62,7 +62,7 @@ public final class RecordProduceService {
     public List<ResultOrError<RecordAppendResult>> produce(ProduceRecordsRequest request) {
         Set<Integer> named = new HashSet<>();
         request.records().forEach(entry -> entry.partition().ifPresent(named::add));
-        // guard() needs a partition number, but only for its error message.
+        // Any partition will do: it is used only in the error message.
         int anyPartition = named.isEmpty() ? 0 : Collections.min(named);
         ResultOrError<Topic> topic = PartitionErrorConverter.guard(
                 new TopicPartition(request.topic(), anyPartition), () -> partitions.topic(request.topic(), named));

@@ -17,8 +17,8 @@ public interface TransactionPartitionAdder {
      * Adds these partitions to the producer's transaction, and stores the new list of partitions. If no transaction is
      * open, begins one.
      *
-     * @param adds if false, only verifies that the open transaction contains the partitions. False for clients before
-     *     Kafka 4.0, which send AddPartitionsToTxn themselves.
+     * @param adds true to add the partitions; false to only check that they were already added. Pass false for clients
+     *     before Kafka 4.0, which send AddPartitionsToTxn themselves.
      * @return the open transaction, or an error if the producer must not write to these partitions
      * @throws io.tidemark.store.StoreUnavailableException if it is unknown whether the partitions were added
      */

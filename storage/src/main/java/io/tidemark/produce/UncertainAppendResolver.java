@@ -53,7 +53,7 @@ final class UncertainAppendResolver {
         /** The append has not taken effect, and never will. */
         record NotAppended() implements Result {}
 
-        /** The outcome is still unknown: the store is unavailable, or the items that could list the batch are gone. */
+        /** The outcome is still unknown, because the store is unavailable or the log could not be searched fully. */
         record Unclear() implements Result {}
     }
 

@@ -1,8 +1,8 @@
 package io.tidemark.producer;
 
 /**
- * A transaction of a producer. The number makes it unique, because clients before Kafka 4.0 use one epoch for many
- * transactions.
+ * Identifies one transaction of a producer. The epoch is not enough, because clients before Kafka 4.0 use one epoch for
+ * many transactions.
  *
  * @param number sequential number of this transaction within its transactional id
  */

@@ -75,8 +75,8 @@ public final class SequenceRules {
     }
 
     /**
-     * Accepts a new batch that reuses a sequence number from an earlier transaction. KafkaJS sends such batches after a
-     * lost response, because it advances its sequence number only on success.
+     * Accepts a new batch that reuses a sequence number from an earlier transaction. This is a workaround for KafkaJS,
+     * which does not advance its sequence number after a lost response.
      *
      * @param transactionStart the first offset of the open transaction
      * @return the verdict to append the batch; empty if it reuses no such sequence number

@@ -9,8 +9,8 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
 
 /**
- * The bytes of one record batch (format 2), with Kafka's {@link DefaultRecordBatch} as a view of them. Call the view's
- * setters only on a {@link #copy}. Otherwise they change bytes that other objects may share.
+ * The bytes of one record batch (format 2), wrapped in Kafka's {@link DefaultRecordBatch}. Call the setters of
+ * {@code kafka} only on a {@link #copy}. Otherwise they change bytes that other objects may share.
  *
  * @param bytes the bytes of exactly one batch
  * @param kafka reads and changes {@code bytes}. Its getters do not check whether the header is valid.

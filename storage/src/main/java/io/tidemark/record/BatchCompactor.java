@@ -11,16 +11,12 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.ByteBufferOutputStream;
 
 /**
- * Removes records from a batch for compaction. The remaining records keep their offsets. The batch keeps its producer,
- * sequence and codec, and gets the maximum timestamp of the remaining records. Reads the records one by one, so that
- * the decompressed records are never all in memory.
+ * Removes records from a batch for compaction. Record offsets, producer, sequence and codec stay the same.
  *
- * <p>The new batch can have a delete horizon: after this time, compaction may remove its tombstones or its transaction
- * marker. As in Kafka, the header contains the delete horizon instead of the base timestamp, and attribute bit 6 is set
- * (KIP-534).
+ * <p>The new batch can have a delete horizon (KIP-534). After this time, compaction may remove the batch's tombstones
+ * or transaction marker. As in Kafka, the horizon replaces the base timestamp in the header.
  *
- * <p>Kafka's implementation is {@code org.apache.kafka.common.record.MemoryRecords.filterTo}. That method keeps all
- * records in memory and rejects negative timestamps.
+ * <p>Unlike Kafka's {@code MemoryRecords.filterTo}, this class streams the records and accepts negative timestamps.
  */
 public final class BatchCompactor {
     private final StoredBatch batch;

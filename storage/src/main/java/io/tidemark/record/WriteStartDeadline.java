@@ -7,7 +7,7 @@ import java.util.function.BooleanSupplier;
 
 /**
  * The latest time at which a request may start a commit (the store write that makes a change visible). Set it well
- * before the request's timeout, because a request always waits for the commits that it has started.
+ * before the request's timeout, so that a started commit has time to finish.
  *
  * @param isWanted returns false once the client has stopped waiting. The deadline then expires at once.
  */
@@ -19,7 +19,7 @@ public record WriteStartDeadline(Instant lastBegin, BooleanSupplier isWanted) {
         this(lastBegin, () -> true);
     }
 
-    /** Returns a deadline that expires only when the client stops waiting for the response. */
+    /** Returns a deadline without a time limit. It expires when {@code isWanted} returns false. */
     public static WriteStartDeadline whileWanted(BooleanSupplier isWanted) {
         return new WriteStartDeadline(Instant.MAX, isWanted);
     }

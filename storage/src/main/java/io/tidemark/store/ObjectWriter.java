@@ -3,8 +3,8 @@ package io.tidemark.store;
 import io.tidemark.record.Bytes;
 
 /**
- * Writes one object in parts. The object exists only after {@link #commitIfAbsent}. If the writer is closed before, no
- * object is created. Not thread-safe.
+ * Writes one object in parts, like an S3 multipart upload. Closing the writer without {@link #commitIfAbsent} creates
+ * no object. Not thread-safe.
  */
 public interface ObjectWriter extends AutoCloseable {
 

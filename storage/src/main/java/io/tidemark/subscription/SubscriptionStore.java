@@ -185,10 +185,10 @@ public final class SubscriptionStore {
     }
 
     /**
-     * Replaces a cursor, unless another process has changed it since it was read.
+     * Replaces a cursor with compare-and-set.
      *
-     * <p>If the reply of the store is lost, tries again. Each new version of a cursor has a random revision number.
-     * This number shows whether an earlier try has succeeded, so the change takes effect only once.
+     * <p>Retries after a lost response. The retry is idempotent: it recognizes its own earlier write by a random
+     * revision number.
      *
      * @param expected the stored cursor, as this process has read it; empty to create a new one
      * @throws StoreUnavailableException if the store does not answer; the change may have been applied

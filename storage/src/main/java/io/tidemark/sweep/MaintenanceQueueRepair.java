@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adds missing entries to the maintenance queue. An entry is missing if a process has crashed before it could write the
- * entry. Each sweep creates a new instance. Used by one thread.
+ * Restores maintenance queue entries that are missing because a process crashed before writing them. Runs as part of
+ * the daily {@link OrphanObjectSweep}, with a new instance each time. Used by one thread.
  */
 final class MaintenanceQueueRepair {
     /** Maximum number of missing queue entries that one sweep adds. Later sweeps add the remaining entries. */
@@ -71,8 +71,8 @@ final class MaintenanceQueueRepair {
     }
 
     /**
-     * Remembers that the partition or transactional id of this entry is already in the maintenance queue. Ignores an
-     * entry that cannot be read, so that the sweep writes a new one.
+     * Marks the partition or transactional id of a queue entry as already queued. An unreadable entry counts as
+     * missing.
      */
     private void readEntry(ItemQueryResult.Entry stored) {
         MaintenanceQueueEntry entry;

@@ -32,14 +32,14 @@ public final class OrphanObjectSweep {
     public static final Duration MIN_GRACE = Duration.ofHours(1);
 
     /**
-     * Extra grace period for unreferenced segment objects, which a slow merge may still commit. Batch objects need
-     * none, because the partition head rejects their late commits.
+     * Extra grace period for unreferenced segment objects, which a slow merge may still commit. Objects of produce
+     * requests need no extra time, because an append fails if it commits too late.
      */
     public static final Duration SEGMENT_GRACE = Duration.ofHours(24);
 
     /**
-     * How long the sweep keeps an unused object if no other process uses the stores. If an append does not commit its
-     * object within this time, it may have to upload the object again.
+     * Grace period for unreferenced objects in {@link #ofOnlyProcess}. An append that takes longer may have to upload
+     * its object again.
      */
     static final Duration GRACE_OF_ONLY_PROCESS = Duration.ofSeconds(10);
 
@@ -96,11 +96,11 @@ public final class OrphanObjectSweep {
     }
 
     /**
-     * Continues an unfinished sweep, or starts a new sweep if one is due.
+     * Continues an unfinished sweep, or starts a new sweep if the last one began at least a day ago.
      *
-     * @param atOnce if true, starts a new sweep even if none is due
+     * @param atOnce if true, starts a new sweep even if the last one is recent
      * @param isOver returns whether the maintenance run has reached its deadline
-     * @return empty if no sweep was unfinished or due
+     * @return empty if there was nothing to do
      */
     public Optional<OrphanSweepResult> run(Instant now, boolean atOnce, BooleanSupplier isOver) {
         Optional<OrphanSweepCursor> stored = items.get(OrphanSweepCursor.key()).map(OrphanSweepCursor::decode);
@@ -143,15 +143,15 @@ public final class OrphanObjectSweep {
         }
 
         /**
-         * Deletes unreferenced objects. To bound memory, the object ids are split into {@link ObjectId#SLICES} ranges
-         * ("slices"). Each iteration handles as many ranges as fit into memory.
+         * Deletes unreferenced objects, one range of object ids at a time. The ids of all referenced objects may not
+         * fit into memory at once.
          */
         OrphanSweepResult sweep(OrphanSweepCursor begin) {
             OrphanSweepCursor cursor = begin;
             while (!cursor.done() && !isOver.getAsBoolean()) {
                 ReferencedObjectIds referenced = new ReferencedObjectIds(maxIds, cursor.fromSlice(), cursor.toSlice());
                 if (!finder.findAll(floorMs, referenced, onChecked(cursor), isOver)) {
-                    // The scan has no checkpoint, so the next maintenance run starts it over.
+                    // The next maintenance run must read all partitions again, because findAll saves no progress.
                     LOG.warn(
                             "no time to read all partitions, so the sweep deletes nothing, partitions={}",
                             partitionsRead);
@@ -187,9 +187,8 @@ public final class OrphanObjectSweep {
         }
 
         /**
-         * Lists all objects in the cursor's range of object ids, and deletes those that no item refers to. Returns the
-         * cursor for the next range. Returns empty if the deadline has passed, or if another maintenance run has
-         * continued the same sweep.
+         * Deletes the orphans in one range of object ids, and returns the cursor for the next range. Returns empty at
+         * the deadline, or if another process has taken over the sweep.
          */
         private Optional<OrphanSweepCursor> deleteOrphans(OrphanSweepCursor begin, ReferencedObjectIds referenced) {
             OrphanSweepCursor cursor = begin;
@@ -212,7 +211,7 @@ public final class OrphanObjectSweep {
             return Optional.empty();
         }
 
-        /** Lists the next objects to check. Batch objects in the cursor's id range come first, then segment objects. */
+        /** Lists the next objects to check: first those under {@code data/}, then those under {@code segments/}. */
         private List<StoredObject> list(OrphanSweepCursor cursor) {
             String after = cursor.after().isEmpty() ? ObjectId.slicePrefix(cursor.fromSlice()) : cursor.after();
             if (!after.startsWith(ObjectId.KEY_PREFIX)) {

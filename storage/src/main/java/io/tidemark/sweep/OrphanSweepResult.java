@@ -3,7 +3,7 @@ package io.tidemark.sweep;
 import io.tidemark.layout.OrphanSweepCursor;
 
 /**
- * Result of the sweep in one maintenance run.
+ * Result of the scan for orphan objects (the sweep) in one maintenance run.
  *
  * @param finished whether all objects were checked; if not, the next run continues the sweep
  * @param partitionsRead number of partitions that were read; a partition that was read several times counts each time

@@ -25,9 +25,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Finds all objects that heads, pages and segments refer to. The sweep keeps these objects and deletes all others. An
- * unreadable item causes an exception, because skipping it would make the sweep delete objects that are still needed.
- * Thread-safe.
+ * Finds all objects that heads, pages and segments refer to, so that garbage collection keeps them. Thread-safe.
+ *
+ * <p>Throws if an item is unreadable. Otherwise garbage collection would delete the objects of that item.
  */
 final class ReferencedObjectFinder {
     private static final int TOPICS_PER_QUERY = 500;
@@ -49,7 +49,7 @@ final class ReferencedObjectFinder {
     private record UncheckedPartition(Topic topic, PartitionId id) {}
 
     /**
-     * A partition that the sweep has scanned for references to objects.
+     * A partition that was scanned for references to objects.
      *
      * @param hasObsoleteItems whether the partition has segments or pages that maintenance must delete
      */
@@ -59,7 +59,7 @@ final class ReferencedObjectFinder {
      * Collects the ids of all objects that any partition refers to.
      *
      * <p>Before scanning a partition, makes it reject batches uploaded before {@code floorMs}. Otherwise, a slow append
-     * could commit an object that the sweep then deletes.
+     * could commit an object that garbage collection then deletes.
      *
      * @param floorMs partitions will reject batches that were uploaded before this time
      * @param referenced the set to which the ids are added
@@ -181,10 +181,7 @@ final class ReferencedObjectFinder {
         return current;
     }
 
-    /**
-     * Throws an exception if the topic still exists. Call this for a partition without a head, because only partitions
-     * of deleted topics may have no head.
-     */
+    /** Checks that the topic was deleted, which is the only valid reason for a missing partition head. */
     private void checkDeleted(Topic topic, PartitionId partition) {
         boolean exists = items.get(TopicItem.key(topic.name()))
                 .map(item -> TopicItem.decode(TopicItem.key(topic.name()), item).topic())

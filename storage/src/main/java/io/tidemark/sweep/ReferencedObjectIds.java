@@ -40,7 +40,7 @@ public final class ReferencedObjectIds {
     }
 
     /**
-     * Adds the id, unless it is outside the tracked range (see {@link #covers}).
+     * Adds the id. No-op if {@link #covers} returns false for it.
      *
      * @throws IllegalStateException if the set is full and its range cannot be narrowed further
      */
@@ -65,14 +65,12 @@ public final class ReferencedObjectIds {
         return Arrays.binarySearch(shortIds, 0, count, shortId(id)) >= 0;
     }
 
-    /** Returns whether this set tracks the id's {@link ObjectId#slice}. */
+    /** Returns whether the last byte of the id is in the range that this set tracks. */
     public synchronized boolean covers(ObjectId id) {
         return id.slice() >= fromSlice && id.slice() < toSlice;
     }
 
-    /**
-     * Returns the exclusive end of the tracked range of {@link ObjectId#slice} values. It drops when the set is full.
-     */
+    /** Returns the exclusive upper limit for the last byte of tracked ids. The set lowers the limit when it is full. */
     public synchronized int toSlice() {
         return toSlice;
     }

@@ -3,7 +3,7 @@ package io.tidemark.sweep;
 import java.util.List;
 
 /**
- * Result of one run of the purge, which deletes the items of deleted topics.
+ * Result of one cleanup of deleted topics.
  *
  * @param entries number of topics whose cleanup request was handled
  * @param itemsRemoved number of items that were deleted

@@ -1,21 +1,19 @@
 /**
- * Maintenance that does not belong to a single partition. It deletes the items of deleted topics, and objects that no
- * item refers to. It also adds missing entries to the maintenance queue.
+ * Deletes the items of deleted topics, and orphan objects: objects that no item refers to. Also adds missing entries to
+ * the maintenance queue.
  *
- * <p>The sweep is a mark-and-sweep garbage collection of objects. It has three steps:
+ * <p>Orphans are removed by mark-and-sweep garbage collection:
  *
  * <ol>
- *   <li>Write a cutoff time F (the floor) into each partition head. With shared stores, F is at least one hour ago.
- *       The partition then rejects batch objects that are older than F.
- *   <li>Read the heads, then the pages and segments, and collect the ids of all objects that they refer to. At the same
- *       time, maintenance may move references to other items. This is safe: the referenced object is younger than F, or
- *       its id is already collected.
- *   <li>Delete the objects that are older than F and whose ids were not collected. No item refers to these objects, and
- *       no item can refer to them later.
+ *   <li>Write a cutoff time ({@code floor}) into each partition head. The partition then rejects batches uploaded
+ *       before the cutoff. With shared stores, the cutoff is at least one hour ago.
+ *   <li>Collect the ids of all referenced objects. Read the heads first, then the pages and segments. If any read
+ *       fails, delete nothing.
+ *   <li>Delete the objects that are older than the cutoff and were not collected.
  * </ol>
  *
- * <p>A head that is created during the sweep belongs to a new topic, and its floor is above F. If a head, page or
- * segment cannot be read, the collected ids are incomplete. The sweep then deletes nothing.
+ * <p>Concurrent changes are safe. If maintenance moves a reference, the object is already collected or newer than the
+ * cutoff. A partition that is created during the sweep starts with a later cutoff.
  */
 @NullMarked
 package io.tidemark.sweep;

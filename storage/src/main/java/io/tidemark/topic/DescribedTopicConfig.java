@@ -17,8 +17,8 @@ public record DescribedTopicConfig(String name, String value, Source source, boo
     }
 
     /**
-     * Returns whether the value is the default because the topic does not set this config. Like in Kafka, this is false
-     * if the topic sets the config to its default value.
+     * Returns true if the topic does not set this config. As in Kafka, an explicitly set value never counts as the
+     * default.
      */
     public boolean isDefault() {
         return source == Source.DEFAULT_CONFIG;

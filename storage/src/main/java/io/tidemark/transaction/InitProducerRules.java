@@ -44,8 +44,8 @@ final class InitProducerRules {
     /**
      * Decides which epoch the producer gets.
      *
-     * <p>If the producer's last transaction is still open, only decides to abort it. The producer must then repeat its
-     * request to get an epoch.
+     * <p>If the producer's last transaction is still open, the decision is to abort the transaction. The producer must
+     * then retry its request to get an epoch.
      *
      * @param newProducerId supplies a new producer id if one is needed
      */
@@ -91,8 +91,8 @@ final class InitProducerRules {
     }
 
     /**
-     * Returns the producer's epoch before the current one, if known. A producer still sends its previous epoch if the
-     * reply with the current epoch was lost.
+     * Returns the producer's previous epoch, if known. A producer retries with that epoch if it missed the response to
+     * an epoch bump.
      */
     private static Optional<ProducerEpoch> previousEpoch(TransactionState state) {
         if (state instanceof TransactionState.Empty empty) {

@@ -136,8 +136,8 @@ record TransactionEndPlan(ProducerTransaction transaction, BatchReference.Marker
                 throw new IllegalStateException("cannot commit transaction " + transaction
                         + ": its abort marker is at offset " + markerOffset.get());
             }
-            // Pass 0 (unknown) as stableOffset. Other transactions may have ended since the marker was written, so the
-            // head no longer shows the last stable offset of that moment.
+            // Pass 0 (unknown) as the last stable offset at the time of the marker. The head's current value may be too
+            // high, because other transactions may have ended since then.
             return closeAborted(head, markerOffset.get(), 0);
         }
         if (head.transactions().firstOffset(transaction).isEmpty()) {

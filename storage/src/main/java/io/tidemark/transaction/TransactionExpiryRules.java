@@ -24,7 +24,7 @@ final class TransactionExpiryRules {
     static final Duration EXPIRATION = Duration.ofDays(7);
 
     /**
-     * Expiry checks are scheduled at this coarse granularity, so that a busy transactional id adds few entries to the
+     * Expiry checks of one transactional id are scheduled whole days apart. Otherwise a busy id would flood the
      * maintenance queue.
      */
     private static final Duration EXPIRY_STEP = Duration.ofDays(1);

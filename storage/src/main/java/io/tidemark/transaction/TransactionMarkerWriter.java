@@ -50,11 +50,10 @@ public final class TransactionMarkerWriter {
     }
 
     /**
-     * Ends a transaction in one partition. After this call, the transaction is closed in the partition, and late
-     * batches of it are rejected.
+     * Ends a transaction in one partition. Afterwards, the partition rejects late batches of this transaction.
      *
-     * <p>It is safe to repeat this call, and to make several calls at the same time: only one marker is written. If the
-     * transaction has no batches in the partition, or if the partition is deleted, no marker is written.
+     * <p>Idempotent: repeated or concurrent calls write only one marker. If the transaction has no batches in the
+     * partition, or if the partition is deleted, no marker is written.
      *
      * @param topic name of the partition's topic; this topic may already be deleted
      * @param committed true to commit, false to abort
@@ -85,7 +84,7 @@ public final class TransactionMarkerWriter {
                 .orElse(TimestampType.CREATE_TIME);
     }
 
-    /** One call of {@link TransactionMarkerWriter#end}: ends one transaction in one partition. Used by one thread. */
+    /** Runs a {@link TransactionEndPlan}, which ends one transaction in one partition. Used by one thread. */
     private final class End {
         private final TopicName topic;
         private final PartitionId partition;

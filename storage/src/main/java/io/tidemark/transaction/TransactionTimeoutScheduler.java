@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
  */
 final class TransactionTimeoutScheduler {
     /**
-     * A new transaction reuses a scheduled timeout check only if the check is more than this far in the future.
-     * Otherwise, the check could run before the transaction is stored, and miss it.
+     * A new transaction must not rely on a timeout check that will run within this time. Otherwise the check could run
+     * before the transaction is stored, and miss it.
      */
     static final Duration MIN_AHEAD = Duration.ofSeconds(30);
 
@@ -59,7 +59,7 @@ final class TransactionTimeoutScheduler {
 
     /**
      * Schedules a new timeout check if the previous check may already have run. Call this after storing the
-     * transaction. Otherwise, a check that ran too early could be the only one.
+     * transaction. Otherwise the check could miss the transaction, which would then not be aborted on time.
      *
      * <p>The new queue entry must have a later time than the old entry. Otherwise, both have the same key, and
      * maintenance could delete the new entry as already handled.

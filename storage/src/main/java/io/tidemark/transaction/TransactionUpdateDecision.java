@@ -5,8 +5,8 @@ import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
 
 /**
- * Says how a request changes the item of a transactional id. Returned by rule classes such as
- * {@link EndTransactionRules}.
+ * The transaction coordinator's decision on how a request changes a {@link TransactionItem}. See
+ * {@link EndTransactionRules} for an example.
  */
 sealed interface TransactionUpdateDecision {
 

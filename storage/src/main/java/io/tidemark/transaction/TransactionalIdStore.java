@@ -103,10 +103,10 @@ final class TransactionalIdStore {
     }
 
     /**
-     * Replaces the item of a transactional id, unless another process has changed it since it was read.
+     * Replaces the item of a transactional id with compare-and-set.
      *
-     * <p>If the reply of the store is lost, tries again. Each new version of an item has a random revision number. This
-     * number shows whether an earlier try has succeeded, so the change takes effect only once.
+     * <p>Retries after a lost response. The retry is idempotent: it recognizes its own earlier write by a random
+     * revision number.
      *
      * @param expected the stored item, as this process has read it; empty to create a new item
      * @throws StoreUnavailableException if the store does not answer; the change may have been applied
@@ -158,6 +158,6 @@ final class TransactionalIdStore {
         current.ifPresentOrElse(item -> cache.put(id, item), () -> cache.remove(id));
     }
 
-    /** One of the query results that {@link TransactionalIdStore#list} merges. */
+    /** One sorted input of the merge in {@link TransactionalIdStore#list}. */
     private record Source(ItemQueryResult.Entry next, ItemIterator rest) {}
 }

@@ -50,8 +50,8 @@ final class TransactionalIdUpdater {
     }
 
     /**
-     * Evaluates {@code rule} on the cached item first, to save a read. If the item is stale, the conditional write
-     * fails. If the rule writes nothing, rereads the item and evaluates the rule again.
+     * Applies {@code rule} to the cached item first, to save a read. A stale cache is safe, because writes are
+     * conditional. If the rule decides not to write, it is applied again to a freshly read item.
      */
     private ResultOrError<TransactionItem> tryToApply(
             TransactionalId id, Function<Optional<TransactionItem>, TransactionUpdateDecision> rule) {
@@ -131,7 +131,7 @@ final class TransactionalIdUpdater {
             timeouts.scheduleNow(item.id());
             return item;
         }
-        // Build the result locally. The stored item may already contain the epoch of a newer producer.
+        // Do not return the stored item: it may already contain the epoch of a newer producer.
         return item.with(item.next(), prepare.complete());
     }
 

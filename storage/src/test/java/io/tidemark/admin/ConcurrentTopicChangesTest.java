@@ -47,7 +47,7 @@ final class ConcurrentTopicChangesTest {
     }
 
     @Test
-    void onlyOneConcurrentCreationSucceedsIfDotAndUnderscoreCollide() throws InterruptedException {
+    void concurrentCreationsWithCollidingNamesCreateOneTopic() throws InterruptedException {
         for (long seed : seeds()) {
             TopicAdminEnvironment env = new TopicAdminEnvironment(seed);
             StoreCallScheduler scheduler = scheduler(env, seed, 0);

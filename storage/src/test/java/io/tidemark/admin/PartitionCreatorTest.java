@@ -22,10 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class PartitionCreatorTest {
     private static final TopicName ORDERS = new TopicName("orders");
 
-    /**
-     * Number of store calls that a request needs to add 3 partitions: read the topic and the time, write 3 partition
-     * heads, look for subscriptions, read the time, and write the topic.
-     */
+    /** Number of store calls to add 3 partitions: 4 reads, 3 partition head writes and 1 topic write. */
     private static final int GROW_CALLS = 8;
 
     private final TopicAdminEnvironment env = new TopicAdminEnvironment(1);
@@ -66,7 +63,7 @@ final class PartitionCreatorTest {
 
     @ParameterizedTest
     @EnumSource(Stop.class)
-    void addingPartitionsCanBeRepeatedAfterACrash(Stop stop) {
+    void addingPartitionsCanBeRetriedAfterACrash(Stop stop) {
         for (int call = 1; call <= GROW_CALLS; call++) {
             TopicAdminEnvironment crashed = crashedWhileGrowing(call, stop);
             String description = stop + " call " + call;
@@ -77,8 +74,8 @@ final class PartitionCreatorTest {
             if (call == GROW_CALLS && stop == Stop.AFTER) {
                 assertThat(error(again)).as(description).isEqualTo(KafkaError.INVALID_PARTITIONS);
             } else {
-                // The crash can leave partition heads with a stale floorMs (the oldest upload time that they accept).
-                // Maintenance does not update those heads, so the retry must.
+                // The retry must update floorMs (the oldest accepted upload time) in the heads left by the crash.
+                // Maintenance does not update those heads.
                 long floorMs = crashed.now().minusSeconds(300).toEpochMilli();
                 assertThat(crashed.head(given(again).partition(2)).floorMs())
                         .as(description)

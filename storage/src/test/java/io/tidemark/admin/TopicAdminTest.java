@@ -82,7 +82,7 @@ final class TopicAdminTest {
     }
 
     @Test
-    void createTopicWithSeveralErrorsReportsTheSameErrorAsKafka() {
+    void topicCreationChecksErrorsInTheSameOrderAsKafka() {
         NewTopic invalidNameCountAndConfig = new NewTopic("or ders", Optional.of(0), Map.of("nope", "1"));
         NewTopic invalidCountAndConfig = new NewTopic("orders", Optional.of(0), Map.of("nope", "1"));
 
@@ -171,7 +171,7 @@ final class TopicAdminTest {
     }
 
     @Test
-    void createTopicFinishesPendingDeletionIfTopicNamesCollide() {
+    void creatingATopicCompletesPendingDeletionOfACollidingTopic() {
         Topic old = given(topics.create(request("a.b", 2)));
         markDeleting(old.name());
 

@@ -29,9 +29,9 @@ final class TopicCrashTest {
     private static final NewTopic REQUEST = request("orders", PARTITIONS);
 
     /**
-     * Number of store calls that create a topic: 1. Read the topic. 2. Read the time. 3. Write a purge entry, so that
-     * maintenance cleans up after a crash. 4. Write the head of each partition. 5. Read the time. 6. Write the topic.
-     * 7. Delete the purge entry.
+     * Number of store calls that create a topic: 1. Read the topic. 2. Read the store's clock. 3. Write a purge entry,
+     * so that maintenance cleans up after a crash. 4. Write the head of each partition. 5. Read the store's clock
+     * again. 6. Write the topic. 7. Delete the purge entry.
      */
     private static final int CREATE_CALLS = 6 + PARTITIONS;
 
@@ -88,7 +88,7 @@ final class TopicCrashTest {
 
     @ParameterizedTest
     @EnumSource(Stop.class)
-    void nameIsReusableAfterCrashOnlyIfTopicWasMarkedDeleting(Stop stop) {
+    void crashedDeletionFreesTheNameOnlyIfTopicWasMarkedDeleting(Stop stop) {
         for (int call = 1; call <= DELETE_CALLS; call++) {
             TopicAdminEnvironment env = new TopicAdminEnvironment(call);
             Topic old = given(env.topics().create(REQUEST));
@@ -135,7 +135,7 @@ final class TopicCrashTest {
         }
     }
 
-    /** Returns the number of a store call. The topic is created only if the crash comes at a later call. */
+    /** Returns the number of the last store call at which a crash still prevents the topic's creation. */
     private static int commitOfCreate(Stop stop) {
         int commit = CREATE_CALLS - 1;
         return stop == Stop.BEFORE ? commit : commit - 1;

@@ -169,7 +169,7 @@ final class AuditTest extends AuditTestLog {
     }
 
     @Test
-    void transactionalIdInMaintenanceQueueIsNotReportedAsError() {
+    void auditAcceptsTransactionEntryInMaintenanceQueue() {
         TransactionMaintenanceEntry due =
                 new TransactionMaintenanceEntry(new TransactionalId("payments"), Instant.EPOCH);
         items.put(due.key(), due.encode(), List.of());
@@ -193,7 +193,7 @@ final class AuditTest extends AuditTestLog {
 
     /** A merge leaves the old batch objects as orphans. They are an error only if the daily orphan sweep is overdue. */
     @Test
-    void auditReportsOldOrphansOnlyIfDailySweepHasNotRun() {
+    void auditReportsOldOrphansOnlyIfTheirCleanupIsOverdue() {
         env.passes(Duration.ofDays(5));
         env.swept();
         env.mergeAll();

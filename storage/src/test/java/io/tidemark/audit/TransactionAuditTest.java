@@ -34,7 +34,7 @@ final class TransactionAuditTest {
     private static final ProducerEpoch OPEN = transaction(3, 0);
     private static final ProducerEpoch ABORTING = transaction(4, 0);
 
-    /** The part of the log to which a test moves its batches before it runs the audit. */
+    /** Where the batches are stored when the audit runs. */
     private enum Stage {
         TAIL,
         PAGE,
@@ -69,7 +69,7 @@ final class TransactionAuditTest {
 
     @ParameterizedTest
     @EnumSource
-    void auditReportsAbortMarkerWhoseItemIsMissing(Stage stage) {
+    void auditReportsAbortMarkerIfAbortedTransactionIsNotStored(Stage stage) {
         moveTo(stage);
         env.items().delete(AbortedTransaction.key(partition, 3), List.of());
 

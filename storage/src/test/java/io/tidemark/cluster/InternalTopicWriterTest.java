@@ -36,7 +36,7 @@ class InternalTopicWriterTest {
     private final Topic topic = env.create(OFFSETS.topic(), 1);
 
     @Test
-    void appendByReplacedGroupCoordinatorIsRejected() {
+    void oldLeaderIsFencedAfterAnotherServerTakesOver() {
         Tidemark old = env.process();
         Tidemark young = env.process();
         assertThat(value(old.internalTopicWriter().lead(OFFSETS, Optional.empty(), "old")))

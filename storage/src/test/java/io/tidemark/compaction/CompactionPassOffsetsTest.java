@@ -44,8 +44,8 @@ final class CompactionPassOffsetsTest {
     }
 
     /**
-     * Computes the offsets of a compaction that finds a stored {@link CompactionCursor}. According to the cursor, the
-     * keys at offsets 100 to 199 were read, and rewriting stopped at offset 150.
+     * Computes the offsets of a compaction that follows an interrupted one. The interrupted compaction read the keys at
+     * offsets 100 to 199, and stopped rewriting at offset 150.
      */
     private static CompactionPassOffsets start(long low, long cleaned, long to) {
         CompactionInput task = task(low, cleaned);

@@ -14,8 +14,8 @@ final class NewestRecordFilterTest {
 
     @ParameterizedTest(name = "offset {0} of key {1}, {2}: {3}")
     @CsvSource({
-        // Columns: offset, key, kind of record and batch, expected decision. The newest record with the key "mapped" in
-        // the offset map is at offset 50. A "mapped batch" ends below MAPPED_TO.
+        // Columns: offset, key, description, expected decision. Compaction has scanned the keys below offset 100, and
+        // last saw the key "mapped" at offset 50. A "mapped batch" lies completely in the scanned range.
         "49, mapped, value in a mapped batch, DROP",
         "50, mapped, value in a mapped batch, KEEP",
         "51, mapped, value in a mapped batch, KEEP",

@@ -20,10 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class RemovableTransactionTrackerTest {
-    /**
-     * Tracker that knows three aborted transactions. Two belong to producer 7, at the offsets 10 to 20 and 40 to 50.
-     * One belongs to producer 8, at the offsets 15 to 45.
-     */
+    /** Tracker with three aborted transactions: offsets 10-20 and 40-50 (producer 7), and 15-45 (producer 8). */
     private final RemovableTransactionTracker tracker = new RemovableTransactionTracker(
             List.of(
                     new AbortedTransaction(20, 7, 10, 0),

@@ -27,7 +27,8 @@ final class UncompactedRangeTest {
 
     @ParameterizedTest
     @CsvSource({
-        // Columns: first uncompacted offset; offset limit; expected end of range, clean bytes and dirty bytes.
+        // The first two columns are the offset range that may be compacted. The last three are the expected end offset,
+        // clean bytes and dirty bytes.
         "0, 30, 30, 0, 600",
         "10, 30, 30, 100, 500",
         "15, 30, 30, 300, 500",
@@ -45,8 +46,7 @@ final class UncompactedRangeTest {
 
     @ParameterizedTest
     @CsvSource({
-        // Columns: min.compaction.lag.ms; expected end of the range to compact; time at which the next segment is old
-        // enough to be compacted (-1: all segments are old enough).
+        // Columns: min.compaction.lag.ms, expected end offset, expected blockedUntil in ms (-1: not blocked).
         "0, 30, -1",
         "7000, 30, -1",
         "7001, 20, 10001",

@@ -50,7 +50,7 @@ class LruCacheTest {
     }
 
     @Test
-    void fullCacheEvictsAnEntryWhenMergeAddsAKey() {
+    void mergingANewKeyIntoAFullCacheEvictsAnEntry() {
         cache.put("a", 1);
         cache.put("b", 2);
         cache.merge("c", 3, Integer::sum);

@@ -122,7 +122,7 @@ final class DeliveryEnvironment {
         }
     }
 
-    /** Simulates lost invocations: triggers the deliveries for all changed partitions, but never runs them. */
+    /** Simulates the loss of the invocations that should start delivery for the changed partitions. */
     void loseStarts() {
         process.subscriptions().wake(changed.stream().distinct().toList(), lost -> {});
         changed.clear();

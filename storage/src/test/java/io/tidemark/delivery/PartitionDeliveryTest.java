@@ -146,7 +146,7 @@ final class PartitionDeliveryTest {
     }
 
     @Test
-    void badRecordIsSentAgainEvery15MinutesIfDeadLettersAreOff() {
+    void badRecordKeepsBeingRetriedIfDeadLettersAreDisabled() {
         value(env.process.subscriptions().put(DeliveryEnvironment.request(Optional.of(false)), 1_000));
         env.failFor("bad");
         env.append(0, "bad", "b");
@@ -216,7 +216,7 @@ final class PartitionDeliveryTest {
     }
 
     @Test
-    void recordsAreDeliveredEvenIfTheStartEventIsLost() {
+    void recordsAreDeliveredEvenIfTheTriggerIsLost() {
         env.subscribe();
         env.append(0, "a");
         env.loseStarts();

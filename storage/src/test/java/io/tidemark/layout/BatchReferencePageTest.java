@@ -31,7 +31,7 @@ final class BatchReferencePageTest {
     }
 
     @Test
-    void eachBatchInAPageBeginsAfterTheBatchBeforeIt() {
+    void batchesInAPageHaveContiguousOffsets() {
         assertThat(PAGE.placed())
                 .containsExactly(
                         new BatchReferenceAtOffset(42, SMALL),

@@ -88,7 +88,7 @@ final class BatchReferenceTest {
     }
 
     @Test
-    void randomBatchReferenceIsDecodedUnchanged() {
+    void randomBatchReferenceSurvivesEncodingRoundTrip() {
         Random random = new Random(19);
         for (int i = 0; i < 5_000; i++) {
             BatchReference reference = new InObject(

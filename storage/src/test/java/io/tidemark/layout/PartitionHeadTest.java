@@ -54,7 +54,7 @@ final class PartitionHeadTest {
     }
 
     @Test
-    void tailBatchesGetConsecutiveOffsetsAfterSealedBatches() {
+    void batchesInTheHeadGetConsecutiveOffsets() {
         assertThat(HEAD.placedTail())
                 .containsExactly(
                         new BatchReferenceAtOffset(42, SMALL),

@@ -54,7 +54,7 @@ final class PendingTopicPurgeTest {
     }
 
     @Test
-    void storedItemInNewerFormatOrWithUnknownCauseIsRejected() {
+    void decodingRejectsUnknownVersionOrCause() {
         StoredItemExample golden = StoredItemExample.read("purge-creating.txt");
 
         assertThatThrownBy(() -> PendingTopicPurge.decode(

@@ -37,7 +37,7 @@ final class SmallObjectItemTest {
     }
 
     @Test
-    void objectThatIsNotSmallHasNoItemKey() {
+    void onlySmallObjectsHaveAnItemKey() {
         assertThat(SmallObjectItem.key("data/ff/01hf7yate8yvvzhyftzfyfvzqz")).isEmpty();
         assertThat(SmallObjectItem.key("data/ff/other")).isEmpty();
         assertThat(SmallObjectItem.key("segments/41hf7yate8yvvzhyftzfyfvzqz")).isEmpty();
@@ -55,7 +55,7 @@ final class SmallObjectItemTest {
     }
 
     @Test
-    void onlyShardsInTheKeyRangeAreQueried() {
+    void listingObjectsSkipsShardsOutsideTheKeyRange() {
         assertThat(SmallObjectItem.between("data/", "data/~", 9)).hasSize(16);
         assertThat(SmallObjectItem.between("", "~", 9)).isEqualTo(SmallObjectItem.between("data/", "data/~", 9));
         assertThat(SmallObjectItem.between("segments/", "segments/~", 9)).isEmpty();

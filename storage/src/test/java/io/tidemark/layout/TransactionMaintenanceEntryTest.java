@@ -35,7 +35,7 @@ final class TransactionMaintenanceEntryTest {
     }
 
     @Test
-    void queryFindsQueueEntryOnlyOnceItsTimeIsReached() {
+    void queueEntryIsNotFoundBeforeItsScheduledTime() {
         ItemRangeQuery before = PartitionMaintenanceEntry.due(3, AT.minusMillis(1), 5);
         ItemRangeQuery then = PartitionMaintenanceEntry.due(3, AT, 5);
 

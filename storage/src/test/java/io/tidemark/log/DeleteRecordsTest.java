@@ -94,7 +94,7 @@ final class DeleteRecordsTest {
     }
 
     @Test
-    void storedMaxTimestampIsKeptWhileASealedBatchRemains() {
+    void maxTimestampIsKeptIfAPageIsOnlyPartlyDeleted() {
         append(16);
 
         delete(process, 15);
@@ -103,7 +103,7 @@ final class DeleteRecordsTest {
     }
 
     @Test
-    void deletingAllSealedBatchesResetsTheStoredMaxTimestamp() {
+    void maxTimestampIsResetIfAllPagesAreDeleted() {
         append(20);
 
         delete(process, 16);
@@ -132,7 +132,7 @@ final class DeleteRecordsTest {
     }
 
     @Test
-    void deleteRecordsRetriesIfConcurrentAppendSealsTheTail() {
+    void deleteRecordsSucceedsIfAConcurrentAppendCreatesAPage() {
         append(15);
         FaultInjector faults = new FaultInjector().beforeFirst(StoreCall::isHeadUpdate, () -> append(1));
 

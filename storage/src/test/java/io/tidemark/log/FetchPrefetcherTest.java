@@ -139,7 +139,7 @@ final class FetchPrefetcherTest {
 
     @Test
     @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-    void fetchCancelsPrefetchThatWaitsForAThread() {
+    void fetchCancelsPrefetchThatHasNotStarted() {
         append(PARTITION, 2);
         List<Runnable> queued = new ArrayList<>();
         server.prefetcher().start(oneBatch(0), queued::add);

@@ -155,7 +155,7 @@ final class FetchTest {
     }
 
     @Test
-    void emptyFetchWaitsForMaxWaitUpToTheServerLimit() {
+    void emptyFetchWaitsAsRequestedUpToTheServerLimit() {
         List<Duration> pauses = new ArrayList<>();
         Tidemark waiting = env.process(StoreInterceptor.NONE, environment(pauses, Integer.MAX_VALUE));
 

@@ -27,7 +27,7 @@ final class LargestTimestampTest {
     private final Tidemark process = env.process();
 
     @Test
-    void lookupFindsLargestPossibleTimestampInTailAndPageAndSegment() {
+    void lookupFindsLargestPossibleTimestampWhereverItIsStored() {
         value(produce(process, 0, plain("early", -1, START_MS)));
         value(produce(process, 0, plain("far", Long.MAX_VALUE)));
         assertFound("in the tail");

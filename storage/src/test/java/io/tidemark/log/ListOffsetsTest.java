@@ -150,7 +150,7 @@ final class ListOffsetsTest {
     }
 
     @Test
-    void lookupRejectsNegativeTimestampWithoutSpecialMeaning() {
+    void lookupRejectsUnknownNegativeTimestamp() {
         for (long timestamp : List.of(-7L, -1_000L, (long) Integer.MIN_VALUE - 1, Long.MIN_VALUE)) {
             assertRefused(list(process, 0, timestamp), KafkaError.UNSUPPORTED_VERSION);
         }
@@ -187,7 +187,7 @@ final class ListOffsetsTest {
         assertThat(answers.get(1)).isEqualTo(offset(1));
     }
 
-    /** Without this limit, a request for thousands of partitions could run out of memory. */
+    /** With unlimited parallelism, a request for thousands of partitions could run out of memory. */
     @Test
     void listOffsetsReadsAtMost32PartitionsInParallel() {
         TopicName many = new TopicName("many");

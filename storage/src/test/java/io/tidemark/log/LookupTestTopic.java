@@ -121,10 +121,7 @@ final class LookupTestTopic {
                 .toList();
     }
 
-    /**
-     * Returns the keys of all time-index entries of partition 0, ordered by timestamp. With these entries, a lookup by
-     * timestamp can skip pages.
-     */
+    /** Returns the keys of all time-index entries of partition 0, ordered by timestamp. */
     List<ItemKey> indexEntries() {
         PartitionId partition = topic.partition(0);
         ItemRangeQuery all = TimeIndexEntry.atOrAbove(partition, FIRST_INDEX_VERSION, 0);

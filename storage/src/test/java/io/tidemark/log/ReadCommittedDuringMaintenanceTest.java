@@ -94,11 +94,12 @@ final class ReadCommittedDuringMaintenanceTest {
     }
 
     /**
-     * Maintenance run A deletes data below the log start. Meanwhile, run B merges pages, which makes A's copy of the
-     * partition head stale. Run A must keep the aborted-transaction item of the record that is still in the log.
+     * One process deletes data below the log start. Meanwhile, a second process merges pages, so the first process has
+     * a stale partition head. An aborted record remains in the log. The item that marks this record as aborted must not
+     * be deleted.
      */
     @Test
-    void abortedRecordStaysHiddenIfMergeRacesWithDeletion() {
+    void abortedRecordStaysHiddenIfPagesAreMergedDuringDeletion() {
         FaultInjector counted = new FaultInjector();
         remove(createLogWithSegmentAndPage(), counted);
         assertThat(counted.calls()).hasSizeGreaterThan(5);

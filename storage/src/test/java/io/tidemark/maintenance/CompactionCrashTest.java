@@ -203,9 +203,9 @@ final class CompactionCrashTest {
     }
 
     /**
-     * Checks that no record is missing or wrong. Runs the slow audit only for every fourth store call.
+     * Checks that no record is missing or wrong. The audit is slow, so it runs only if {@code at} is a multiple of 4.
      *
-     * @param at the number of the store call under test
+     * @param at index of the store call at which the test injected a crash or concurrent change
      */
     private static void assertSoundAfterCall(CompactedTopicEnvironment compacted, int at, String where) {
         compacted.assertExact(where);

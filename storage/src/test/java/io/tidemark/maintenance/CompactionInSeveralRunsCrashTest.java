@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * and the compaction must eventually complete.
  */
 final class CompactionInSeveralRunsCrashTest {
-    /** A time limit, measured in store calls, that is too short to compact the whole test log. */
+    /** Number of store calls after which a compaction runs out of time. Too few to compact the whole test log. */
     private static final int SHORT_LIMIT = 19;
 
     /** Whether the maintenance run under test has enough time to complete the compaction. */
@@ -63,7 +63,7 @@ final class CompactionInSeveralRunsCrashTest {
 
     @ParameterizedTest
     @MethodSource("crashPoints")
-    void nextRunCompletesLongCompactionAfterCrash(Run run, Stop stop) {
+    void unfinishedCompactionIsCompletedAfterACrash(Run run, Stop stop) {
         int calls = callsOf(run);
         for (int at = 1; at <= calls; at += SeededTestRunner.CALL_STEP) {
             String where = run + ", " + stop + " call " + at + " of " + calls;

@@ -26,7 +26,7 @@ final class CompactionInSeveralRunsTest {
     /** Columns: random seed; number of store calls after which each compaction run reaches its time limit. */
     @ParameterizedTest
     @CsvSource({"1, 18", "2, 18", "3, 20", "4, 25", "5, 30", "6, 40", "7, 60"})
-    void compactionInManyRunsHasSameResultAsInOneRun(long seed, int calls) {
+    void interruptingCompactionDoesNotChangeItsResult(long seed, int calls) {
         CompactedTopicEnvironment one = RandomCompactedLog.filled(seed, 14, 2);
         LimitedCompactionRunner whole = new LimitedCompactionRunner(one);
         assertThat(whole.run(LimitedCompactionRunner.ENDLESS)).isInstanceOf(MaintenanceStepResult.Done.class);
@@ -52,13 +52,10 @@ final class CompactionInSeveralRunsTest {
         CompactionOfTransactionsTest.check(other, "seed " + seed + ", in the end");
     }
 
-    /**
-     * Compacts two equal logs: the first without limits, the second with too little time or memory to read all new keys
-     * in one run. In the end, both logs must have the same records.
-     */
+    /** The time or memory limit is so low that one maintenance run cannot read all new record keys. */
     @ParameterizedTest
     @CsvSource({"1, 1, 1000000", "2, 12, 100", "3, 17, 1000000", "4, 25, 1000"})
-    void compactionResultIsTheSameWithLittleTimeOrMemory(long seed, int calls, int mapSizeBytes) {
+    void timeAndMemoryLimitsDoNotChangeTheCompactionResult(long seed, int calls, int mapSizeBytes) {
         CompactedTopicEnvironment one = RandomCompactedLog.filled(seed, 3, 7);
         LimitedCompactionRunner whole = new LimitedCompactionRunner(one);
         whole.runUntilIdle(LimitedCompactionRunner.ENDLESS);

@@ -63,12 +63,12 @@ final class ConcurrentChangeDuringMaintenanceTest {
         }
     }
 
-    /** A concurrent append may seal the tail (move it into a page) before maintenance does. */
+    /** Maintenance may skip only the SEAL step, because an append can do the same work first. */
     @ParameterizedTest
     @EnumSource(
             value = ConcurrentChange.class,
             names = {"APPEND", "APPEND_AN_OLDER_TIME"})
-    void concurrentAppendsMakeMaintenanceSkipNothingExceptSealing(ConcurrentChange change) {
+    void concurrentAppendsDoNotBlockMaintenance(ConcurrentChange change) {
         PendingMaintenanceEnvironment maintained = new PendingMaintenanceEnvironment(5);
         FaultInjector watched = new FaultInjector();
         watched.beforeEach((call, number) -> {

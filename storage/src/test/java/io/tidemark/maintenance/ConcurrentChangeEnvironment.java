@@ -123,10 +123,7 @@ final class ConcurrentChangeEnvironment extends SweepEnvironment {
         }
     }
 
-    /**
-     * Returns the offset from which all records must still exist. On a compacted topic, only the last {@code KEYS}
-     * records must exist, because they hold the newest value of each key.
-     */
+    /** Returns the lowest offset that must still exist. Compaction may remove all but the newest record of each key. */
     private long firstRequiredOffset(PartitionHead.Offsets offsets) {
         return topic.config().isCompacted() ? Math.max(offsets.low(), offsets.high() - KEYS) : offsets.low();
     }

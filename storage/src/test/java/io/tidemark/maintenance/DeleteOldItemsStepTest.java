@@ -78,10 +78,7 @@ final class DeleteOldItemsStepTest {
         assertThat(offsets(log)).containsExactly(70L);
     }
 
-    /**
-     * A slow process writes the time-index entry of a page that is already deleted. Maintenance must delete this entry
-     * when it next deletes data.
-     */
+    /** A slow process can write such an index entry. Maintenance removes it the next time it deletes data. */
     @Test
     void cleanupRemovesIndexEntryWrittenAfterItsPageWasDeleted() {
         LogWithStoreCallCounter log = new LogWithStoreCallCounter(0, 5);

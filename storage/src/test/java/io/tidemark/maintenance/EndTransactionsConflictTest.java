@@ -215,8 +215,8 @@ final class EndTransactionsConflictTest {
     }
 
     /**
-     * Checks that the second of the three transactions has ended with this state and with exactly one marker. It must
-     * not block READ_COMMITTED readers any more.
+     * Checks that the transaction of {@link #CONTESTED_ID} has ended in {@code state}, with exactly one marker. It must
+     * no longer block READ_COMMITTED readers.
      */
     private void assertEnded(String state, String where) {
         assertThat(SweepEnvironment.value(env.process().describeTransaction(CONTESTED_ID.value()))

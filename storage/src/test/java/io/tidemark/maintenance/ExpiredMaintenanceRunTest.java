@@ -32,7 +32,7 @@ final class ExpiredMaintenanceRunTest {
     void maintenanceStopsWritingToPartitionsAfterItsTimeLimit(MaintenanceStepConflict conflict) {
         Paused whole = new Paused(conflict, Integer.MAX_VALUE);
         assertThat(whole.run().done()).containsEntry(conflict.step, ConcurrentChangeEnvironment.PARTITIONS);
-        // Freeze the process only while it handles the first partition. All partitions need the same work.
+        // All partitions need the same work, so test only the clock reads for the first one, plus a few more.
         int last = whole.readings / ConcurrentChangeEnvironment.PARTITIONS + 4;
         int tooLate = 0;
         for (int at = 2; at <= last; at++) {

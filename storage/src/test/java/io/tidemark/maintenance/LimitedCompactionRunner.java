@@ -66,7 +66,12 @@ record LimitedCompactionRunner(CompactedTopicEnvironment compacted, int mapSizeB
         }
     }
 
-    /** Progress of a compaction: the offset below which it is complete, and the offset of the next segment to check. */
+    /**
+     * Progress of a compaction.
+     *
+     * @param cleaned the log is compacted below this offset
+     * @param next offset of the next segment to check
+     */
     private record Progress(long cleaned, long next) implements Comparable<Progress> {
         @Override
         public int compareTo(Progress other) {

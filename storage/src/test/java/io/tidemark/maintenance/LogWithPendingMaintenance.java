@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.stream.LongStream;
 
 /**
- * Test partition with a backlog of maintenance work, so that data moves or disappears during lookups. The backlog
- * includes a rebuild of the time index, because the record with the largest timestamp is deleted.
+ * Test partition on which maintenance is overdue. Running maintenance moves data, deletes data and rebuilds the time
+ * index, so tests can race it against lookups.
  */
 final class LogWithPendingMaintenance {
     static final int RECORDS_A_BATCH = 3;
@@ -56,8 +56,8 @@ final class LogWithPendingMaintenance {
     }
 
     /**
-     * Appends {@code count} batches with unordered timestamps from {@code daysAgo} days ago. One record in batch number
-     * {@code LATEST_AT} gets the log's largest timestamp instead.
+     * Appends {@code count} batches with unordered timestamps, about {@code daysAgo} days old. Exception: batch number
+     * {@link #LATEST_AT} contains the log's largest timestamp.
      */
     private void append(int count, int daysAgo) {
         long fromMs = SweepEnvironment.START.minus(Duration.ofDays(daysAgo)).toEpochMilli();
@@ -92,10 +92,7 @@ final class LogWithPendingMaintenance {
                 .findFirst();
     }
 
-    /**
-     * Returns the correct result of a lookup for the largest timestamp: the first offset at or after {@code low} that
-     * has it.
-     */
+    /** Returns the expected offset for a MAX_TIMESTAMP lookup, ignoring records below {@code low}. */
     Optional<Long> scanMaximum(long low) {
         return LongStream.range(low, timestampsMs.size())
                 .map(this::timestampMs)

@@ -30,7 +30,7 @@ final class LogWithStoreCallCounter {
     private final StoreMeter meter = new StoreMeter();
     private int parts;
 
-    /** Creates a log with this number of segments, followed by this number of pages. Their timestamps rise. */
+    /** Creates a log of segments followed by pages, with increasing timestamps. */
     LogWithStoreCallCounter(int segments, int pages) {
         for (int i = 0; i < segments; i++) {
             segment(timestampMs(parts));
@@ -41,10 +41,7 @@ final class LogWithStoreCallCounter {
         }
     }
 
-    /**
-     * Returns the first offset of the segment or page with this number. Segments and pages are numbered together in log
-     * order, from 0 on.
-     */
+    /** Returns the base offset of the segment or page at index {@code part}, counted from 0 in log order. */
     static long begin(int part) {
         return (long) part * OFFSETS_PER_PART;
     }
@@ -80,9 +77,7 @@ final class LogWithStoreCallCounter {
         env.update(update);
     }
 
-    /**
-     * Moves the log start to the first offset of the segment or page with this number. The data before it stays stored.
-     */
+    /** Moves the log start offset to {@code begin(part)}, without deleting any data. */
     void moveLow(int part) {
         set(ItemUpdate.builder().set(PartitionHead.LOW, ItemValue.of(begin(part))));
     }

@@ -58,7 +58,7 @@ final class LookupDuringMaintenanceTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void lookupIsCorrectBetweenAnyTwoStoreCallsOfMaintenance(boolean expires) {
+    void lookupIsCorrectWhereverMaintenanceIsPaused(boolean expires) {
         LogWithPendingMaintenance log = new LogWithPendingMaintenance(expires);
         Reader reader = new Reader(log);
         log.run(new FaultInjector().beforeEach((call, number) -> {
@@ -67,7 +67,7 @@ final class LookupDuringMaintenanceTest {
         LookupOrFetch.all(log).forEach(request -> reader.send(request, new FaultInjector(), "after the run"));
     }
 
-    /** Tries every interleaving: each maintenance write is placed before each store call of the lookup. */
+    /** Tests every pair (i, j): maintenance write i happens just before store call j of the lookup. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void lookupIsCorrectIfInterleavedWithAnyMaintenanceWrite(boolean expires) {

@@ -99,10 +99,7 @@ final class MaintenanceOfDamagedPartitionTest {
         return env.objects();
     }
 
-    /**
-     * Returns the keys of all objects that contain batches of the damaged partition: those of its page and of its
-     * segment.
-     */
+    /** Returns the keys of all objects that contain batches of the damaged partition. */
     private static List<String> referencedObjects(ConcurrentChangeEnvironment env) {
         ItemKey page = BatchReferencePage.key(env.contested, SEGMENT_END);
         List<String> batches =

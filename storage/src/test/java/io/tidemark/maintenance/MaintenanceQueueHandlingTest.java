@@ -118,7 +118,7 @@ final class MaintenanceQueueHandlingTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 16})
-    void parallelMaintenanceCountsAllPartitionsInOneReport(int parallel) {
+    void parallelMaintenanceReportsEveryPartitionAsVisited(int parallel) {
         appendEverywhere();
         ExecutorService threads = Executors.newFixedThreadPool(4);
         try {
@@ -137,10 +137,7 @@ final class MaintenanceQueueHandlingTest {
         }
     }
 
-    /**
-     * The oldest entries of the maintenance queue belong to damaged partitions. There are so many that the first run
-     * does not reach the healthy partitions. The next run must begin with the healthy ones.
-     */
+    /** Damaged partitions at the front of the maintenance queue must not starve the healthy partitions. */
     @Test
     void failedPartitionsAreHandledLastInNextMaintenanceRun() {
         appendEverywhere();

@@ -72,7 +72,7 @@ enum MaintenanceStepConflict {
             Duration.ofMinutes(21),
             MaintenanceStepConflict::rewriteSegment,
             head -> true),
-    /** A second maintenance process merges the same page first. Then a producer fills a new page. */
+    /** Two maintenance processes race to merge the same page. After the winner commits, a producer appends. */
     MERGE(
             MaintenanceStepName.MERGE,
             (env, partition) -> env.append(partition, ConcurrentChangeEnvironment.PAGE, 1),
@@ -82,7 +82,7 @@ enum MaintenanceStepConflict {
                 env.append(ConcurrentChangeEnvironment.CONTESTED, ConcurrentChangeEnvironment.PAGE, 1);
             },
             head -> head.offsets().merged() == head.offsets().high()),
-    /** A second maintenance process compacts the same segment first. Then a producer fills a new page. */
+    /** Two maintenance processes race to compact the same segment. After the winner commits, a producer appends. */
     COMPACT(
             MaintenanceStepName.COMPACT,
             MaintenanceStepConflict::mergePage,
@@ -92,7 +92,7 @@ enum MaintenanceStepConflict {
                 env.append(ConcurrentChangeEnvironment.CONTESTED, ConcurrentChangeEnvironment.PAGE, 1);
             },
             MaintenanceStepConflict::isCompacted),
-    /** All records are deleted, including the segment that is being compacted. Then a producer fills a new page. */
+    /** While maintenance compacts a segment, another process deletes the segment and appends new records. */
     COMPACT_REMOVED_DATA(
             MaintenanceStepName.COMPACT,
             MaintenanceStepConflict::mergePage,
@@ -141,7 +141,7 @@ enum MaintenanceStepConflict {
         this.done = done;
     }
 
-    /** Creates three partitions in which this maintenance step is the first one that has work to do. */
+    /** Creates three partitions that need {@link #step}, but no earlier maintenance step. */
     ConcurrentChangeEnvironment prepared() {
         ConcurrentChangeEnvironment env =
                 new ConcurrentChangeEnvironment(step == MaintenanceStepName.COMPACT ? "compact,delete" : "delete");
@@ -168,8 +168,8 @@ enum MaintenanceStepConflict {
     }
 
     /**
-     * Returns whether {@code call} is the write that commits the maintenance step. {@link #COMPACT_REMOVED_DATA} uses
-     * the write of the segment item, because a later deletion causes no conflict.
+     * Returns whether {@code call} is the write that commits the maintenance step. For {@link #COMPACT_REMOVED_DATA},
+     * this is the put of the segment item: deleting the segment afterwards causes no conflict.
      */
     boolean isCommit(StoreCall call, ConcurrentChangeEnvironment env) {
         String key = PartitionHead.key(env.contested).partitionKey();
@@ -181,10 +181,7 @@ enum MaintenanceStepConflict {
                 : call.isHeadUpdate() && call.key().startsWith(key + " ");
     }
 
-    /**
-     * Returns whether {@code call} reads the input of the maintenance step. A change after this read causes the
-     * conflict.
-     */
+    /** Returns whether {@code call} is the read whose result the other process will make stale. */
     boolean isRead(StoreCall call, ConcurrentChangeEnvironment env) {
         String key = PartitionHead.key(env.contested).partitionKey();
         return step == MaintenanceStepName.REMOVE

@@ -52,7 +52,7 @@ final class MaintenanceStepConflictTest {
                 assertThat(skipped.topic()).isEqualTo("orders");
                 assertThat(skipped.partition()).isEqualTo(ConcurrentChangeEnvironment.CONTESTED);
             });
-            // The conflict may make maintenance skip earlier steps too. The step under test is the last one skipped.
+            // The conflict can cause several skipped maintenance steps. The last must be the step under test.
             assertThat(report.skipped())
                     .as(where)
                     .last()
@@ -101,8 +101,8 @@ final class MaintenanceStepConflictTest {
     }
 
     /**
-     * Runs {@code test} for each store call after the maintenance step's read, up to and including its commit. Passes
-     * the number of the store call.
+     * Runs {@code test} once for each store call at which a conflict is possible. Example: if the maintenance step
+     * reads in call 3 and commits in call 5, {@code test} gets 4 and 5.
      */
     private static void eachCallBeforeTheCommit(MaintenanceStepConflict conflict, IntConsumer test) {
         ConcurrentChangeEnvironment dry = conflict.prepared();
@@ -130,9 +130,7 @@ final class MaintenanceStepConflictTest {
         throw new AssertionError("no such call in " + calls);
     }
 
-    /**
-     * Checks that the partition is still in the maintenance queue, so that later runs complete the interrupted step.
-     */
+    /** Checks that later maintenance runs complete the interrupted step. */
     private static void assertNextRunsCompleteTheStep(
             MaintenanceStepConflict conflict, ConcurrentChangeEnvironment env, String where) {
         for (Duration time :
@@ -146,10 +144,7 @@ final class MaintenanceStepConflictTest {
         assertThat(conflict.isDone(env)).as(where).isTrue();
     }
 
-    /**
-     * Returns the fields of the partition head that tests compare. Leaves out {@code floorMs}, because the orphan sweep
-     * of the same maintenance run can change it.
-     */
+    /** Returns the head fields to compare. Omits {@code floorMs}, because orphan cleanup can change it. */
     private static List<Object> withoutFloor(PartitionHead head) {
         return List.of(head.offsets(), head.sealedMax(), head.tail(), head.producers(), head.sizeBytes());
     }

@@ -123,8 +123,8 @@ final class MergePagesStepTest {
     }
 
     /**
-     * A competing merge writes a one-page segment and crashes before it updates the head. The merge under test must
-     * commit that segment instead of its own two-page segment.
+     * Two merges race. The first writes its segment, but crashes before it updates the head. The second must commit
+     * that segment instead of its own.
      */
     @Test
     void mergeCommitsSegmentThatAnotherRunHasWrittenFirst() {
@@ -182,9 +182,7 @@ final class MergePagesStepTest {
         env.assertSound("cut");
     }
 
-    /**
-     * Columns: {@code segment.bytes} minus the size of two pages; the expected offset up to which the log is merged.
-     */
+    /** Sets {@code segment.bytes} to the size of two pages plus {@code more} bytes. Each page has 16 offsets. */
     @ParameterizedTest
     @CsvSource({"-1, 16", "0, 32", "1, 0"})
     void newPagesAreMergedImmediatelyIfTheyFillASegment(int more, long merged) {

@@ -27,9 +27,7 @@ final class OnePartitionEnvironment extends SweepEnvironment {
                 .isInstanceOf(ConditionalWriteResult.Applied.class);
     }
 
-    /**
-     * Runs the maintenance step once. The step gets {@code seen} as the current head, even if the stored head is newer.
-     */
+    /** Runs the maintenance step once with the given partition head, which may be stale. */
     MaintenanceStepResult run(MaintenanceStep step, PartitionHead seen) {
         return step.run(
                 new MaintenanceStepInput(topic, partition, seen, now(), now().plus(MaintenanceRunner.MAX_RUN_TIME)));

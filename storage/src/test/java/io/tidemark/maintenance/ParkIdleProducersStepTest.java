@@ -95,7 +95,7 @@ final class ParkIdleProducersStepTest {
     }
 
     @Test
-    void idempotencyKeyIsEvictedEvenIfNotIdle() {
+    void producerDerivedFromIdempotencyKeyIsEvictedEvenIfNotIdle() {
         long producerId =
                 IdempotencyKey.stamp(heads.partition.topic(), "payment 9").producerId();
         setProducer(producerId, heads.now());
@@ -151,7 +151,7 @@ final class ParkIdleProducersStepTest {
     }
 
     @Test
-    void expiredProducerIsKeptIfUpdatedConcurrently() {
+    void expiredProducerStateIsNotDeletedIfUpdatedConcurrently() {
         parkAll(idempotent(stamp(5, 0, 0), "a", 1));
         heads.passes(ParkIdleProducersStep.EXPIRATION);
         FaultInjector deletion = new FaultInjector()

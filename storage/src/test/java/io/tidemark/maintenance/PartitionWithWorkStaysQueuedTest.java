@@ -87,7 +87,7 @@ final class PartitionWithWorkStaysQueuedTest {
     }
 
     @Test
-    void sweepRestoresMissingMaintenanceQueueEntryAfterDeleteRecords() {
+    void dailySweepRequeuesPartitionWithDeletedRecords() {
         Topic topic = merged();
         deleteBefore(topic, 20);
         deleteDueEntries(env, topic.partition(0));
@@ -102,7 +102,7 @@ final class PartitionWithWorkStaysQueuedTest {
     }
 
     @Test
-    void sweepSchedulesMaintenanceIfTimeIndexIsMissing() {
+    void dailySweepSchedulesRebuildOfMissingTimeIndex() {
         Topic topic = merged();
         env.items()
                 .update(

@@ -16,8 +16,10 @@ import java.util.Optional;
 import java.util.stream.LongStream;
 
 /**
- * Test environment with much work for maintenance: an expired page, pages to merge, a tail to seal, a deleted topic to
- * purge, and an orphan object. Each batch has one record.
+ * Test environment with a maintenance backlog. Each batch has one record.
+ *
+ * <p>Maintenance must delete an expired page, an orphan object and the data of a deleted topic. It must also merge
+ * pages, and move batches from the partition head into a page.
  */
 final class PendingMaintenanceEnvironment extends SweepEnvironment {
     static final int BATCHES = 60;

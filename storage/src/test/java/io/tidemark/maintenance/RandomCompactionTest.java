@@ -26,7 +26,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Runs random appends, deletions and maintenance runs on a compacted partition. Maintenance runs can overlap, fail or
- * crash. In the end, no record may be lost or have come back, and all maintenance work must be complete.
+ * crash. No record may be lost, and no deleted record may reappear. In the end, all maintenance work must be complete.
  *
  * <p>{@link SeededTestRunner} explains how to repeat a failed sequence, and how to run more of them.
  */
@@ -46,7 +46,7 @@ final class RandomCompactionTest {
         SeededTestRunner.forEach(4, 8, seed -> new Run(seed).run());
     }
 
-    /** One sequence of random operations on a log. Call {@link #run()} only once. Not thread-safe. */
+    /** One random test case. Call {@link #run()} only once. Not thread-safe. */
     private static final class Run {
         private final Random random;
         private final CompactedTopicEnvironment compacted;
@@ -151,8 +151,8 @@ final class RandomCompactionTest {
         /**
          * Runs scheduled maintenance for several days, and checks that no work is left.
          *
-         * <p>Deletes the entries that the daily sweep adds to the maintenance queue. Otherwise a bug that drops
-         * partitions from the queue would go unnoticed.
+         * <p>The daily sweep restores lost entries of the maintenance queue, which would hide bugs. So this method
+         * deletes the restored entries.
          */
         private void completeWithScheduledRuns() {
             for (int day = 0; day < 6; day++) {

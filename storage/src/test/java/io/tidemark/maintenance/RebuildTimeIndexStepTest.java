@@ -36,8 +36,8 @@ final class RebuildTimeIndexStepTest {
     private static final int PARTS = 12;
 
     /**
-     * Creates a log whose first page has the largest timestamp. Later pages with smaller timestamps have no entries in
-     * the time index. So the index must be rebuilt when the first page is deleted.
+     * Creates a log whose first page has the largest timestamp. The time index lists only pages with a new maximum
+     * timestamp, so it skips all later pages. Deleting the first page therefore requires a rebuild.
      */
     private static LogWithStoreCallCounter logWithLargestTimestampFirst() {
         LogWithStoreCallCounter log = new LogWithStoreCallCounter(0, 0);
@@ -56,7 +56,7 @@ final class RebuildTimeIndexStepTest {
         return new RebuildTimeIndexStep(log.items(), clock(log.env::now));
     }
 
-    /** Runs the rebuild step with a time limit that ends after the step has read this number of pages. */
+    /** Runs a time index rebuild that times out after reading the given number of pages. */
     private static MaintenanceStepResult runWithTimeFor(LogWithStoreCallCounter log, int parts) {
         Instant end = log.env.now().plusSeconds(1);
         int[] readings = {0};
@@ -101,10 +101,7 @@ final class RebuildTimeIndexStepTest {
         assertThat(log.entries(1)).isEqualTo(expected(0, 10, 0));
     }
 
-    /**
-     * The time index has just been rebuilt, but old pages below the log start still exist. They must not cause a second
-     * rebuild.
-     */
+    /** After a rebuild, the pages below the log start still exist. These pages must not trigger a second rebuild. */
     @Test
     void timeIndexIsNotRebuiltTwiceForTheSameDeletedData() {
         LogWithStoreCallCounter log = logWithLargestTimestampFirst();
@@ -118,8 +115,8 @@ final class RebuildTimeIndexStepTest {
     }
 
     /**
-     * The records with the largest timestamp are deleted during a rebuild. A second rebuild must start before their
-     * page is deleted. Otherwise maintenance could no longer detect that the index is stale.
+     * Maintenance detects a stale index by reading the pages below the log start. So the second rebuild must start
+     * before these pages are deleted.
      */
     @Test
     void timeIndexIsRebuiltAgainIfRecordsAreDeletedDuringRebuild() {
@@ -154,10 +151,7 @@ final class RebuildTimeIndexStepTest {
                         LogWithStoreCallCounter.timestampMs(PARTS - 1), 3, LogWithStoreCallCounter.begin(2)));
     }
 
-    /**
-     * Deleting all records resets the largest timestamp in the partition head. So the time index needs no rebuild, even
-     * if the deleted pages have larger timestamps than the pages appended later.
-     */
+    /** No rebuild is needed, because deleting all records already resets the largest timestamp in the head. */
     @Test
     void deletingAllRecordsCausesNoTimeIndexRebuild() {
         LogWithStoreCallCounter log = logWithLargestTimestampFirst();
@@ -173,7 +167,7 @@ final class RebuildTimeIndexStepTest {
     }
 
     @Test
-    void stalenessCheckReadsOnlyItemsBelowLogStart() {
+    void checkingForAStaleIndexReadsOnlyBelowLogStart() {
         LogWithStoreCallCounter log = new LogWithStoreCallCounter(150, 150);
         log.moveLow(4);
 
@@ -199,7 +193,7 @@ final class RebuildTimeIndexStepTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, PARTS - 1})
-    void nextRunContinuesInterruptedTimeIndexRebuild(int parts) {
+    void maintenanceResumesAnInterruptedTimeIndexRebuild(int parts) {
         LogWithStoreCallCounter log = logWithLargestTimestampFirst();
         log.moveLow(1);
         PartitionHead before = log.head();
@@ -235,9 +229,8 @@ final class RebuildTimeIndexStepTest {
         assertThat(log.entries(2)).isEqualTo(expected(1, PARTS + 1, LogWithStoreCallCounter.begin(1)));
     }
 
-    /** A rebuild is interrupted. Then all records that it has indexed so far are deleted. */
     @Test
-    void interruptedTimeIndexRebuildRestartsIfItsEntriesAreOutdated() {
+    void interruptedRebuildRestartsIfTheIndexedRecordsWereDeleted() {
         LogWithStoreCallCounter log = logWithLargestTimestampFirst();
         log.moveLow(1);
         runWithTimeFor(log, 2);
@@ -259,9 +252,7 @@ final class RebuildTimeIndexStepTest {
                         expected(4, PARTS + 1, LogWithStoreCallCounter.begin(4)).subList(1, PARTS - 3));
     }
 
-    /**
-     * The rebuild must forget the deleted maximum timestamp. Otherwise new pages with lower timestamps are not indexed.
-     */
+    /** If the rebuild kept the maximum timestamp of the deleted records, it would skip pages with lower timestamps. */
     @Test
     void interruptedTimeIndexRebuildRestartsIfAllRecordsWereDeleted() {
         LogWithStoreCallCounter log = logWithLargestTimestampFirst();
@@ -279,10 +270,7 @@ final class RebuildTimeIndexStepTest {
                         SweepEnvironment.START.toEpochMilli(), 2, LogWithStoreCallCounter.begin(PARTS + 2)));
     }
 
-    /**
-     * Several maintenance runs have crashed after they had switched to a new version of the time index. So entries of
-     * old versions remain. The next rebuild must delete them.
-     */
+    /** Old versions of the time index remain if maintenance crashes right after switching to a new version. */
     @Test
     void timeIndexRebuildDeletesEntriesOfAllOldVersions() {
         LogWithStoreCallCounter log = logWithLargestTimestampFirst();

@@ -14,10 +14,7 @@ import java.time.Instant;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests retention by time and by size. For the size limit, retention uses the log size in the head, and corrects it if
- * it is wrong. All batches have the same size.
- */
+/** Tests retention by time and by size. All test batches have the same size. */
 final class RetentionStepTest {
     private static final Duration LIMIT = Duration.ofDays(3);
     private static final int KEPT = 4;

@@ -16,8 +16,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests what happens to the time index when pages are merged into a segment: one new entry must replace the entries of
- * these pages. The log has ten pages, and the fourth to the sixth are merged.
+ * Tests that merging pages into a segment replaces the pages' time index entries with one entry. The log has pages 0 to
+ * 9, and pages 3 to 5 are merged.
  */
 final class TimeIndexEntryMergerTest {
     private static final int PAGES = 10;

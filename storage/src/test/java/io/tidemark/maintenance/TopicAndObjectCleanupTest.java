@@ -112,7 +112,9 @@ final class TopicAndObjectCleanupTest {
         assertThat(tick.itemWrites().requests()).isZero();
     }
 
-    /** The topic is created after the sweep has read all partitions, and before the sweep deletes objects. */
+    /**
+     * Race: the sweep collects the referenced objects, a new topic gets a record, and then the sweep deletes orphans.
+     */
     @ParameterizedTest
     @CsvSource({"24, 0", "-24, 0", "0, 24", "0, -24", "24, -24"})
     void orphanSweepKeepsRecordsOfNewTopicDespiteClockSkew(int sweepHours, int writerHours) {
@@ -132,7 +134,9 @@ final class TopicAndObjectCleanupTest {
         assertThat(env.readAll(topic, 0)).isEqualTo(1);
     }
 
-    /** A merge writes a segment after the orphan sweep has read the partitions, but before it deletes objects. */
+    /**
+     * Race: the sweep collects the referenced objects, a merge writes a segment, and then the sweep deletes orphans.
+     */
     @ParameterizedTest
     @ValueSource(ints = {0, -48, 48})
     void orphanSweepKeepsNewSegmentDespiteClockSkew(int hours) {

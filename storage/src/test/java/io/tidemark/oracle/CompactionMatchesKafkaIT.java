@@ -143,8 +143,7 @@ class CompactionMatchesKafkaIT {
         pair.compactNothing();
         assertThat(pair.left()).hasSize(5);
 
-        // The commit marker makes the broker roll a segment, so the broker may compact one extra time. The expected
-        // result stays the same.
+        // The commit marker rolls a segment on the broker. This can trigger an extra compaction, which is harmless.
         open.end(pair.topic(), true);
         pair.compactBefore(filler);
 

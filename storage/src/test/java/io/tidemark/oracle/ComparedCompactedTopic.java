@@ -26,8 +26,8 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * Compacted topic that exists in a broker and in Tidemark. Checks that compaction keeps the same records in both logs.
  *
- * <p>A log compacts whole segments, so the segments of both logs must end at the same offsets. For this, the test
- * merges Tidemark's batches into a segment whenever the broker starts a new segment. Used by one thread.
+ * <p>Compaction works on whole segments, so both logs need the same segment boundaries. Whenever the broker rolls a
+ * segment, this class creates a matching segment in Tidemark. Used by one thread.
  */
 final class ComparedCompactedTopic {
     private static final int MANY_BYTES = 1 << 20;
@@ -175,8 +175,8 @@ final class ComparedCompactedTopic {
     }
 
     /**
-     * Returns a batch as text, so that tests can compare it. The text says whether the batch has a delete horizon, but
-     * leaves out its time, because the two logs use different clocks.
+     * Returns a batch as text, so that tests can compare it. Shows only whether a delete horizon is set, because Kafka
+     * and Tidemark use different clocks.
      */
     private static String shape(StoredBatch batch) {
         String records = batch.records().stream()

@@ -78,7 +78,7 @@ class DamagedBatchesMatchKafkaIT {
 
     @Tag("D92")
     @Test
-    void onlyTidemarkFindsRecordsAfterABatchWithDamagedLength_differsFromKafka() {
+    void lookupSucceedsIfAnEarlierBatchHasDamagedLength_differsFromKafka() {
         String topic = threeBatches(RawBatch.of(300, 200), RawBatch.LENGTH + 3, 5);
         for (long timestamp : new long[] {150, 301}) {
             assertThat(both.broker().listOffset(topic, timestamp)).isEqualTo(Listed.refused(Errors.CORRUPT_MESSAGE));
@@ -98,7 +98,7 @@ class DamagedBatchesMatchKafkaIT {
 
     @Tag("D92")
     @Test
-    void lookupInABatchWithWrongChecksumFailsOnlyInTidemark_differsFromKafka() {
+    void lookupFailsIfBatchHasWrongChecksum_differsFromKafka() {
         String topic = threeBatches(RawBatch.of(300, 200), RawBatch.CRC, 0);
         assertThat(both.broker().listOffset(topic, 150)).isEqualTo(Listed.of(1, 300));
         assertThat(both.tidemark().listOffset(topic, 150)).isEqualTo(Listed.refused(Errors.CORRUPT_MESSAGE));

@@ -119,8 +119,8 @@ class IdempotenceMatchesKafkaIT {
     }
 
     /**
-     * Sends a batch to both logs, and checks that both accept it and return this base offset. For a duplicate batch,
-     * this is the offset of the batch that was stored first.
+     * Sends a batch to Kafka and to Tidemark, and checks that both accept it and return this base offset. For a
+     * duplicate batch, this is the offset of the batch that was stored first.
      */
     private void accepts(String topic, int epoch, int sequence, int count, long baseOffset) {
         Bytes batch = batch(epoch, sequence, count);

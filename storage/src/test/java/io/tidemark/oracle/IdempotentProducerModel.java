@@ -21,8 +21,8 @@ final class IdempotentProducerModel {
     private final Map<Long, Producer> producers = new HashMap<>();
 
     /**
-     * Checks the epoch and the sequence of a batch. If the batch is invalid or a duplicate, returns the answer that a
-     * log must give. Otherwise returns an empty result, and the log must append the batch.
+     * Returns the expected response for a duplicate batch, or for a wrong epoch or sequence number. Returns empty if
+     * the log must append the batch.
      */
     Optional<Appended> decide(Bytes batch, int count, long logStartOffset) {
         ByteBuffer header = batch.asByteBuffer();

@@ -18,11 +18,12 @@ final class IntendedDifferenceFilter {
     private IntendedDifferenceFilter() {}
 
     /**
-     * Returns the ListOffsets result to expect from Tidemark: the broker's result, except for intended differences.
+     * Returns the ListOffsets result to expect from Tidemark. This is the broker's result, unless Tidemark differs from
+     * Kafka on purpose.
      *
-     * @param asked timestamp in the request
+     * @param asked the timestamp in the request
      * @param answer the broker's result
-     * @param right the result to return where Tidemark differs from Kafka on purpose
+     * @param right the result to expect if Tidemark differs
      */
     static Listed corrected(long asked, Listed answer, Listed right, long logStartOffset) {
         boolean belowLogStart = asked == MAX_TIMESTAMP && answer.offset() >= 0 && answer.offset() < logStartOffset;

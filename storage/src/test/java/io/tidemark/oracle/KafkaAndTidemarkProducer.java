@@ -36,7 +36,10 @@ final class KafkaAndTidemarkProducer {
         this.tidemark = new TidemarkTransactions(logs);
     }
 
-    /** Creates another producer, with its own transactional id. It writes to the same two logs as this producer. */
+    /**
+     * Creates another producer, with its own transactional id. It writes to the same Kafka broker and Tidemark instance
+     * as this producer.
+     */
     KafkaAndTidemarkProducer other() {
         return new KafkaAndTidemarkProducer(logs);
     }
@@ -104,8 +107,8 @@ final class KafkaAndTidemarkProducer {
     }
 
     /**
-     * Commits or aborts the transaction in both logs, and checks that both store the same marker. Returns the timestamp
-     * of this marker.
+     * Commits or aborts the transaction in Kafka and in Tidemark, and checks that both store the same marker. Returns
+     * the timestamp of this marker.
      */
     long end(String topic, boolean committed) {
         ProducerEpoch ended = current();
@@ -126,19 +129,16 @@ final class KafkaAndTidemarkProducer {
         return brokers;
     }
 
-    /**
-     * Looks up a timestamp with READ_COMMITTED in both logs. Each log has its own expected result, because this method
-     * is for cases where Tidemark differs from Kafka on purpose.
-     */
+    /** Checks a READ_COMMITTED timestamp lookup whose result differs on purpose between Kafka and Tidemark. */
     void listCommitted(String topic, long timestamp, Listed ofBroker, Listed ofTidemark) {
         assertThat(broker.listCommitted(topic, timestamp)).isEqualTo(ofBroker);
         assertThat(tidemark.listCommitted(topic, timestamp)).isEqualTo(ofTidemark);
     }
 
     /**
-     * Fetches with READ_COMMITTED from both logs, and checks that the responses are equal. Ignores the order of the
-     * aborted transactions. Also ignores aborted transactions that begin after the fetched batches, because only a
-     * broker returns them.
+     * Fetches with READ_COMMITTED from Kafka and from Tidemark, and checks that the responses are equal. Ignores the
+     * order of the aborted transactions. Also ignores aborted transactions that begin after the fetched batches,
+     * because only Kafka returns them.
      */
     ReadCommittedResult fetchCommitted(String topic, long offset, int maxSizeBytes) {
         ReadCommittedResult brokers = sorted(broker.fetchCommitted(topic, offset, maxSizeBytes));
@@ -175,8 +175,8 @@ final class KafkaAndTidemarkProducer {
     }
 
     /**
-     * Creates a topic with time-based segment rolling turned off. Otherwise Kafka rolls at each transaction marker, and
-     * its timestamp lookups can miss records.
+     * Creates a topic with time-based segment rolling turned off. Otherwise Kafka starts a new segment at each
+     * transaction marker. Kafka's timestamp lookups can then miss records.
      */
     String topic(String... configs) {
         String[] all = Arrays.copyOf(configs, configs.length + 2);

@@ -32,7 +32,7 @@ final class KafkaOrTidemarkProducer {
 
     /**
      * Returns the response as text, such as "new id, epoch 0", and remembers the producer id in it. The text leaves out
-     * the producer id, because the two logs assign different ids.
+     * the producer id, because Kafka and Tidemark assign different ids.
      */
     String describe(Given answer) {
         if (answer.error() != Errors.NONE) {

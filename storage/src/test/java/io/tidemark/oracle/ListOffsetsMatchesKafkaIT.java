@@ -57,7 +57,7 @@ class ListOffsetsMatchesKafkaIT {
 
     @Tag("D02")
     @Test
-    void emptyLogReportsLogStartAsPendingUploadOffset_differsFromKafka() {
+    void earliestPendingUploadIsZeroForAnEmptyLog_differsFromKafka() {
         String topic = both.topic();
         assertThat(both.broker().listOffset(topic, EARLIEST_PENDING_UPLOAD)).isEqualTo(Listed.NO_MATCH);
         assertThat(both.tidemark().listOffset(topic, EARLIEST_PENDING_UPLOAD)).isEqualTo(Listed.of(0, -1));
@@ -98,7 +98,7 @@ class ListOffsetsMatchesKafkaIT {
 
     @Tag("D08")
     @Test
-    void invalidTimestampIsReportedBeforeUnknownTopic() {
+    void invalidTimestampErrorTakesPrecedenceOverUnknownTopic() {
         assertThat(both.listOffset("nowhere", LATEST)).isEqualTo(Listed.refused(Errors.UNKNOWN_TOPIC_OR_PARTITION));
         assertThat(both.listOffset("nowhere", -9)).isEqualTo(Listed.refused(Errors.UNSUPPORTED_VERSION));
     }
@@ -164,7 +164,7 @@ class ListOffsetsMatchesKafkaIT {
 
     @Tag("D17")
     @Test
-    void maxTimestampLookupFindsRecordWithoutTimestamp() {
+    void maxTimestampLookupReturnsFirstRecordIfNoneHasATimestamp() {
         String topic = both.topicOf(RawBatch.of(-1, -1));
         assertThat(both.listOffset(topic, 0)).isEqualTo(Listed.NO_MATCH);
         assertThat(both.listOffset(topic, MAX_TIMESTAMP)).isEqualTo(Listed.of(0, -1));
@@ -236,7 +236,7 @@ class ListOffsetsMatchesKafkaIT {
 
     @Tag("D27")
     @Test
-    void lookupSucceedsIfTheRecordWithTheLargestTimestampIsDeleted_differsFromKafka() {
+    void lookupContinuesPastADeletedMatch_differsFromKafka() {
         // Batches of 800 kB and segments of 1 MiB make the broker put each batch in its own segment.
         String topic = both.topic("segment.bytes", "1048576");
         String large = "v".repeat(400_000);

@@ -24,11 +24,11 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * Log that runs random maintenance between requests, to test that maintenance changes no response.
  *
- * <p>The exception is ListOffsets for tiered storage (timestamps -4, -5 and -6), whose results change when segments are
- * created. This class checks those results for consistency, and then responds as if there were no segments.
+ * <p>Merging does change the ListOffsets results for tiered storage (timestamps -4, -5 and -6). This class checks those
+ * results itself, and then responds as if nothing was merged.
  */
 final class LogWithRandomMaintenance implements ComparedLog {
-    /** Steps that run with the clock set two days ahead, so that new data looks old enough to process. */
+    /** Maintenance steps that run with the clock two days ahead. Otherwise they would skip the data as too new. */
     private static final List<MaintenanceStepName> STEPS = List.of(
             MaintenanceStepName.SEAL,
             MaintenanceStepName.RETENTION,

@@ -178,10 +178,7 @@ final class ModelLog implements ComparedLog {
             return new Trimmed(Errors.NONE, logStartOffset);
         }
 
-        /**
-         * Returns the record with the largest timestamp, or the first of several. Ignores deleted records, and records
-         * with a timestamp below -1.
-         */
+        /** Returns the first record with the largest timestamp. Ignores deleted records and timestamps below -1. */
         private Listed maxTimestamp() {
             Optional<TimedRecord> best = Optional.empty();
             for (TimedRecord record : records) {

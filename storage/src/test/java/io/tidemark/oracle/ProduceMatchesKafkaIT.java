@@ -59,7 +59,7 @@ class ProduceMatchesKafkaIT {
 
     @Tag("D42")
     @Test
-    void produceIgnoresWrongLeaderEpochAndAFewTrailingBytes() {
+    void batchWithWrongLeaderEpochOrTrailingBytesIsAccepted() {
         String topic = both.topic();
         Bytes sent = RawBatch.of(1).damaged(batch -> batch.putInt(RawBatch.LEADER_EPOCH, 77));
         accepts(topic, sent, 0);

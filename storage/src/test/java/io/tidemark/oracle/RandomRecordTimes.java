@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Chooses random timestamps for records. They follow one pattern for some time, for example rising, falling, equal or
+ * Generator of random record timestamps. Consecutive timestamps follow a pattern, such as rising, falling, equal or
  * missing.
  */
 final class RandomRecordTimes {

@@ -55,8 +55,8 @@ final class RandomRequestGenerator {
     }
 
     /**
-     * Returns topic configs that make Kafka keep all records in one segment. Otherwise Kafka's lookups could miss
-     * records.
+     * Returns topic configs that make Kafka keep all records in one segment. Kafka's lookup by timestamp searches only
+     * one segment, so it could otherwise miss records.
      */
     Map<String, String> configs() {
         return Map.of(

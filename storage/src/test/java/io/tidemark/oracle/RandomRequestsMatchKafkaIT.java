@@ -5,8 +5,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /**
- * Sends random calls to Tidemark, to a Kafka broker, and to a simple model in memory. All three must give the same
- * answers. To repeat a failed test, see {@link SeededTestRunner}.
+ * Sends random requests to Tidemark, a Kafka broker and an in-memory model. All three must return the same responses.
+ * To repeat a failed test, see {@link SeededTestRunner}.
  */
 class RandomRequestsMatchKafkaIT {
     @Test

@@ -6,13 +6,13 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /**
- * Sends random calls to Tidemark, which stores its data in an AWS emulator. The answers must equal those of a simple
- * model in memory. To repeat a failed test, see {@link SeededTestRunner}.
+ * Sends random requests to Tidemark on an AWS emulator, and compares the responses with an in-memory model. To repeat a
+ * failed test, see {@link SeededTestRunner}.
  */
 @NeedsAws
 class RandomRequestsOnAwsIT {
     @Test
-    void randomRequestsReturnTheSameAnswersAsModel() throws InterruptedException {
+    void resultsOfRandomRequestsMatchTheModel() throws InterruptedException {
         SeededTestRunner.forEach(
                 3, 3, seed -> new RandomRequestsCheck(seed, TestStores.onEndpoint(), Optional.empty()).run());
     }

@@ -66,8 +66,8 @@ final class RandomTransactionalProducer {
     }
 
     /**
-     * Sends InitProducerId to Kafka and Tidemark. If no transaction is open, sometimes sends a stale epoch. In an open
-     * transaction, a stale epoch would make Kafka abort, but not Tidemark.
+     * Sends InitProducerId to Kafka and Tidemark. Sometimes uses a stale epoch, but never during a transaction: only
+     * Kafka would abort the transaction.
      *
      * @param named whether the request contains a producer id and an epoch
      */
@@ -100,8 +100,8 @@ final class RandomTransactionalProducer {
     }
 
     /**
-     * Sends a request that may end a transaction, first to the broker and then to Tidemark. If the broker writes a
-     * marker, sets Tidemark's clock to its timestamp, so that both markers have the same timestamp.
+     * Sends a request that may end a transaction, first to the broker and then to Tidemark. Adjusts Tidemark's clock,
+     * so that both transaction markers get the same timestamp.
      */
     private RequestWithAnswers ended(String request, Function<KafkaOrTidemarkProducer, Given> call) {
         long high = both.broker().listOffset(topic, LATEST).offset();
@@ -145,8 +145,8 @@ final class RandomTransactionalProducer {
     /**
      * Sends a batch with a wrong epoch, with a sequence gap, or outside the open transaction.
      *
-     * <p>Sends a sequence gap only during a transaction, and a future epoch only between transactions. Otherwise Kafka
-     * would change its state and Tidemark would not, which is an intended difference.
+     * <p>Avoids two cases in which Tidemark differs from Kafka on purpose. These are a sequence gap between
+     * transactions, and a future epoch during a transaction.
      */
     RequestWithAnswers writeInvalidBatch(long... timestampsMs) {
         return switch (random.nextInt(3)) {

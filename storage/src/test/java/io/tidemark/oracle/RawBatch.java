@@ -121,10 +121,7 @@ record RawBatch(
         return withCrc(batch.array());
     }
 
-    /**
-     * Encodes this batch, changes its bytes, and then corrects the checksum. So a log cannot detect the change by the
-     * checksum.
-     */
+    /** Returns the encoded batch, modified by {@code forgery} but with a valid checksum. */
     Bytes forged(Consumer<ByteBuffer> forgery) {
         byte[] batch = bytes().toByteArray();
         forgery.accept(ByteBuffer.wrap(batch));

@@ -132,10 +132,6 @@ class RetentionMatchesKafkaIT {
         assertThat(cut).as("seeds 1 to %d", SEEDS).anyMatch(low -> low > 0 && low < 12);
     }
 
-    /**
-     * Sends batches of about the size {@code segment.bytes}. Both logs must accept a batch of exactly this size, and
-     * reject a larger one.
-     */
     @Test
     void batchLargerThanASegmentIsRejected() {
         String small = both.topic("segment.bytes", "1048576");

@@ -97,8 +97,7 @@ record TestStores(ObjectStore objects, ItemStore items, Function<Tidemark, Compa
     }
 
     /**
-     * Returns a log that sends each call to a random one of two Tidemark instances. They share the data, but not their
-     * caches.
+     * Returns a log that spreads requests randomly over two Tidemark instances with shared stores and separate caches.
      */
     ComparedLog twoTidemarks(Clock clock, long seed) {
         List<TidemarkLog> processes =

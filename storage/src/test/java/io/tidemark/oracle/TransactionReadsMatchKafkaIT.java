@@ -35,7 +35,7 @@ class TransactionReadsMatchKafkaIT {
 
     @Tag("D31")
     @Test
-    void readCommittedLookupOfTheLatestOffsetReturnsTheLastStableOffset() {
+    void latestOffsetIsTheLastStableOffsetUnderReadCommitted() {
         String topic = openTransactionBetweenPlainBatches();
         assertThat(both.logs().listOffset(topic, -1)).isEqualTo(latest(3));
         assertThat(both.listCommitted(topic, -1)).isEqualTo(latest(1));
@@ -43,7 +43,7 @@ class TransactionReadsMatchKafkaIT {
 
     @Tag("D32")
     @Test
-    void readCommittedLookupFindsOnlyRecordsBelowTheLastStableOffset() {
+    void readCommittedListOffsetsStopsAtTheLastStableOffset() {
         String topic = openTransactionBetweenPlainBatches();
         assertThat(both.listCommitted(topic, 100)).isEqualTo(Listed.of(0, 100));
         assertThat(both.listCommitted(topic, 150)).isEqualTo(Listed.NO_MATCH);
@@ -69,7 +69,7 @@ class TransactionReadsMatchKafkaIT {
 
     @Tag("D35")
     @Test
-    void readCommittedLookupFindsAbortedRecordsAndMarkers() {
+    void readCommittedListOffsetsFindsAbortedRecordsAndMarkers() {
         String topic = openTransactionBetweenPlainBatches();
         long markerMs = both.end(topic, false);
         assertThat(both.listCommitted(topic, 150)).isEqualTo(Listed.of(1, 200));

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that Tidemark answers the requests of transactional producers like a Kafka broker. If an answer is
+ * Checks that Tidemark answers the requests of transactional producers like a Kafka broker. If a response is
  * CONCURRENT_TRANSACTIONS, the previous transaction is still ending, and the test repeats the request.
  */
 class TransactionalProducerMatchesKafkaIT {
@@ -111,8 +111,8 @@ class TransactionalProducerMatchesKafkaIT {
         sends(Errors.NONE, 0, 1);
         sends(Errors.NONE, 0, 0);
         ends("same id, epoch 1", 0, true);
-        // Send with the new epoch 1 first, to wait for the commit marker. The broker rejects epoch 0 only after it has
-        // written the marker.
+        // The broker rejects epoch 0 only after it has written the commit marker. A send with epoch 1 waits for that
+        // marker, so it comes first.
         sends(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, 1, 2);
         sends(Errors.INVALID_PRODUCER_EPOCH, 0, 2);
         sends(Errors.NONE, 1, 0);

@@ -21,8 +21,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests sealing of the tail in background tasks. The tasks are queued, and run only when the test starts them or an
- * append waits for them.
+ * Tests the background tasks that move batches from the partition head into a page ("sealing"). A task runs only when
+ * the test starts it or an append waits for it.
  */
 final class BackgroundSealTest {
     private final TopicEnvironment env = TopicEnvironment.inMemory(1);
@@ -49,7 +49,7 @@ final class BackgroundSealTest {
             new TidemarkSettings(MaintenanceSettings.USUAL, Duration.ofMinutes(1), 0, /* sealsInBackground= */ true));
 
     @Test
-    void appendsStartOneBackgroundSealAndDoNotWaitForIt() {
+    void appendsDoNotWaitForBackgroundSealing() {
         append(40);
         assertThat(env.head(0).offsets().sealed()).isZero();
         assertThat(tasks).hasSize(1);
@@ -61,7 +61,7 @@ final class BackgroundSealTest {
     }
 
     @Test
-    void appendToAFullTailWaitsForTheRunningSeal() {
+    void appendWaitsForBackgroundSealingIfTheHeadIsFull() {
         append(BatchReferencePage.MAX_REFERENCES + 1);
 
         assertThat(tasks).isEmpty();
@@ -69,7 +69,7 @@ final class BackgroundSealTest {
     }
 
     @Test
-    void laterAppendStartsANewSealAfterAFailedOne() {
+    void laterAppendRetriesFailedBackgroundSealing() {
         append(TailWriter.SEAL_LENGTH);
         faults.fail(StoreCall::isWrite);
         runTasks();

@@ -49,7 +49,7 @@ final class ParallelCallsTest {
 
     /** In a group of 3 calls, 2 go to the executor and 1 stays on the calling thread. */
     @Test
-    void nextGroupOfParallelCallsStartsAfterPreviousGroupHasEnded() {
+    void groupsOfParallelCallsRunOneAfterAnother() {
         List<Runnable> submitted = new ArrayList<>();
         List<Integer> seen = new ArrayList<>();
         List<Integer> elements = IntStream.range(0, 7).boxed().toList();

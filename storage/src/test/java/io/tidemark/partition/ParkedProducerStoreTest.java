@@ -59,7 +59,7 @@ final class ParkedProducerStoreTest {
     }
 
     @Test
-    void firstEvictionDoesNotOverwriteNewerProducerState() {
+    void slowEvictionDoesNotOverwriteNewerProducerState() {
         append(0);
         FaultInjector slow = new FaultInjector().beforeFirst(call -> call.kind() == Kind.PUT, () -> {
             append(1);
@@ -73,7 +73,7 @@ final class ParkedProducerStoreTest {
     }
 
     @Test
-    void secondEvictionDoesNotOverwriteNewerProducerState() {
+    void slowEvictionKeepsNewerStateIfProducerWasEvictedBefore() {
         append(0);
         parkAll(StoreInterceptor.NONE);
         append(1);
@@ -90,7 +90,7 @@ final class ParkedProducerStoreTest {
     }
 
     @Test
-    void evictionNeverLowersTheOffsetStoredByAConcurrentEviction() {
+    void concurrentEvictionsNeverLowerTheGuardOffsetInTheHead() {
         append(0);
         ItemUpdate raise = ItemUpdate.builder()
                 .set(PartitionHead.PARKED, ItemValue.of(100))

@@ -49,7 +49,7 @@ final class RecentObjectCacheTest {
     }
 
     @Test
-    void putWithAnExistingKeyDoesNotCacheTheNewContent() {
+    void rejectedPutIsNotCached() {
         objects.putIfAbsent("a", Bytes.utf8("first"));
 
         assertThat(cache.putIfAbsent("a", Bytes.utf8("second"))).isFalse();

@@ -38,7 +38,7 @@ final class RecreatedTopicTest {
     private final Tidemark process = env.process();
 
     @Test
-    void firstRequestAfterTopicWasRecreatedFailsAndSecondOneSucceeds() {
+    void onlyFirstRequestFailsAfterTopicIsRecreated() {
         assertFailsOnce(process -> produce(process, 0, plain("a", 10)));
         assertFailsOnce(process -> records(process, 0));
         assertFailsOnce(process -> list(process, 0, LATEST));
@@ -48,7 +48,7 @@ final class RecreatedTopicTest {
     }
 
     @Test
-    void firstFetchAfterTopicWasRecreatedFailsAndSecondOneSucceeds() {
+    void onlyFirstFetchFailsAfterTopicIsRecreated() {
         recreateTopic(1);
 
         assertThat(fetch(process, 0, 0, FETCH_BYTES))

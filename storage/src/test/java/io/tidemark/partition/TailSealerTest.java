@@ -112,7 +112,7 @@ final class TailSealerTest {
     }
 
     @Test
-    void sealingAfterCrashReusesExistingShorterPage() {
+    void sealerReusesLeftoverPageThatCoversPartOfTheTail() {
         append(300);
         PartitionHead shorter = env.head(0);
         append(100);
@@ -144,7 +144,7 @@ final class TailSealerTest {
     }
 
     @Test
-    void sealingWithStaleHeadReusesExistingLongerPage() {
+    void sealerWithStaleHeadReusesLeftoverPageWithNewerBatches() {
         append(300);
         PartitionHead shorter = env.head(0);
         append(100);
@@ -204,7 +204,7 @@ final class TailSealerTest {
     }
 
     @Test
-    void deletingRecordsAfterACrashedSealKeepsIndexCorrect() {
+    void timeIndexStaysCorrectIfRecordsAreDeletedAfterSealingCrashed() {
         append(900);
         seal.seal(partition, env.head(0));
         append(500);

@@ -103,7 +103,7 @@ final class TopicCacheTest {
     }
 
     @Test
-    void cacheDoesNotReturnTopicWithSimilarName() {
+    void cacheDistinguishesDotFromUnderscoreInTopicNames() {
         Topic topic = put("a.b");
 
         assertThat(reader.fresh(new TopicName("a_b"))).isEmpty();

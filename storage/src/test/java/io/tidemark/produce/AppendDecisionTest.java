@@ -80,7 +80,7 @@ final class AppendDecisionTest {
     }
 
     @Test
-    void appendFirstLoadsStateOfEvictedProducer() {
+    void evictedProducerStateIsLoadedBeforeAppending() {
         PartitionHead parked = head(Map.of(), 601, OpenTransactions.NONE);
         PendingBatch batch = batch(4, 15);
         assertThat(decide(parked, batch)).isEqualTo(Need.PARKED_STATE);
@@ -97,7 +97,7 @@ final class AppendDecisionTest {
     }
 
     @Test
-    void producerLookupIsSkippedIfNoProducerWasEvicted() {
+    void producerStateIsNotLoadedIfNoProducerWasEvicted() {
         assertThat(change(decide(head(Map.of()), batch(0, 40))).before()).isEmpty();
     }
 
@@ -117,7 +117,7 @@ final class AppendDecisionTest {
         PartitionHead head = head(Map.of());
         PendingBatch batch = transactional(0, 0);
         batch.transactionConfirmed(TRANSACTION, head, ARRIVED);
-        // The same head with a higher fencing counter (Guards.turn), as if a transaction had ended meanwhile.
+        // Simulate the end of a transaction by incrementing the head's fencing counter (Guards.turn).
         PartitionHead nextTurn = new PartitionHead(
                 head.offsets(),
                 head.tail(),
@@ -131,7 +131,7 @@ final class AppendDecisionTest {
     }
 
     @Test
-    void secondBatchDoesNotBeginItsTransactionAgain() {
+    void secondBatchContinuesTheOpenTransaction() {
         ProducerState first = new ProducerState((short) 0, 3, 0, List.of(new Batch(3, 900)));
         OpenTransactions open = new OpenTransactions(Map.of(TRANSACTION, 900L), Map.of());
 
@@ -167,7 +167,7 @@ final class AppendDecisionTest {
     }
 
     @Test
-    void newProducerIsNotAddedToFullHead() {
+    void newProducerNeedsAnEvictionIfProducerLimitIsReached() {
         Map<Long, ProducerState> producers = new HashMap<>();
         for (long id = 1_000; id < 1_000 + AppendDecision.MAX_PRODUCERS; id++) {
             producers.put(id, KNOWN);

@@ -91,7 +91,7 @@ final class AppendTest {
     }
 
     @Test
-    void onlyThePartitionWhoseHeadCannotBeUpdatedGetsAnError() {
+    void failedHeadUpdateAffectsOnlyItsOwnPartition() {
         String key = PartitionHead.key(env.topic().partition(1)).partitionKey();
         Tidemark process = env.process(new FaultInjector()
                 .fail(call -> call.isHeadUpdate() && call.key().startsWith(key)));
@@ -220,7 +220,7 @@ final class AppendTest {
     }
 
     @Test
-    void sixteenthAppendMovesTheTailIntoAPage() {
+    void tailMovesIntoAPageWhenItReaches16Batches() {
         Tidemark process = env.process();
         for (int i = 0; i < 15; i++) {
             value(produce(process, 0, plain("a" + i, i)));
@@ -234,7 +234,7 @@ final class AppendTest {
     }
 
     @Test
-    void laterAppendRetriesAFailedPageWrite() {
+    void failedPageWriteIsRetriedByALaterAppend() {
         FaultInjector gate = new FaultInjector().fail(call -> call.kind() == Kind.PUT);
         Tidemark process = env.process(gate);
         for (int i = 0; i < 31; i++) {

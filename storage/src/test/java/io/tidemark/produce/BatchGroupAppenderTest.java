@@ -67,7 +67,7 @@ final class BatchGroupAppenderTest {
         assertThat(values()).containsExactly("a.0", "b.0", "b.1", "c.0", "d.0", "d.1");
     }
 
-    /** Unlike with S3, a single thread both stores and appends the batches of several requests. */
+    /** Local stores have their own code path: one thread writes the object and appends for several requests. */
     @ParameterizedTest
     @EnumSource(Loss.class)
     void localStoreAppendsEachBatchOnceIfTheReplyIsLost(Loss loss) throws InterruptedException {
@@ -91,7 +91,7 @@ final class BatchGroupAppenderTest {
     }
 
     @Test
-    void waitingBatchIsUploadedAgainIfDeletedAsOrphan() throws InterruptedException {
+    void batchIsUploadedAgainIfGarbageCollectedBeforeItsAppend() throws InterruptedException {
         faults.beforeFirst(call -> faults.count(Kind.PUT_OBJECT) == 2, () -> time.sleep(SLOW_CALL.dividedBy(2)));
         beforeSecondUpdate(() -> env.maintain(
                 StoreInterceptor.NONE,
@@ -164,7 +164,7 @@ final class BatchGroupAppenderTest {
     }
 
     @Test
-    void batchAfterRejectedBatchOfItsProducerIsRejectedToo() throws InterruptedException {
+    void allBatchesAfterASequenceGapAreRejected() throws InterruptedException {
         List<Optional<KafkaError>> errors = new ArrayList<>();
         List<Runnable> requests = new ArrayList<>();
         for (int sequence : List.of(0, 7, 8)) {
@@ -205,7 +205,7 @@ final class BatchGroupAppenderTest {
     }
 
     @Test
-    void transactionStartsAtItsOwnFirstBatchInCombinedAppend() throws InterruptedException {
+    void transactionStartsAtItsFirstBatchWhenAppendedWithNonTransactionalBatches() throws InterruptedException {
         ProducerEpoch producer =
                 value(process.initProducer(InitProducerRequest.begin(Optional.of("t"), Duration.ofMinutes(1))));
         Bytes first = transactional(stamp(producer.producerId(), producer.epoch(), 0), "c", 5);
@@ -218,7 +218,7 @@ final class BatchGroupAppenderTest {
     }
 
     @Test
-    void combinedAppendMovesALongTailIntoAPage() throws InterruptedException {
+    void batchesMoveToAPageIfManyAreAppendedTogether() throws InterruptedException {
         List<Bytes> batches = new ArrayList<>();
         for (int i = 0; i < 21; i++) {
             batches.add(plain("a" + i, i));

@@ -23,7 +23,7 @@ final class ConcurrentAppendTest {
     private final Tidemark others = env.process(new FaultInjector().fail(call -> call.kind() == Kind.PUT));
 
     @Test
-    void appendSucceedsAlthoughOtherProcessesKeepFillingTheHead() {
+    void appendSucceedsAfterRepeatedlyFindingTheTailFull() {
         TailFiller gate = new TailFiller();
 
         BatchAppendResult appended = value(produce(env.process(gate), 0, plain("slow", 1)));
@@ -49,8 +49,7 @@ final class ConcurrentAppendTest {
     }
 
     /**
-     * Makes an append lose a race {@link #TIMES} times: just before it updates the partition head, other processes fill
-     * the head with their batches.
+     * Fills the partition's tail just before each head update, so that an append loses the race {@link #TIMES} times.
      */
     private final class TailFiller implements StoreInterceptor {
         private int filled;

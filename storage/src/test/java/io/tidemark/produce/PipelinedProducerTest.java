@@ -97,7 +97,7 @@ final class PipelinedProducerTest {
         assertThat(env.head(0).offsets().high()).isZero();
     }
 
-    /** Batch 2 fails while batch 1 is pending. Batch 3 must fail too, or it would be appended before batch 1. */
+    /** Batch 1 is still uploading when batch 2 fails. Batch 3 must not be appended before batch 1. */
     @Test
     void batchCannotOvertakeAPendingBatchAfterAFailure() {
         CountDownLatch othersFailed = new CountDownLatch(1);

@@ -35,7 +35,7 @@ final class ProduceDeadlineTest {
             new WriteStartDeadline(env.clock().instant().plus(TIME));
 
     @Test
-    void requestBeforeItsDeadlineIsAppended() {
+    void produceSucceedsBeforeItsDeadline() {
         env.clock().advance(TIME);
         assertThat(value(produceWithin(env.process(), plain("a", 10))).baseOffset())
                 .isZero();
@@ -73,7 +73,7 @@ final class ProduceDeadlineTest {
     }
 
     @Test
-    void tailIsNotSealedAfterTheDeadline() {
+    void tailIsNotMovedToAPageAfterTheDeadline() {
         for (int i = 0; i < SEALED_LENGTH - 1; i++) {
             value(produce(env.process(), 0, plain("a" + i, i)));
         }
@@ -95,7 +95,7 @@ final class ProduceDeadlineTest {
     }
 
     @Test
-    void appendOutcomeStaysUnknownIfResponseIsLostAtDeadline() {
+    void produceReportsUnknownOutcomeIfResponseIsLostAtDeadline() {
         FaultInjector lost = new FaultInjector().lose(StoreCall::isHeadUpdate, 1, Loss.LOST_REPLY);
         StoreInterceptor slow = passingTheDeadlineAt(StoreCall::isHeadUpdate);
 
@@ -107,7 +107,7 @@ final class ProduceDeadlineTest {
     }
 
     @Test
-    void idempotentProducerCanRepeatARequestWithUnknownOutcome() {
+    void idempotentProducerCanRetryAfterUnknownOutcome() {
         Bytes batch = idempotent(stamp(7, 0, 0), "own", 700);
         FaultInjector lost = new FaultInjector().lose(StoreCall::isHeadUpdate, 1, Loss.LOST_REPLY);
         StoreInterceptor slow = passingTheDeadlineAt(StoreCall::isHeadUpdate);
@@ -119,7 +119,7 @@ final class ProduceDeadlineTest {
     }
 
     @Test
-    void readingTheLongestTailMetricResetsIt() {
+    void tailLengthMetricIsResetWhenItIsRead() {
         Tidemark process = env.process();
         assertThat(process.takeSealLag()).isZero();
         for (int i = 0; i < 3; i++) {

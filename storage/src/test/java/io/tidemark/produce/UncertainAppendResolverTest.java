@@ -81,7 +81,7 @@ final class UncertainAppendResolverTest {
     }
 
     @Test
-    void outcomeIsUnknownIfAPageIsMissing() {
+    void appendOutcomeIsUnknownIfAPageIsMissing() {
         appendOthers(48);
         env.items().delete(BatchReferencePage.key(partition, 16), List.of());
 
@@ -91,7 +91,7 @@ final class UncertainAppendResolverTest {
     }
 
     @Test
-    void outcomeIsUnknownIfAllPagesAreMissing() {
+    void appendOutcomeIsUnknownIfAllPagesAreMissing() {
         appendOthers(16);
         env.items().delete(BatchReferencePage.key(partition, 0), List.of());
 
@@ -99,7 +99,7 @@ final class UncertainAppendResolverTest {
     }
 
     @Test
-    void outcomeIsUnknownIfThereAreTooManyPagesToSearch() {
+    void appendOutcomeIsUnknownIfSearchExceedsPageLimit() {
         int pages = 32 * 64;
         for (int i = 0; i < pages; i++) {
             putPage(i);
@@ -114,7 +114,7 @@ final class UncertainAppendResolverTest {
     }
 
     @Test
-    void outcomeIsUnknownIfTheStoreFails() {
+    void appendOutcomeIsUnknownIfTheStoreFails() {
         append(own, 0);
 
         assertThat(find(new FaultInjector().fail(StoreCall::isHeadUpdate), 0)).isEqualTo(new Result.Unclear());
@@ -136,7 +136,7 @@ final class UncertainAppendResolverTest {
         return new UncertainAppendResolver(heads, env.environment()).find(partition, own, from);
     }
 
-    /** Appends a batch with one record. The append is rejected if the head's fencing counter is above {@code turn}. */
+    /** Appends a one-record batch, using {@code turn} as its fencing token. */
     private ConditionalWriteResult<PartitionHead> append(BatchReference.InObject reference, long turn) {
         return new PartitionHeadStore(env.items())
                 .update(

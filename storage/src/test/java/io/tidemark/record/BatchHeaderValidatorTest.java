@@ -73,7 +73,7 @@ class BatchHeaderValidatorTest {
 
     @ParameterizedTest
     @CsvSource({"2,2", "1,0", "0,1", "0,-1", "-1,0", "2147483647,1", "2147483647,-2147483648"})
-    void batchWhoseRecordCountDiffersFromOffsetCountIsRejected(int count, int lastOffsetDelta) {
+    void batchIsRejectedIfRecordCountContradictsLastOffsetDelta(int count, int lastOffsetDelta) {
         lenient()
                 .rejects(
                         HandmadeBatchBuilder.at(RAW, 1, 2).set(COUNT, count).set(LAST_OFFSET_DELTA, lastOffsetDelta),

@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /**
  * Validates batches with topic rules that a test can choose. {@link #lenient} creates rules that accept almost
- * everything. The other methods make single rules stricter.
+ * everything. The other methods each change one rule.
  */
 final class BatchValidationCase {
     static final long NOW_MS = 1_700_000_000_000L;

@@ -40,8 +40,8 @@ class BatchValidatorAgainstKafkaTest {
         NEGATIVE_TIMESTAMP_IN_ANOTHER_CODEC(Errors.INVALID_TIMESTAMP),
         RECORD_LENGTH_THAT_KAFKA_DOES_NOT_CHECK(Errors.INVALID_RECORD),
         /**
-         * Tidemark always treats a producer id below -1 as "no producer". Kafka does so only if it does not recompress
-         * the batch with another codec.
+         * Tidemark treats a producer id below -1 as "no producer". Kafka does the same, except when it recompresses the
+         * batch.
          */
         PRODUCER_ID_BELOW_MINUS_ONE_IN_ANOTHER_CODEC(Errors.NONE);
 

@@ -81,7 +81,7 @@ class BatchValidatorTest {
     }
 
     @Test
-    void batchLargerThanSegmentBytesOfTheTopicIsRejected() {
+    void batchIsRejectedIfItExceedsSegmentBytes() {
         Bytes raw = HandmadeBatchBuilder.at(RAW, 1).build();
 
         lenient().segment(raw.size()).accepts(raw);

@@ -12,7 +12,7 @@ class BytesTest {
     private static final Bytes HELLO = Bytes.utf8("hello");
 
     @Test
-    void wrapSharesTheArrayButCopyOfDoesNot() {
+    void onlyWrappedBytesShareTheOriginalArray() {
         byte[] array = {1, 2, 3};
         Bytes copy = Bytes.copyOf(array);
         Bytes wrapped = Bytes.wrap(array);
@@ -64,7 +64,7 @@ class BytesTest {
     }
 
     @Test
-    void sliceEqualsBytesWithSameContent() {
+    void slicedBytesAreComparedByContent() {
         Bytes slice = Bytes.utf8("say hello").slice(4, 5);
 
         assertThat(slice).isEqualTo(HELLO).hasSameHashCodeAs(HELLO).isEqualByComparingTo(HELLO);

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class KafkaErrorTest {
     @ParameterizedTest
     @EnumSource(KafkaError.class)
-    void eachErrorHasTheSameCodeAndNameAndRetriableFlagAsInKafka(KafkaError error) {
+    void everyErrorMatchesItsDefinitionInKafka(KafkaError error) {
         Errors kafka = Errors.forCode(error.code());
 
         assertThat(error.name()).isEqualTo(kafka.name());

@@ -24,7 +24,7 @@ class RecordReaderTest {
 
     @ParameterizedTest
     @EnumSource(CompressionCodec.class)
-    void skippingKeyAndValueStillReturnsOffsetTimestampAndSize(CompressionCodec codec) {
+    void readerReturnsRecordMetadataWhenSkippingKeyAndValue(CompressionCodec codec) {
         BatchBytes batch = BatchBytes.parseFirst(
                 HandmadeBatchBuilder.at(codec, 100, 300, 200).build());
         try (RecordReader whole = open(batch);

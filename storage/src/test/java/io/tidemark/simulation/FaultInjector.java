@@ -303,7 +303,7 @@ public final class FaultInjector implements StoreInterceptor {
             try {
                 Object unused = call.action().get();
             } catch (StoreUnavailableException lostAgain) {
-                // Drop the delayed call. It can fail here if a test chains two FaultInjectors.
+                // A second FaultInjector behind this one has failed the delayed call. Drop the call.
             }
         }
     }

@@ -31,7 +31,7 @@ final class FaultInjectorTest {
     }
 
     @Test
-    void failedReadReportsThatNothingWasChanged() {
+    void failedReadIsReportedAsHavingNoEffect() {
         assertThat(call(READ, CALLS)).containsOnlyKeys(Effect.NONE);
     }
 

@@ -23,10 +23,7 @@ public record StoreCall(Kind kind, String key) {
         DELETE_OBJECTS
     }
 
-    /**
-     * Describes a call to the item store. Small objects are stored as items, but calls for them count as object store
-     * calls. So tests need not know where an object is stored.
-     */
+    /** Creates a call for an item key. If the item holds a small object, the call counts as an object store call. */
     static StoreCall of(Kind kind, ItemKey key) {
         boolean isObject = key.partitionKey().startsWith("D#");
         return new StoreCall(isObject ? ofObject(kind) : kind, key.partitionKey() + " " + key.sortKey());

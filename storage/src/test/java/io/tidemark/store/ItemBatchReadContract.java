@@ -45,7 +45,7 @@ interface ItemBatchReadContract extends ItemStoreTestMethods {
         assertThat(items().getAll(Set.of(key("a"), key("b")))).isEmpty();
     }
 
-    /** DynamoDB omits the items that do not fit into a 16 MB reply. The store must still return those items. */
+    /** DynamoDB's BatchGetItem returns at most 16 MB per response. */
     @Test
     default void getAllReturnsAllItemsEvenIfTheyDoNotFitIntoOneReply() {
         Item large = item(Map.of("b", ItemValue.of(Bytes.wrap(new byte[400_000]))));

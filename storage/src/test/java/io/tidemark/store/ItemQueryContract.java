@@ -59,7 +59,7 @@ interface ItemQueryContract extends ItemStoreTestMethods {
     }
 
     @Test
-    default void repeatedQueriesReturnEachItemExactlyOnce() {
+    default void paginationReturnsEachItemExactlyOnce() {
         List<String> ordered = new ArrayList<>();
         for (int i = 10; i < 27; i++) {
             ordered.add("s" + i);

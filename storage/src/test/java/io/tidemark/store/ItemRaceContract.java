@@ -13,9 +13,7 @@ import java.util.Map;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests that concurrent writes to the same item are atomic. Each implementation of {@link ItemStore} must pass them.
- */
+/** Contract tests for every {@link ItemStore}: concurrent writes to the same item must be atomic. */
 interface ItemRaceContract extends ItemStoreTestMethods {
     int THREADS = 64;
     int ROUNDS = 8;

@@ -15,10 +15,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests of the actions in an item update, such as adding to a number or appending to a list. Each implementation of
- * {@link ItemStore} must pass them.
- */
+/** Contract tests for every {@link ItemStore}: update actions, such as adding to a number or appending to a list. */
 interface ItemUpdateContract extends ItemStoreTestMethods {
     Item HEAD = item(Map.of(
             "high", ItemValue.of(40),

@@ -60,7 +60,7 @@ public abstract class ObjectStoreContract {
     }
 
     @Test
-    void readThatStartsAfterTheObjectReturnsNoBytes() {
+    void readReturnsNoBytesIfItStartsPastTheEnd() {
         objects().putIfAbsent(key("o"), Bytes.utf8("0123456789"));
         assertThat(range("o", 10, 1)).contains("");
         assertThat(range("o", 11, 5)).contains("");

@@ -61,7 +61,7 @@ final class ConcurrentChangeDuringSweepTest {
 
     @ParameterizedTest
     @EnumSource(ConcurrentChange.class)
-    void sweepDuringOtherOperationsKeepsReferencedObjects(ConcurrentChange other) {
+    void orphanSweepKeepsReferencedObjectsDespiteConcurrentChanges(ConcurrentChange other) {
         int calls = callsOfASweep();
         for (int at = 1; at <= calls; at++) {
             String where = other + " before call " + at;

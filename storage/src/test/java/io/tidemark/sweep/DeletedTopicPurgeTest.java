@@ -98,10 +98,7 @@ final class DeletedTopicPurgeTest {
         assertThat(env.audit().findings()).isEmpty();
     }
 
-    /**
-     * A crashed topic creation or deletion has left a pending purge for a topic that still exists. After one hour,
-     * maintenance must drop the pending purge and keep the topic.
-     */
+    /** A crash during topic creation or deletion can leave a {@link PendingTopicPurge} for a live topic. */
     @Test
     void pendingPurgeIsDroppedAfterOneHourIfTopicStillExists() {
         Topic topic = filled("orders");
@@ -137,10 +134,7 @@ final class DeletedTopicPurgeTest {
         assertThat(env.itemsOf(topic.partition(1))).isEmpty();
     }
 
-    /**
-     * A topic creation has written the heads, and has crashed before it wrote the topic itself. After one hour, the
-     * purge must delete these heads.
-     */
+    /** The creation crashes after writing the partition heads, but before writing the topic item. */
     @Test
     void partitionsOfCrashedTopicCreationAreDeletedAfterOneHour() {
         FaultInjector stopping = new FaultInjector().stopAt(6, Stop.BEFORE);
@@ -198,7 +192,7 @@ final class DeletedTopicPurgeTest {
     }
 
     @Test
-    void pendingPurgeIsKeptIfAnotherProcessRenewsItConcurrently() {
+    void pendingPurgeIsKeptIfOverwrittenConcurrently() {
         Topic topic = filled("orders");
         env.process().topics().delete(topic.name());
         purge();

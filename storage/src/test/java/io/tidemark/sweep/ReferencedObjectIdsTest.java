@@ -16,7 +16,7 @@ final class ReferencedObjectIdsTest {
     private final Random random = new Random(21);
 
     @Test
-    void referencedObjectSetContainsOnlyAddedIds() {
+    void onlyAddedIdsCountAsReferenced() {
         ReferencedObjectIds marks = new ReferencedObjectIds(10_000, 0, ObjectId.SLICES);
         List<ObjectId> marked = ids(5_000);
         marked.forEach(marks::add);
@@ -39,7 +39,7 @@ final class ReferencedObjectIdsTest {
     }
 
     @Test
-    void idRangeShrinksWhenTheSetIsFull() {
+    void fullSetNarrowsTheRangeOfIdsThatItTracks() {
         ReferencedObjectIds marks = new ReferencedObjectIds(1_000, 0, ObjectId.SLICES);
         List<ObjectId> marked = ids(5_000);
         marked.forEach(marks::add);
@@ -50,7 +50,7 @@ final class ReferencedObjectIdsTest {
     }
 
     @Test
-    void referencedObjectSetIgnoresIdsOutsideItsRange() {
+    void idsOutsideTheTrackedRangeAreIgnored() {
         ReferencedObjectIds marks = new ReferencedObjectIds(10, 3, 5);
         for (int slice = 2; slice <= 5; slice++) {
             marks.add(inSlice(slice));
@@ -64,7 +64,7 @@ final class ReferencedObjectIdsTest {
     }
 
     @Test
-    void addFailsIfSetIsFullAndIdRangeCannotShrink() {
+    void addingToFullSetFailsIfTrackedRangeIsAlreadyMinimal() {
         ReferencedObjectIds marks = new ReferencedObjectIds(100, 7, 8);
         for (int i = 0; i < 100; i++) {
             marks.add(inSlice(7, i));

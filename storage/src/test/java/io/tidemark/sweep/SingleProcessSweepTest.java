@@ -25,7 +25,7 @@ final class SingleProcessSweepTest {
             new MaintenanceRunner(env.objects(), env.items(), env.environment(), MaintenanceSettings.ONLY_PROCESS);
 
     @Test
-    void objectsOfADeletedTopicAreDeletedByTheNextTwoMaintenanceRuns() {
+    void objectsOfDeletedTopicAreGoneAfterTwoMaintenanceRuns() {
         Topic topic = DeletedTopicPurgeTest.filled(env, "orders");
         run();
         assertThat(env.keys("")).isNotEmpty();
@@ -53,7 +53,7 @@ final class SingleProcessSweepTest {
     }
 
     @Test
-    void objectIsUploadedAgainIfDeletedAsOrphanDuringAppend() {
+    void appendUploadsAgainIfMaintenanceDeletesItsUncommittedObject() {
         Topic topic = env.create("orders", 1);
         Topic other = env.create("others", 1);
         FaultInjector slow = new FaultInjector().beforeFirst(StoreCall::isHeadUpdate, () -> {

@@ -87,7 +87,7 @@ public class SweepEnvironment extends TestEnvironment {
         return new OrphanObjectSweep(objects(), items(), environment(), OrphanObjectSweep.MIN_GRACE);
     }
 
-    /** Runs a sweep from its beginning to its end, even if the daily sweep is not due yet. */
+    /** Runs a complete orphan sweep now, ignoring the daily schedule. */
     public final OrphanSweepResult swept() {
         OrphanSweepResult swept = sweep().run(now(), true, () -> false).orElseThrow();
         assertThat(swept.finished()).isTrue();

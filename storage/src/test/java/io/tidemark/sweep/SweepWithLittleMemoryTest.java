@@ -11,15 +11,14 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests sweeps with too little memory for the ids of all objects in use. Such a sweep must list the objects several
- * times. Also tests two sweeps at the same time.
+ * Tests {@link OrphanObjectSweep} when the ids of the referenced objects do not all fit into memory. The sweep must
+ * then list the bucket several times. Also tests two concurrent sweeps.
  */
 final class SweepWithLittleMemoryTest {
     private static final int PARTITIONS = 40;
 
     private final SweepEnvironment env = new SweepEnvironment(41);
 
-    /** Only some ids of the referenced objects fit into memory at once, so the sweep lists the bucket several times. */
     @Test
     void sweepWithLittleMemoryKeepsAllSegmentsInUse() {
         Topic topic = env.create("orders", PARTITIONS);

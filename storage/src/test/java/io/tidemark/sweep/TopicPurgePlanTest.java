@@ -19,10 +19,7 @@ final class TopicPurgePlanTest {
     private static final TopicId OTHER = TopicId.parse("7c9e6679-7425-40de-944b-e07fc1f90ae7");
     private static final Instant SINCE = Instant.parse("2026-03-04T05:06:07.089Z");
 
-    /**
-     * Columns: cause of the {@link PendingTopicPurge}, state of the topic, age of the purge request in ms, expected
-     * action. The state {@code other} means that a new topic has taken the name.
-     */
+    /** In the second column, {@code other} means that a new topic has the same name as the purged topic. */
     @ParameterizedTest
     @CsvSource({
         "CREATING, live,     3599999, WAIT",

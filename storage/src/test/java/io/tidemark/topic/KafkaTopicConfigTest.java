@@ -41,7 +41,7 @@ final class KafkaTopicConfigTest {
     }
 
     @Test
-    void sampleValuesAreValidatedAndDescribedAsInKafka() {
+    void sampleConfigValuesAreHandledAsInKafka() {
         for (String name : LogConfig.nonInternalConfigNames()) {
             for (String value : values()) {
                 compare(Map.of(name, value));
@@ -60,7 +60,7 @@ final class KafkaTopicConfigTest {
     }
 
     @Test
-    void randomConfigsAreValidatedAndDescribedAsInKafka() {
+    void randomConfigsAreHandledAsInKafka() {
         long seed = Long.getLong("tidemark.seed", 1);
         Random random = new Random(seed);
         List<String> names = LogConfig.nonInternalConfigNames();

@@ -32,7 +32,7 @@ final class TopicConfigTest {
     }
 
     @Test
-    void batchRulesAreDerivedFromTheTopicConfig() {
+    void topicConfigDeterminesHowBatchesAreValidated() {
         TopicConfig config = config(Map.of(
                 "message.timestamp.type", " LogAppendTime",
                 "message.timestamp.before.max.ms", "11",
@@ -82,7 +82,7 @@ final class TopicConfigTest {
     }
 
     @Test
-    void retentionAppliesOnlyWithALimitAndTheDeletePolicy() {
+    void retentionIsDisabledByNegativeLimitOrCompactOnlyPolicy() {
         assertThat(TopicConfig.DEFAULTS.retentionTime()).contains(Duration.ofDays(7));
         assertThat(TopicConfig.DEFAULTS.retentionSizeBytes()).isEmpty();
         TopicConfig limits = config(Map.of("retention.ms", "0", "retention.bytes", "0"));

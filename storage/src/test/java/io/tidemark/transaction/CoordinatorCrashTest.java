@@ -23,9 +23,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs a transaction over two partitions while one store call fails, for each store call in turn. Then the client
- * retries, or the process crashes. Readers must see all records of the transaction or none, and the next transaction
- * must succeed.
+ * Injects a failure at each store call of a two-partition transaction, followed by a client retry or a crash. Readers
+ * must see all records of the transaction or none, and the next transaction must succeed.
  */
 final class CoordinatorCrashTest {
     private static final Duration TICK = Duration.ofMinutes(1);

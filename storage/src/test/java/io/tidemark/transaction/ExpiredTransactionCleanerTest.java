@@ -156,11 +156,9 @@ final class ExpiredTransactionCleanerTest {
         assertThat(visible(process, 0)).containsExactly("a.0", "b.0");
     }
 
-    /**
-     * Consecutive transactions share maintenance queue entries. The last one must not be aborted before its timeout.
-     */
+    /** Ten transactions share two maintenance queue entries. Only the last transaction stays open. */
     @Test
-    void transactionIsAbortedOnTimeDespiteSharedQueueEntry() {
+    void transactionThatSharesAQueueEntryIsAbortedAtItsOwnTimeout() {
         FaultInjector faults = new FaultInjector();
         TestTransactionalProducer client = TestTransactionalProducer.started(env.process(faults));
         for (int i = 0; i < 10; i++) {
@@ -186,7 +184,7 @@ final class ExpiredTransactionCleanerTest {
     }
 
     @Test
-    void orphanSweepReschedulesLostTimeoutCheck() {
+    void orphanSweepRequeuesTransactionIfItsQueueEntryIsLost() {
         TestTransactionalProducer dead = TestTransactionalProducer.started(process);
         value(dead.send(0, "a"));
         queued().forEach(entry -> env.items().delete(entry.key(), List.of()));
@@ -201,7 +199,7 @@ final class ExpiredTransactionCleanerTest {
     }
 
     @Test
-    void orphanSweepReschedulesTimeoutCheckThatIsTooLate() {
+    void orphanSweepRequeuesTransactionIfItIsScheduledTooLate() {
         TestTransactionalProducer dead = TestTransactionalProducer.started(process);
         value(dead.send(0, "a"));
         queued().forEach(entry -> env.items().delete(entry.key(), List.of()));
@@ -218,11 +216,11 @@ final class ExpiredTransactionCleanerTest {
     }
 
     /**
-     * A slow process stores a transaction only after its timeout. By then, maintenance has already looked for the
-     * transaction and found nothing. The next maintenance run must still abort it.
+     * The write of the transaction item is delayed past the transaction's timeout, so maintenance finds nothing at
+     * first. The next maintenance run must abort the transaction.
      */
     @Test
-    void transactionIsAbortedEvenIfStoredAfterItsTimeout() {
+    void expiredTransactionIsAbortedEvenIfItsItemIsWrittenLate() {
         TestTransactionalProducer client = TestTransactionalProducer.started(process);
         FaultInjector faults = new FaultInjector()
                 .beforeFirst(

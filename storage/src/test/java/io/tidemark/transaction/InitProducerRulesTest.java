@@ -33,7 +33,7 @@ final class InitProducerRulesTest {
         "CompleteCommit, Empty 7.6",
         "CompleteAbort,  Empty 7.6",
     })
-    void initProducerWithoutEpochReturnsTheNextEpoch(String state, String decision) {
+    void restartedProducerBumpsTheEpochOfItsTransactionalId(String state, String decision) {
         assertThat(summary(InitProducerRules.decide(
                         ID,
                         newProducer(),
@@ -102,7 +102,7 @@ final class InitProducerRulesTest {
     }
 
     @Test
-    void previousEpochIsStoredOnlyIfTheClientSendsIt() {
+    void previousEpochIsStoredOnlyIfTheRequestHasAnEpoch() {
         TransactionItem started = written(InitProducerRules.decide(
                 ID, newProducer(), Optional.of(item(TransactionItemSamples.empty())), NO_NEW_PRODUCER_ID, NOW));
         TransactionItem continued = written(InitProducerRules.decide(

@@ -159,7 +159,7 @@ final class OlderClientTest {
 
     /** KafkaJS reuses the sequence number of a batch for which it got no response. */
     @Test
-    void sequenceOfAnAbortedBatchCanBeUsedAgainInTheNextTransaction() {
+    void nextTransactionCanReuseTheSequenceOfAnAbortedBatch() {
         client.sendIn(0, "a");
         value(client.on(process).send(0, "without answer"));
         value(client.end(false));

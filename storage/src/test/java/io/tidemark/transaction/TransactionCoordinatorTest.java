@@ -216,7 +216,7 @@ final class TransactionCoordinatorTest {
     }
 
     @Test
-    void secondBatchOfTransactionInAPartitionNeedsTwoStoreCalls() {
+    void secondTransactionalAppendOnlyUploadsAndUpdatesTheHead() {
         FaultInjector faults = new FaultInjector();
         TestTransactionalProducer client = TestTransactionalProducer.started(env.process(faults));
         value(client.send(0, "a"));
@@ -281,7 +281,7 @@ final class TransactionCoordinatorTest {
     }
 
     @Test
-    void listingIncludesIdsWithLowestAndHighestUnicodeCharacters() {
+    void transactionalIdsWithExtremeCodePointsAreListed() {
         List<String> ids = List.of("\u0000", "z", "\uFF5E", "\uDBFF\uDFFF".repeat(TransactionalId.MAX_SIZE_BYTES / 4));
         ids.forEach(id -> value(init(process, id, 1)));
 

@@ -16,8 +16,8 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
- * Test data for the rules of the transaction coordinator: the item of the transactional id {@code payments}, in each
- * possible state. The producer id is 7 and the current epoch is 5.
+ * Sample {@link TransactionItem}s, one for each transaction state. They use the transactional id {@code payments},
+ * producer id 7 and epoch 5.
  */
 final class TransactionItemSamples {
     static final TransactionalId ID = new TransactionalId("payments");
@@ -28,7 +28,7 @@ final class TransactionItemSamples {
     static final PartitionInTransaction P0 = partition(0);
     static final PartitionInTransaction P1 = partition(1);
 
-    /** Source of new producer ids, for rules that need one. It always returns 900. */
+    /** Stub for the allocator of producer ids. */
     static final LongSupplier NEW_PRODUCER_ID = () -> 900;
 
     /** Source of producer ids that fails the test if it is called. For cases that must not allocate a new id. */
@@ -93,10 +93,7 @@ final class TransactionItemSamples {
                 new PartitionId(TopicId.parse("0f8fad5b-d9cb-469f-a165-70867728950e"), number));
     }
 
-    /**
-     * Describes what a rule of the transaction coordinator has decided: the error, or the new state with producer id
-     * and epoch.
-     */
+    /** Returns the decision as text: the error, or the new transaction state with producer id and epoch. */
     static String summary(TransactionUpdateDecision decision) {
         if (decision instanceof TransactionUpdateDecision.Reject refused) {
             return refused.details().error().name();

@@ -33,8 +33,8 @@ final class TransactionMarkerWriterCrashTest {
     private static final ProducerEpoch OPEN = transaction(8, 0);
 
     /**
-     * Returns the test cases: how the store call fails, whether the transaction commits or aborts, and the length of
-     * the tail. A full tail is slow to create, so it is tested with only two kinds of failure.
+     * Returns combinations of store failure, commit or abort, and number of batches in the partition head. Filling the
+     * head is slow, so a full head is combined with only two failures.
      */
     static Stream<Arguments> ways() {
         return Stream.of(Loss.values())

@@ -23,8 +23,8 @@ public final class StartDeliveryEvent {
     }
 
     /**
-     * Returns the partition whose records must be delivered; empty if the event has no fields. A schedule sends empty
-     * events so that Lambda does not deactivate the function.
+     * Returns the partition whose records must be delivered. Returns empty for the scheduled keep-alive event, which
+     * has no fields.
      */
     public static Optional<SubscribedPartition> read(Map<String, Object> event) {
         if (!event.containsKey(TOPIC_ID)) {

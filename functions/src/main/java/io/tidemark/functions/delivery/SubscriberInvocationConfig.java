@@ -38,7 +38,7 @@ public record SubscriberInvocationConfig(
                 return Optional.empty();
             }
         } catch (IllegalArgumentException e) {
-            // The text is not a URL. The code after this block returns the same error as for a URL without a host.
+            // Not a URL. Fall through to the error below.
         }
         return Optional.of("On this server, the function must be a URL that accepts POST requests, such as"
                 + " http://127.0.0.1:9000/2015-03-31/functions/function/invocations.");

@@ -36,7 +36,7 @@ public final class HttpErrorConverter {
     /**
      * Unwraps the result of a produce request.
      *
-     * <p>Two produce errors do not get the usual status 503, which HTTP clients may retry. CORRUPT_MESSAGE gets 422,
+     * <p>HTTP clients may retry after status 503, so two errors get a different status. CORRUPT_MESSAGE gets 422,
      * because the client's batch is corrupt and a retry would fail again. An append with an unknown outcome gets 504,
      * because a retry could write the batch twice.
      *

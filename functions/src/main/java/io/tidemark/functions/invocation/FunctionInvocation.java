@@ -104,7 +104,7 @@ public final class FunctionInvocation {
         errors.merge(name, 1L, Long::sum);
     }
 
-    /** Counts each answer that is an error. */
+    /** Counts the errors among these results. */
     public void addErrors(List<? extends ResultOrError<?>> answers) {
         for (ResultOrError<?> answer : answers) {
             if (answer instanceof ResultOrError.Failure<?> refused) {

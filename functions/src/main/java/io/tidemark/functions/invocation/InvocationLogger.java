@@ -25,7 +25,7 @@ public final class InvocationLogger implements InvocationObserver {
      * Creates the logger.
      *
      * @param metrics formats the metrics; empty turns metrics off
-     * @param output receives one line of metrics per invocation. Idle invocations produce no line.
+     * @param output receives one line of metrics for each invocation that had work to do
      */
     public InvocationLogger(
             Clock clock,

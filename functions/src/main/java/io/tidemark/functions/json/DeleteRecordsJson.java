@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads and writes the bodies of a DeleteRecords request. */
+/** Parses the JSON of a DeleteRecords request, and writes the JSON of its response. */
 public final class DeleteRecordsJson {
     private static final long HIGH_WATERMARK = -1;
     private static final long NO_OFFSET = -1;

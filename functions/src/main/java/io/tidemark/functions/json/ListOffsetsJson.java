@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Reads and writes the bodies of a ListOffsets request, which asks for offsets of many partitions. */
+/** Parses the JSON of a ListOffsets request for several partitions, and writes the JSON of its response. */
 public final class ListOffsetsJson {
     /**
      * The allowed isolation levels in requests. The names are those of Kafka's consumer config {@code isolation.level}.

@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The producer id, epoch and base sequence of an idempotent producer, and the transactional id of a transaction. Each
- * value can be in a header or in the first object of the body, but not in both.
+ * The fields of a produce request for idempotence and transactions. A client can send each field as an HTTP header or
+ * in the body's first JSON object, but not both.
  *
- * @param idempotencyKey the key with which the client can repeat the request; only in a header
+ * @param idempotencyKey key that makes retries safe; allowed only as a header
  */
 public record ProducerRequestFields(
         Optional<ProducerIdAndSequence> producer, Optional<String> transactionalId, Optional<String> idempotencyKey) {

@@ -14,9 +14,9 @@ import java.util.Optional;
 public enum RecordDataFormat {
     /** Any bytes, written as a base64 string. */
     BINARY,
-    /** Any JSON value. The record contains its text in UTF-8. */
+    /** Any JSON value, stored as UTF-8 text. */
     JSON,
-    /** A string. The record contains it in UTF-8. */
+    /** A string, stored as UTF-8. */
     STRING;
 
     /**

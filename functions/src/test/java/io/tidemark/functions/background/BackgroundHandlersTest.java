@@ -110,7 +110,7 @@ class BackgroundHandlersTest {
     }
 
     @Test
-    void scheduledCheckRestartsDeliveryWhoseInvocationWasLost() throws IOException {
+    void scheduledCheckRetriesADeliveryThatNeverRan() throws IOException {
         wake.handleRequest(event(STREAM_EVENT.formatted(topic.id())), left(60));
         started.clear();
 
@@ -120,7 +120,7 @@ class BackgroundHandlersTest {
     }
 
     @Test
-    void deliveryCallsNoFunctionIfTooLittleTimeIsLeft() {
+    void subscriberIsNotInvokedIfTooLittleTimeIsLeft() {
         deliver.handleRequest(startEvent(), left(320));
         assertThat(delivered).isEmpty();
 

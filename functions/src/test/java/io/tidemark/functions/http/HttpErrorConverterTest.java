@@ -58,7 +58,7 @@ class HttpErrorConverterTest {
     }
 
     @Test
-    void errorAnswerListsTheInvalidRecords() {
+    void errorResponseListsTheInvalidRecords() {
         KafkaErrorDetails refusal = new KafkaErrorDetails(
                 KafkaError.INVALID_TIMESTAMP, "two", List.of(new RecordError(3, KafkaError.INVALID_TIMESTAMP, "late")));
         assertThat(HttpErrorConverter.problem(refusal).toJson())

@@ -47,7 +47,7 @@ class JsonLogFormatterTest {
     }
 
     @Test
-    void topicFieldIsTakenFromMessageRatherThanFromRequest() {
+    void topicInTheLogMessageOverridesTheTopicOfTheRequest() {
         lines.started(invocation());
         JsonNode line = line("maintenance skipped, topic=a.b partition=2 step=merge reason=topic is=there");
         assertThat(line.path("topic").textValue()).isEqualTo("a.b");
@@ -81,7 +81,7 @@ class JsonLogFormatterTest {
     }
 
     @Test
-    void nestedLogHandlersUseTheJsonFormat() {
+    void formatterIsSetOnALogHandlerAndItsChildren() {
         QueueHandler inner = new QueueHandler();
         QueueHandler outer = new QueueHandler();
         inner.setFormatter(new PatternFormatter("%m"));

@@ -29,11 +29,13 @@ class FetchedRecordsJsonTest {
             new FetchedRecordsJson.Formats(Optional.of(RecordDataFormat.BINARY), Optional.of(RecordDataFormat.BINARY));
 
     /**
-     * Nine batches at the offsets 0 to 8. Each has one record or one marker.
+     * Nine batches at offsets 0 to 8, each with one record or one marker.
      *
-     * <p>Producer 1 writes the records 0 and 3, and aborts this transaction with the marker 4. Its second transaction
-     * has the records 5 and 7, and is committed with the marker 8. Producer 2 writes the record 1, and commits it with
-     * the marker 6. Record 2 belongs to no transaction.
+     * <ul>
+     *   <li>Producer 1: records at 0 and 3, abort at 4; records at 5 and 7, commit at 8
+     *   <li>Producer 2: record at 1, commit at 6
+     *   <li>No transaction: record at 2
+     * </ul>
      */
     private static final List<StoredBatch> LOG = List.of(
             batch(0, Optional.of(1L)),

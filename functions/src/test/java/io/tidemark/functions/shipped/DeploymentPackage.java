@@ -14,12 +14,11 @@ import java.util.zip.ZipFile;
 import java.util.zip.ZipInputStream;
 
 /**
- * The unpacked deployment package, and AWS's runtime interface client, which runs it.
+ * The unpacked Lambda deployment package, and the AWS runtime interface client that runs it.
  *
  * @param root the directory of the unpacked package
  * @param clientJars the class path of the client
- * @param clientLibrary the native library of the client. It is unpacked before any process starts. Otherwise all
- *     processes would unpack it to the same file, and one could load the file before it is complete
+ * @param clientLibrary the client's native library, unpacked in advance so that processes do not race to unpack it
  */
 record DeploymentPackage(Path root, String clientJars, Path clientLibrary) {
 

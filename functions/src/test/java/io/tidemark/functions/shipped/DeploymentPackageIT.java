@@ -306,8 +306,7 @@ class DeploymentPackageIT {
     }
 
     /**
-     * Returns the batch without the header fields up to the leader epoch. The log overwrites the base offset and the
-     * leader epoch, so tests cannot compare them.
+     * Returns the batch from the magic byte on. This skips the base offset and leader epoch, which the log overwrites.
      */
     private static String withoutOffsetAndEpoch(byte[] batch) {
         return Base64.getEncoder().encodeToString(Arrays.copyOfRange(batch, 16, batch.length));

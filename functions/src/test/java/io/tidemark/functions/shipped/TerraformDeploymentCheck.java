@@ -30,7 +30,7 @@ public final class TerraformDeploymentCheck {
     }
 
     /**
-     * Starts all functions and calls them. Fails if an answer is wrong.
+     * Starts all functions and calls them. Fails if a response is wrong.
      *
      * @param arguments 1. build directory of the module {@code functions}, 2. Terraform state file, 3. URL of the AWS
      *     endpoint
@@ -91,7 +91,7 @@ public final class TerraformDeploymentCheck {
     }
 
     /**
-     * Runs the commands in a documentation page against the functions. Fails if an answer differs from the one in the
+     * Runs the commands in a documentation page against the functions. Fails if a response differs from the one in the
      * page.
      */
     private void session(String page) throws IOException, InterruptedException {
@@ -131,7 +131,7 @@ public final class TerraformDeploymentCheck {
         Answer answer = function.invoke(event(route, query, body));
         JsonNode response = json(answer.body());
         boolean isExpected = response.path("statusCode").asInt() == status;
-        // API Gateway does not accept null as body. An answer without content must have an empty string.
+        // API Gateway does not accept null as body. A response without content must have an empty string.
         boolean hasBody = response.path("body").isTextual();
         check(name, isExpected && hasBody, function, route + " returned " + response);
         return json(response.path("body").asText());

@@ -64,8 +64,7 @@ public final class TerraformRolesCheck {
                 Set<Action> actions = called.getOrDefault(handler, Set.of());
                 roles.checkCalled(handler, function.role(), actions);
                 roles.checkAllowed(handler, function.role(), actions);
-                // The role must also allow the SnapStart warm-up. A permission that only the warm-up needs counts as
-                // unused.
+                // The SnapStart warm-up must work with the permissions that the function already needs.
                 SnapStartWarmup.storeCalls(handler, stores.objects(), stores.items())
                         .forEach(Runnable::run);
                 roles.checkAllowed(handler, function.role(), IamActionInterceptor.take());

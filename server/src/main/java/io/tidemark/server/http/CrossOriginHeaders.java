@@ -8,14 +8,14 @@ import io.vertx.core.http.HttpServerResponse;
 import java.util.Optional;
 import java.util.Set;
 
-/** CORS headers, which tell browsers which origins may read the answers of the API. */
+/** CORS headers, which tell browsers which origins may read the responses of the API. */
 record CrossOriginHeaders(Set<String> allowedOrigins) {
     private static final String METHODS = "GET, HEAD, POST, PUT, PATCH, DELETE";
     private static final String MAX_AGE_SECONDS = "600";
     private static final String READABLE = "Retry-After, Tidemark-High-Watermark, Tidemark-Last-Stable-Offset,"
             + " Tidemark-Log-Start-Offset, Tidemark-Next-Offset, Tidemark-Aborted-Transactions";
 
-    /** If the request comes from a page of an allowed site, adds the headers that let the page read the answer. */
+    /** Adds the CORS headers to the response if the request's origin is allowed. */
     void addTo(HttpServerRequest request, HttpServerResponse response) {
         if (allowedOrigins.isEmpty()) {
             return;
@@ -26,10 +26,7 @@ record CrossOriginHeaders(Set<String> allowedOrigins) {
                         .putHeader(HttpHeaders.ACCESS_CONTROL_EXPOSE_HEADERS, READABLE));
     }
 
-    /**
-     * Returns the answer to a CORS preflight request, in which a browser asks whether a page may send a request.
-     * Returns empty for all other requests, and for sites that are not allowed.
-     */
+    /** Returns the response to a CORS preflight request from an allowed origin, or empty for any other request. */
     Optional<HttpReply> preflight(HttpServerRequest request) {
         boolean isPreflight = request.method().equals(HttpMethod.OPTIONS)
                 && request.headers().contains(HttpHeaders.ACCESS_CONTROL_REQUEST_METHOD);

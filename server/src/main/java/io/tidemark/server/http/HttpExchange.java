@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * and {@link #cutOff} are thread-safe. All other methods run on the event loop of the connection.
  */
 final class HttpExchange {
-    /** A connection that sends nothing for this time in the middle of a large body is closed. */
+    /** Idle timeout of a connection while the client is sending a large request body. */
     private static final Duration MAX_STALL = Duration.ofSeconds(2);
 
     /** How long a client may continue to send its request after the server has rejected it. */

@@ -33,8 +33,8 @@ public final class HttpListener {
     private static final Duration MAX_IDLE = Duration.ofSeconds(60);
 
     /**
-     * Hard limit for the size of request headers: above it, the server closes the connection without an answer. Headers
-     * that exceed only the lower limit of {@link RequestHeaderValidator} get an error answer.
+     * The server closes the connection without a response if the request headers exceed this size.
+     * {@link RequestHeaderValidator} has a lower limit, which causes an error response.
      */
     private static final int MAX_HEADER_BYTES = 64 * 1024;
 

@@ -39,7 +39,7 @@ public final class HttpRequestDispatcher implements AutoCloseable {
     private static final int SMALL_THREADS = 64;
     private static final int LARGE_THREADS = 16;
 
-    /** If a client does not read a large answer in this time, the server closes the connection. */
+    /** If a client does not read a large response in this time, the server closes the connection. */
     private static final Duration MAX_SEND = Duration.ofSeconds(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(HttpRequestDispatcher.class);

@@ -21,8 +21,8 @@ public final class LargeInvocationLimiter {
     /**
      * Waits for a permit, and then runs {@code call}.
      *
-     * <p>Only long polls release their permit while they sleep. For other invocations this could deadlock: A waits to
-     * get its permit back, while the permit holders wait for A.
+     * <p>Only a long poll may release its permit while it sleeps. Otherwise a deadlock is possible: invocation B takes
+     * A's permit and waits for A, which needs the permit back.
      *
      * @param isAbandoned present only for a long poll. Returns true if the client has disconnected; the long poll is
      *     then interrupted after its sleep.
@@ -52,7 +52,7 @@ public final class LargeInvocationLimiter {
             try {
                 sleeper.sleep(duration);
             } finally {
-                // No deadlock is possible here: permit holders never wait for a long poll.
+                // This cannot deadlock, because no other invocation waits for a long poll.
                 free.acquireUninterruptibly();
             }
             if (isAbandoned.get().getAsBoolean()) {

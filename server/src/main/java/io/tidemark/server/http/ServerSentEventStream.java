@@ -30,7 +30,9 @@ final class ServerSentEventStream {
     private static final List<String> OWN_PARAMETERS = List.of("offset", "from", "limit", "max_wait_ms");
 
     private static final int MAX_FETCHED_RECORDS = 500;
-    /** Value used if the client's {@code limit} parameter is malformed. It makes the first fetch fail. */
+    /**
+     * Replaces a malformed {@code limit} parameter. The first fetch rejects this value, so the client gets an error.
+     */
     private static final long INVALID = -1;
 
     private static final int UNAVAILABLE = 503;

@@ -17,7 +17,7 @@ final class KafkaPortHealthCheck {
 
     private KafkaPortHealthCheck() {}
 
-    /** Sends an ApiVersions request, and returns whether an answer arrives in time. */
+    /** Sends an ApiVersions request, and returns whether a response arrives in time. */
     static boolean answers(InetSocketAddress listener) {
         InetAddress host =
                 listener.getAddress().isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : listener.getAddress();

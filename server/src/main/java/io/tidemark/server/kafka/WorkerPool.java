@@ -7,8 +7,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Thread pool that starts a thread only if all of its threads are busy. At the maximum number of threads, tasks wait.
- * Java's fixed pool starts new threads even while others are idle.
+ * Thread pool that, unlike Java's fixed pool, starts a new thread only if all threads are busy. At the maximum number
+ * of threads, tasks are queued.
  */
 final class WorkerPool extends ThreadPoolExecutor {
     private static final int IDLE_SECONDS = 30;

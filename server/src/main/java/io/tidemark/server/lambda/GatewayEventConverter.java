@@ -76,8 +76,8 @@ final class GatewayEventConverter {
     }
 
     /**
-     * Returns the body as text; absent if it must be sent as base64, so that its bytes do not change. This is the case
-     * for compressed bodies, binary types, and bytes that are not UTF-8.
+     * Returns the body as text. Returns empty if the body needs base64: it is compressed, has a binary type, or is not
+     * UTF-8.
      */
     static Optional<String> text(HttpRequest request) {
         boolean textual = request.header("content-type")

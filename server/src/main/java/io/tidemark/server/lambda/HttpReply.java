@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * A complete HTTP answer.
+ * A complete HTTP response.
  *
  * @param headers values by header name. If a header has several values, each one is sent in its own line
  */
@@ -22,7 +22,7 @@ public record HttpReply(int status, Map<String, List<String>> headers, Bytes bod
     }
 
     /**
-     * Converts the response of a function to an HTTP answer, as API Gateway does.
+     * Converts the response of a function to an HTTP response, as API Gateway does.
      *
      * @throws IllegalArgumentException if the status or the base64 body is invalid. The client must then get status
      *     500, as from API Gateway
@@ -59,7 +59,7 @@ public record HttpReply(int status, Map<String, List<String>> headers, Bytes bod
         return new HttpReply(status, Map.of("Content-Type", List.of("application/json")), body);
     }
 
-    /** Returns an error answer. Its JSON has the same fields as the errors of Tidemark's HTTP API. */
+    /** Returns an error response. Its JSON has the same fields as the errors of Tidemark's HTTP API. */
     public static HttpReply error(int status, String message) {
         Map<String, Object> body = new LinkedHashMap<>();
         body.put("error_code", status * 100);
@@ -68,8 +68,8 @@ public record HttpReply(int status, Map<String, List<String>> headers, Bytes bod
     }
 
     /**
-     * Returns this answer with a newline at the end of its body, if the body is JSON. The newline separates the output
-     * of {@code curl} from the next shell prompt.
+     * Returns this response with a newline at the end of its body, if the body is JSON. The newline separates the
+     * output of {@code curl} from the next shell prompt.
      */
     public HttpReply endingWithNewline() {
         Map<String, List<String>> byName = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);

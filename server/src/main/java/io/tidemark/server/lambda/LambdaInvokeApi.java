@@ -18,11 +18,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers calls of Lambda's Invoke API, for example from {@code aws lambda invoke}. The path is
+ * Local emulation of Lambda's Invoke API, for clients such as {@code aws lambda invoke}. The path is
  * {@code /2015-03-31/functions/{function}/invocations}, and the body is the event.
  *
- * <p>If the function throws an exception, the answer has status 200 and the header {@code X-Amz-Function-Error}, as on
- * Lambda. Thread-safe.
+ * <p>If the function throws an exception, the response has status 200 and the header {@code X-Amz-Function-Error}, as
+ * on Lambda. Thread-safe.
  */
 public final class LambdaInvokeApi {
     private static final Logger LOG = LoggerFactory.getLogger(LambdaInvokeApi.class);
@@ -44,7 +44,7 @@ public final class LambdaInvokeApi {
         this.random = random;
     }
 
-    /** Calls the function and returns the answer; absent if the request is not for the Invoke API. */
+    /** Invokes the function and returns its response. Returns empty if the request is not for the Invoke API. */
     public Optional<HttpReply> answer(HttpRequest request) {
         Matcher path = PATH.matcher(request.target().rawPath());
         if (!path.matches()) {
@@ -71,8 +71,7 @@ public final class LambdaInvokeApi {
         return switch (type) {
             case "DryRun" -> HttpReply.empty(204);
             case "RequestResponse" -> run(function, request.body(), requestId);
-            // For the invocation type Event, Lambda answers before the function has run. The local server is simpler:
-            // it answers after the function has run.
+            // Lambda runs Event invocations asynchronously. For simplicity, the local server runs them synchronously.
             case "Event" -> {
                 run(function, request.body(), requestId);
                 yield HttpReply.empty(202);

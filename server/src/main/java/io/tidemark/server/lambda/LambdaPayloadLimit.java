@@ -38,7 +38,7 @@ public final class LambdaPayloadLimit {
     /**
      * Returns whether the response of a function is small enough for Lambda.
      *
-     * @param reply the same response, with its body already decoded
+     * @param reply the decoded form of {@code response}
      */
     static boolean admits(APIGatewayV2HTTPResponse response, HttpReply reply) {
         int bytes = reply.body().size();

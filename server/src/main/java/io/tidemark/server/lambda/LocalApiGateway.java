@@ -7,10 +7,7 @@ import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Answers HTTP requests in the same way as API Gateway and Lambda: finds the function for a request and calls it.
- * Thread-safe.
- */
+/** Local emulation of API Gateway: routes each HTTP request to its Lambda function. Thread-safe. */
 public final class LocalApiGateway {
     private static final Logger LOG = LoggerFactory.getLogger(LocalApiGateway.class);
 
@@ -46,7 +43,7 @@ public final class LocalApiGateway {
         return internalError(requestId);
     }
 
-    /** Returns the answer that API Gateway sends if a function fails. */
+    /** Returns the response that API Gateway sends if a function fails. */
     private static HttpReply internalError(String requestId) {
         return HttpReply.error(500, "Internal Server Error").with("Apigw-Requestid", requestId);
     }

@@ -13,8 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Calls a function with an empty event at regular intervals, as EventBridge does on AWS. The next call never begins
- * before the previous one has ended.
+ * Invokes a function with an empty event at regular intervals, like an EventBridge schedule. Invocations never overlap.
  */
 public final class ScheduledFunctionInvoker implements AutoCloseable {
     private static final Bytes EVENT = Bytes.utf8("{}");
@@ -30,7 +29,7 @@ public final class ScheduledFunctionInvoker implements AutoCloseable {
     /**
      * Starts the schedule.
      *
-     * @param interval time between two calls; absent if the function must never be called
+     * @param interval time between invocations; empty disables the schedule
      */
     public ScheduledFunctionInvoker(
             LocalLambdaFunction<?, ?> function, RuntimeEnvironment environment, Optional<Duration> interval) {
@@ -40,7 +39,7 @@ public final class ScheduledFunctionInvoker implements AutoCloseable {
                 executor.scheduleWithFixedDelay(this::run, pause.toMillis(), pause.toMillis(), TimeUnit.MILLISECONDS));
     }
 
-    /** Calls the function once. An error is only logged, so that the next calls still happen. */
+    /** Invokes the function once. Only logs a failure, so that the schedule continues. */
     private void run() {
         String requestId = LocalLambdaContext.newRequestId(environment.random());
         try {

@@ -142,7 +142,7 @@ class HttpLimitsIT {
     }
 
     @Test
-    void hostHeaderOtherThanLocalhostOrAnIpAddressIsRejected() throws Exception {
+    void hostHeaderMustBeLocalhostOrAnIpAddress() throws Exception {
         for (String host : List.of("evil.example", "evil.example:8080", "localhost.evil.example", "127.0.0.1.nip.io")) {
             assertThat(withHost(host).status()).as(host).hasValue(421);
         }

@@ -71,7 +71,7 @@ class HttpListenerIT {
     }
 
     @Test
-    void bodyWithContentLengthOrInChunksIsAccepted() throws IOException {
+    void serverAcceptsFixedLengthAndChunkedBodies() throws IOException {
         assertThat(request("POST", "/a", "Content-Length: 3\r\n", "abc").body()).hasValue("POST /a body 3");
         assertThat(request("POST", "/a", "Transfer-Encoding: chunked\r\n", "2\r\nab\r\n3\r\ncde\r\n0\r\n\r\n")
                         .body())

@@ -29,12 +29,9 @@ final class LargeInvocationLimiterTest {
         waiting.join();
     }
 
-    /**
-     * An append must keep its permit while it sleeps. Otherwise, requests that wait for the append could take all
-     * permits, and deadlock.
-     */
+    /** Otherwise a deadlock is possible: requests that wait for a sleeping append could take all permits. */
     @Test
-    void ordinaryInvocationKeepsItsPermitWhileSleeping() throws InterruptedException {
+    void invocationOtherThanLongPollKeepsItsPermitWhileSleeping() throws InterruptedException {
         AtomicBoolean otherHasRun = new AtomicBoolean();
         Thread other = new Thread(() -> limiter.run(Optional.empty(), () -> otherHasRun.set(true)));
         Sleeper sleeper = limiter.pausing(duration -> {

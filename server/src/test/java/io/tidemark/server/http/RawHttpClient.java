@@ -16,8 +16,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Sends bytes over a socket and reads the answer until the server closes the connection. So tests can also send invalid
- * HTTP, which a normal client does not allow.
+ * HTTP client that writes raw bytes to a socket, so that tests can send invalid HTTP. Reads the response until the
+ * server closes the connection.
  */
 public final class RawHttpClient {
     private static final Pattern STATUS = Pattern.compile("HTTP/1\\.[01] (\\d{3}) ");
@@ -31,7 +31,7 @@ public final class RawHttpClient {
         this.url = url;
     }
 
-    /** Sends a complete request and reads the answer. The request must ask the server to close the connection. */
+    /** Sends a complete request and reads the response. The request must ask the server to close the connection. */
     public Answer send(String latin1) throws IOException {
         return send(latin1, TIMEOUT_MS, false);
     }
@@ -41,7 +41,7 @@ public final class RawHttpClient {
         return send(latin1, TIMEOUT_MS, true);
     }
 
-    /** Sends a request that may be invalid or incomplete. Reads the answer with a short read timeout. */
+    /** Sends a request that may be invalid or incomplete. Reads the response with a short read timeout. */
     public Answer sendDamaged(String latin1) throws IOException {
         return send(latin1, SILENCE_MS, false);
     }
@@ -58,7 +58,7 @@ public final class RawHttpClient {
                     socket.shutdownOutput();
                 }
             } catch (SocketException e) {
-                // The server closed the connection before it had read all bytes. It may still have sent an answer,
+                // The server closed the connection before it had read all bytes. It may still have sent a response,
                 // which is read below.
             }
             return new Answer(read(socket));
@@ -79,17 +79,14 @@ public final class RawHttpClient {
                 throw e;
             }
         } catch (SocketException e) {
-            // The server reset the connection. The bytes that arrived before are the answer.
+            // The server reset the connection. Use the bytes received so far as the response.
         }
         return all.toString(StandardCharsets.ISO_8859_1);
     }
 
-    /** All bytes that the server sent; empty if it closed the connection without an answer. */
+    /** All bytes that the server sent; empty if it closed the connection without a response. */
     public record Answer(String text) {
-        /**
-         * Returns the HTTP status; absent if there is no answer. If the server first sent the interim status 100,
-         * returns the status after it.
-         */
+        /** Returns the HTTP status, skipping {@code 100 Continue}. Returns empty if there is no response. */
         public OptionalInt status() {
             Matcher status = STATUS.matcher(text);
             OptionalInt last = OptionalInt.empty();

@@ -32,7 +32,7 @@ final class StubHttpServer implements AutoCloseable {
                 new HttpRequestDispatcher(largeCalls, invoke, new LocalApiGateway(router, clock, random)));
     }
 
-    /** Wraps the sleeper so that a sleeping long poll does not count against the limit on concurrent large requests. */
+    /** Returns a sleeper that releases the request's concurrency permit while it sleeps. */
     Sleeper pausing(Sleeper sleeper) {
         return largeCalls.pausing(sleeper);
     }

@@ -96,7 +96,7 @@ final class BadInputIT {
             bytes[4 + random.nextInt(bytes.length - 4)] = (byte) random.nextInt();
             try (RawClient client = client()) {
                 client.send(RawClient.withSize(ByteBuffer.wrap(bytes)));
-                // The server may also answer, because the damaged request can still be valid.
+                // Ignore the result: a damaged request can still be valid, and then the connection stays open.
                 boolean unused = client.isClosedByServer();
             }
         }

@@ -63,7 +63,7 @@ final class MirrorMakerIT {
             }
         }
 
-        /** Reads this number of records as a member of a group, commits their offsets, and returns their values. */
+        /** Consumes {@code count} records in a consumer group, commits the offsets, and returns the values. */
         List<String> read(String group, String topic, int count) {
             Map<String, Object> configs = Map.of(
                     "bootstrap.servers",

@@ -184,7 +184,7 @@ final class StoreCallsIT {
 
             assertThat(consumer.poll(Duration.ofSeconds(idleSeconds))).isEmpty();
         }
-        // The server polls once per second, plus 3 more times per second during the first 8 seconds.
+        // The server polls 4 times per second for the first 8 seconds, and then once per second.
         int expected = idleSeconds + 3 * Math.min(idleSeconds, 8);
         assertThat(calls.count(Kind.GET_ALL)).isBetween(expected / 4 + 1, expected + 4);
         assertThat(calls.count(Kind.GET)).isLessThan(10);

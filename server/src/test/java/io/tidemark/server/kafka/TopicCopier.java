@@ -40,7 +40,7 @@ public final class TopicCopier implements AutoCloseable {
     /** @param protocol the group protocol: classic or consumer */
     public static TopicCopier start(String bootstrapServers, String protocol, int number) {
         TopicCopier copier = new TopicCopier();
-        // Refresh metadata often, so that the client discovers a restarted server before the next server failure.
+        // Refresh metadata often, so that the client finds a restarted server quickly.
         copier.configs.put("metadata.max.age.ms", 5_000);
         copier.configs.putAll(Map.of(
                 "bootstrap.servers",

@@ -73,7 +73,7 @@ class GatewayEventConverterTest {
     }
 
     @Test
-    void missingBodyCookiesAndParametersAreNullInApiGatewayEvent() {
+    void eventFieldsAreNullIfTheRequestOmitsThem() {
         APIGatewayV2HTTPEvent event = event(LambdaTestSamples.request("GET", "/", Map.of(), Bytes.EMPTY));
 
         assertThat(event.getCookies()).isNull();

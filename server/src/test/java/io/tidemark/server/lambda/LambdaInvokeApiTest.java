@@ -40,7 +40,7 @@ class LambdaInvokeApiTest {
     }
 
     @Test
-    void invokeOfUnknownFunctionReturns404() {
+    void invokingAnUnknownFunctionReturns404() {
         HttpReply reply = post("/2015-03-31/functions/other/invocations", Map.of(), "{}");
 
         assertThat(reply.status()).isEqualTo(404);

@@ -46,8 +46,8 @@ final class AwsRequestSender {
     }
 
     /**
-     * Counts how many times the AWS SDK has sent one request. After a retry, the first attempt may have been applied,
-     * although its response was lost.
+     * Counts how many times the AWS SDK has sent one request. If the count is above 1, an earlier attempt may have
+     * succeeded even if the last attempt failed.
      */
     static final class Transmissions {
         private int count;

@@ -83,8 +83,8 @@ public final class AwsStores implements AutoCloseable {
     /**
      * Creates the clients for DynamoDB and S3. Does not send any request yet.
      *
-     * @param random generates an id for each new object. After a lost PUT response, the id shows whether this process
-     *     created the object. So two processes must never use the same seed.
+     * @param random generates the ids by which a process recognizes its own objects after a lost PUT response. Two
+     *     processes must never use the same seed.
      */
     public static AwsStores open(AwsSettings settings, RandomGenerator random) {
         return new AwsStores(settings, random);
@@ -120,8 +120,7 @@ public final class AwsStores implements AutoCloseable {
                 .overrideConfiguration(
                         override -> override.retryStrategy(AwsRetryStrategy.standardRetryStrategy().toBuilder()
                                         .maxAttempts(attempts)
-                                        // also retry if S3's reply ends too early, so that its XML cannot be read: the
-                                        // SDK does not do this by default
+                                        // By default, the SDK does not retry after a truncated XML response from S3.
                                         .retryOnRootCauseInstanceOf(IOException.class)
                                         .build())
                                 .apiCallAttemptTimeout(settings.limits().attempt())

@@ -11,15 +11,13 @@ import java.util.List;
 import org.h2.store.fs.FileBaseDefault;
 
 /**
- * The file of the embedded database MVStore. If a crash interrupts a sync, the file later contains all changes of this
- * sync or none. Thread-safe. Reads do not wait for a running sync.
+ * Database file for H2's MVStore that makes each fsync atomic. Thread-safe. Reads do not wait for an fsync.
  *
- * <p>A sync first writes all changes as one entry into a {@link Journal}, and then changes the file. After a crash, the
- * next start replays the journal entry. If a sync fails because the disk is full, the next sync writes the changes
- * again.
+ * <p>With a plain file, a power failure could persist only the first and last sector of a commit. MVStore would treat
+ * that torn commit as complete.
  *
- * <p>Without this class, a power failure could damage the database. For example, only the first and the last sector of
- * a commit may have reached the disk. MVStore would treat such a commit as complete.
+ * <p>So this class writes all changes to a {@link Journal} first, and then to the file. After a crash, it replays the
+ * journal. If the disk is full, the next fsync retries the changes.
  */
 final class CrashSafeFile extends FileBaseDefault {
     private final UninterruptibleFile file;

@@ -36,12 +36,11 @@ import org.slf4j.LoggerFactory;
 /**
  * Stores items in local files or in memory, with the embedded database H2 MVStore. Thread-safe.
  *
- * <p>Writes that arrive at the same time are stored as a group: 1. The store evaluates all of them. 2. It writes the
- * changed items to a journal, and syncs it once. 3. It changes the items in memory, so that readers see them. 4. The
- * writers get their results.
+ * <p>Concurrent writes share one group commit. The commit checks their conditions, appends the changes to a journal
+ * (write-ahead log), and fsyncs once. Only then do readers see the changes and writers get their results.
  *
- * <p>MVStore keeps the changes in memory until the journal is full. Then a checkpoint writes them to the database file,
- * and clears the journal. After a crash, the journal restores the changes since the last checkpoint.
+ * <p>When the journal is full, a checkpoint writes the changes to the database file and clears the journal. After a
+ * crash, the store replays the journal.
  *
  * <p>If the disk is full, writes are rejected and reads continue.
  */
@@ -163,8 +162,7 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
         try {
             checkpoint();
             closed = true;
-            // 0 means that MVStore does not compact the file now. Compacting here can cause an assertion error in
-            // MVStore
+            // 0 disables compaction on close, which can cause an assertion error in MVStore.
             store.close(0);
             closeJournal();
         } catch (IOException | UncheckedIOException | MVStoreException e) {
@@ -258,7 +256,7 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
                 throw new StoreUnavailableException(Effect.NONE, "the item store cannot be read", e);
             };
         } catch (RuntimeException e) {
-            // only the caller of this write gets the exception. The other writes of the group must still succeed
+            // Fail only this write, not the whole group commit.
             return () -> {
                 throw e;
             };

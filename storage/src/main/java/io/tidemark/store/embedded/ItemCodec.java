@@ -153,8 +153,8 @@ final class ItemCodec {
     }
 
     /**
-     * Reads the length of a text, or the number of elements in a list. Each element needs at least one byte. So a
-     * length above the number of remaining bytes means that the item is damaged, and the call fails.
+     * Reads the length of a text or list. Fails if the length exceeds the remaining bytes, which means that the item is
+     * corrupt.
      */
     static int readLength(ByteBuffer in) {
         long length = readVarint(in);

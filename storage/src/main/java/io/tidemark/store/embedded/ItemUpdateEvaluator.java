@@ -146,7 +146,7 @@ final class ItemUpdateEvaluator {
         after.put(path.attribute(), new ItemValue.Dictionary(entries));
     }
 
-    /** Returns the parent dictionary of {@code path}, including the changes that the update has made so far. */
+    /** Returns the map attribute that contains {@code path}, including the changes that the update has made so far. */
     private static Map<String, ItemValue> dictionaryIn(Map<String, ItemValue> after, AttributePath path) {
         if (after.get(path.attribute()) instanceof ItemValue.Dictionary dictionary) {
             return dictionary.entries();

@@ -47,8 +47,8 @@ final class Journal implements Closeable {
     private long fileBytes;
 
     /**
-     * Whether the last {@link #clear} failed. The next write must then clear again. Otherwise crash recovery could stop
-     * at the erased first entry, and lose the new entries behind it.
+     * True if the last {@link #clear} failed, so the next write must retry it. Otherwise crash recovery could see an
+     * empty journal and lose the new entries.
      */
     private boolean mustClear;
 
@@ -86,7 +86,7 @@ final class Journal implements Closeable {
         return isEmpty() || position + HEADER_BYTES + content.size() <= maxBytes;
     }
 
-    /** Writes a journal entry. Call {@link #sync} to commit it; otherwise the next write overwrites it. */
+    /** Writes an entry. Call {@link #sync} to commit the entry. Otherwise the next entry overwrites it. */
     void write(Bytes content) throws IOException {
         if (mustClear) {
             clear();

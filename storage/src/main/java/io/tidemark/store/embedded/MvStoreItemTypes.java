@@ -29,7 +29,7 @@ final class MvStoreItemTypes {
             return new EncodedItem(ItemCodec.decode(encoding), Bytes.wrap(encoding));
         }
 
-        /** Returns about how much memory the item, its encoding and its key need. */
+        /** Estimates the memory size of the item, including its encoding and its key. */
         int memoryBytes() {
             return OVERHEAD_BYTES + 2 * encoding.size();
         }

@@ -109,7 +109,7 @@ final class DeliverySimulation {
         return new Random(random.nextLong());
     }
 
-    /** Delivers the remaining records by polling once a minute. Drops the DynamoDB stream's triggers on purpose. */
+    /** Delivers the remaining records by polling once a minute, as if all triggers from DynamoDB Streams were lost. */
     private void deliverTheRest() {
         Tidemark process = env.process();
         value(process.subscriptions().resume(TopicEnvironment.TOPIC, NAME));
@@ -122,8 +122,7 @@ final class DeliverySimulation {
             starts.forEach(start -> process.subscriptions()
                     .deliver(start, (name, records) -> function.handle(records), WriteStartDeadline.NONE));
             if (minutes == MAX_MINUTES / 2 && status(process).state() == State.WAITING) {
-                // Dead-lettering stops after ten records in a row. The next record that keeps failing blocks the
-                // subscription until it is resumed.
+                // After ten dead letters in a row, one more failing record blocks the subscription. Unblock it.
                 value(process.subscriptions().resume(TopicEnvironment.TOPIC, NAME));
             }
         }

@@ -29,7 +29,7 @@ final class SimulatedFunction {
     private final List<Event> history = new ArrayList<>();
     private boolean isBroken;
 
-    /** Something that has happened to one partition: a call of the function, or a change of the offset by a user. */
+    /** A function invocation or a seek, in one partition. */
     private sealed interface Event {
         int partition();
 

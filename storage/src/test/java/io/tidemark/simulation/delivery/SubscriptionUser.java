@@ -50,8 +50,8 @@ record SubscriptionUser(SimulatedProcess process, SimulatedFunction function, To
     private void grow() {
         int partitions = env.partitionCount();
         if (partitions < MAX_PARTITIONS) {
-            // Check the partition count before each attempt. If only the response was lost, the partition already
-            // exists, and a retry would be rejected.
+            // An earlier attempt may have added the partition but lost its response. A retry would then be rejected, so
+            // check the partition count first.
             repeat(log -> env.partitionCount() > partitions
                     ? ResultOrError.of(partitions)
                     : log.topics().grow(TOPIC, partitions + 1, false));

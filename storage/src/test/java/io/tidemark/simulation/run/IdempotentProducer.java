@@ -59,8 +59,8 @@ final class IdempotentProducer implements Runnable {
 
     @Override
     public void run() {
-        // Sends the first batch alone. A later batch could overtake it, because a partition accepts any sequence number
-        // from an unknown producer.
+        // Send the first batch alone. Otherwise the second batch could arrive first and be accepted: a new producer may
+        // start with any sequence number.
         sendNext(1);
         while (acknowledged.size() < BATCHES) {
             sendOldBatchAgain();

@@ -9,9 +9,7 @@ import io.tidemark.simulation.TopicEnvironment;
 import java.util.Optional;
 import java.util.Random;
 
-/**
- * Simulated client that looks up offsets by timestamp. Each answer must equal the result of a scan of all records.
- */
+/** Simulated client that looks up offsets by timestamp. Each lookup must find the same offset as a full scan. */
 record LookupClientActor(
         SimulatedProcess process, PartitionSimulationModel model, RandomTimestamps times, Random random)
         implements Runnable {

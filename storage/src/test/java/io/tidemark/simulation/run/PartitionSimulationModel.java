@@ -36,8 +36,8 @@ final class PartitionSimulationModel {
     }
 
     /**
-     * Checks the partition after a store call. Offsets must have no gaps, and new batches must be stored. Log start and
-     * high watermark must never go back.
+     * Updates the model after a store call. Checks that the log start and the high watermark never decrease, and that
+     * offsets have no gaps.
      */
     void observe() {
         PartitionHead head = env.head(0);
@@ -88,10 +88,11 @@ final class PartitionSimulationModel {
     }
 
     /**
-     * Registers an assertion that a lookup is linearizable. At some moment during the lookup, {@code scan} must give
-     * the same {@code answer}.
+     * Registers a check that a lookup's result was correct at some moment during the lookup.
      *
      * @param mark start of the lookup, from {@link #mark}
+     * @param answer the actual result
+     * @param scan computes the expected result for a given moment
      */
     void claimScan(String question, int mark, Object answer, Function<Moment, Object> scan) {
         List<Moment> during = during(mark);

@@ -26,8 +26,8 @@ public final class SimulatedProcess {
     /**
      * How often faults happen in a simulated process.
      *
-     * @param oneIn how often store calls fail: with 60, about one of 60 calls; with 0, none
-     * @param stallOneIn how often store calls are slow: with 40, about one of 40 calls
+     * @param oneIn 60 means that about 1 in 60 store calls fails; 0 disables failures
+     * @param stallOneIn 40 means that about 1 in 40 store calls is slow
      * @param maxSkew maximum difference between the clock of the process and the true time
      */
     public record FaultRates(int oneIn, int stallOneIn, Duration maxSkew) {
@@ -37,7 +37,7 @@ public final class SimulatedProcess {
             this(oneIn, USUAL_STALL_ONE_IN, maxSkew);
         }
 
-        /** Returns a copy with another rate of slow store calls. With 4, about one of 4 store calls is slow. */
+        /** Returns a copy in which about one in {@code calls} store calls is slow. */
         public FaultRates stalledOneIn(int calls) {
             return new FaultRates(oneIn, calls, maxSkew);
         }
@@ -104,15 +104,12 @@ public final class SimulatedProcess {
         return host.running.environment().clock().instant();
     }
 
-    /**
-     * Returns whether any store call in this process failed during this client's last operation. Store calls of other
-     * clients count too.
-     */
+    /** Returns whether a store call failed anywhere in the process during this client's last operation. */
     public boolean wasFaulty() {
         return faulty;
     }
 
-    /** Returns an executor that randomizes the order of tasks. It leaves about half of them for the caller to run. */
+    /** Returns an executor that randomly runs a task at once or drops it. The caller must run dropped tasks. */
     Executor executor() {
         return host.executor();
     }

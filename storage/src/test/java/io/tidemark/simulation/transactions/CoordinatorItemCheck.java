@@ -18,13 +18,10 @@ import java.util.Set;
 
 /**
  * Checks the items in which the transaction coordinator stores its decisions. A decision to commit or abort must never
- * change, and no partition of a transaction may be lost.
+ * change, and a transaction must never lose a partition from its list.
  */
 final class CoordinatorItemCheck {
-    /**
-     * Minimum time that maintenance gets to abort a transaction. After a slow write, a transaction may already be timed
-     * out when it first appears in the store.
-     */
+    /** Minimum time that maintenance gets to abort a transaction, even one that was stored after its timeout. */
     private static final Duration ABORT_GRACE_PERIOD = Duration.ofSeconds(4);
 
     private final Map<ProducerTransaction, Boolean> decisions = new HashMap<>();
@@ -120,8 +117,8 @@ final class CoordinatorItemCheck {
     }
 
     /**
-     * Returns whether this epoch is fenced and all its transactions are complete. If so, every partition must reject
-     * its batches.
+     * Returns whether the epoch is fenced and has no unfinished transaction. Batches with such an epoch must be
+     * rejected.
      */
     boolean isEnded(ProducerEpoch producer) {
         return isOver(producer)

@@ -124,7 +124,7 @@ final class ExpectedPartitionRecords {
      * Remembers a new record, and checks that it was not stored before. Each record has a unique value,
      * {@code <producer>:<number>}.
      *
-     * @param ordered whether the numbers of each producer must rise
+     * @param ordered whether to check that each producer's records are stored in order
      */
     private void addRecord(StoredRecord found, boolean ordered) {
         String value = value(found);

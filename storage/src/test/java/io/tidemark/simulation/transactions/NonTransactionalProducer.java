@@ -14,9 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Simulated producer without transactions. If it is idempotent, it sends each batch until the batch is acknowledged,
- * and sometimes once more. Otherwise it sends each batch only once, because a retry could store the batch twice. Used
- * by one thread.
+ * Simulated producer without transactions. In idempotent mode, it retries each batch until acknowledged, and sometimes
+ * sends a duplicate. In non-idempotent mode, it never retries. Used by one thread.
  */
 final class NonTransactionalProducer implements Runnable {
     private static final int BATCHES = 15;

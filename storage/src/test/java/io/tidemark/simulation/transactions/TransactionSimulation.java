@@ -35,7 +35,7 @@ final class TransactionSimulation {
      */
     private static final int[] FAULTS_ONE_IN = {0, 80, 40, 15};
 
-    /** Maximum clock skew of a simulated process, as a multiple of the maximum duration of one simulation step. */
+    /** The clock skew of a simulated process is at most {@code MAX_SKEW_STEPS * stepMs} milliseconds. */
     private static final int MAX_SKEW_STEPS = 8;
 
     private static final int MAX_PARTITIONS = 4;

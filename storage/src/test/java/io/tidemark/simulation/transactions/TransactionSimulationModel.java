@@ -24,8 +24,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Knows which records and transactions the simulated topic must contain. After each store call, it checks the items
- * that have changed. Sometimes it also reads a partition like a READ_COMMITTED consumer, and checks the records.
+ * Model of the records and transactions that the simulated topic must contain. Checks the changed items after each
+ * store call. At random times, also checks the records that a READ_COMMITTED consumer gets.
  */
 final class TransactionSimulationModel {
     private static final int MAX_FETCH_BYTES = 3_000;

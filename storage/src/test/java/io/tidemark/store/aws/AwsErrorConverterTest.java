@@ -46,7 +46,7 @@ class AwsErrorConverterTest {
         "503, ServiceUnavailable,                     OUTAGE,    UNKNOWN",
         "200, InternalError,                          OUTAGE,    UNKNOWN",
     })
-    void awsErrorCodeTellsWhetherTheWriteMayHaveApplied(int status, String code, Kind kind, Effect effect) {
+    void errorCodeDeterminesWhetherWriteIsReportedAsPossiblyApplied(int status, String code, Kind kind, Effect effect) {
         StoreUnavailableException write = translated(reply(status, code), WRITE, 1);
         assertThat(write.kind()).isEqualTo(kind);
         assertThat(write.effect()).isEqualTo(effect);

@@ -73,10 +73,7 @@ class DynamoFaultsIT {
         assertThat(items.get(key)).contains(counted(fault.reachesStore() ? 6 : 5));
     }
 
-    /**
-     * Returns all faults after which a retry can succeed, except delays. Delays make a test slow, and have the same
-     * result as {@link AwsConnectionFault#DROPPED_REPLY}.
-     */
+    /** Returns the retriable faults. Leaves out delays, which are slow to test and act like a lost response. */
     static Stream<AwsConnectionFault> quickFaults() {
         return Stream.of(AwsConnectionFault.values())
                 .filter(fault -> fault != AwsConnectionFault.NONE && fault.isTemporary() && !fault.isLate());
@@ -120,7 +117,7 @@ class DynamoFaultsIT {
      * DynamoDB returns the stored item when a condition fails. A truncated response must not be read as "no such item".
      */
     @Test
-    void truncatedResponseToFailedConditionIsReportedAsOutage() {
+    void conditionalWriteReportsOutageIfErrorResponseIsTruncated() {
         ItemKey key = given("cut");
         PROXY.injectOnce("PutItem", AwsConnectionFault.CUT_REPLY);
         assertUnavailable(

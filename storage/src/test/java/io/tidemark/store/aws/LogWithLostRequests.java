@@ -43,7 +43,7 @@ final class LogWithLostRequests {
 
     LogWithLostRequests(String topic, AwsStores reliable, AwsStores lossy, long seed) {
         this.partition = new TopicPartition(new TopicName(topic), 0);
-        // The seed determines the random id of the topic. All topics are in the same table, so each needs its own seed.
+        // Mix the topic name into the seed. Otherwise two topics in the shared table could get the same random id.
         this.reliable = tidemark(reliable, 31L * topic.hashCode() - seed);
         this.lossy = tidemark(lossy, 31L * topic.hashCode() + seed);
         Map<String, String> keepAll = Map.of("retention.ms", "-1");

@@ -165,7 +165,7 @@ class LostAwsRepliesIT {
         return answer;
     }
 
-    /** Looks up a timestamp. The answer must be the first offset with this or a later timestamp, or a storage error. */
+    /** Looks up a timestamp. The result must be the first offset with this or a later timestamp, or a storage error. */
     private static void lookUp(LogWithLostRequests log, long timestampMs, long seed) {
         Optional<Long> expected = log.all().stream()
                 .filter(entry -> entry.timestampMs() >= timestampMs)
@@ -203,10 +203,7 @@ class LostAwsRepliesIT {
         return log;
     }
 
-    /**
-     * Checks how many requests the SDK has sent. Allows extra requests after an injected delay, because a retry can
-     * time out too.
-     */
+    /** Checks how many requests the SDK has sent. If the fault is a delay, allows more: retries can time out too. */
     private static void assertSent(String operation, int needed, AwsConnectionFault fault) {
         if (fault.isLate()) {
             assertThat(PROXY.sent(operation)).isGreaterThanOrEqualTo(needed);

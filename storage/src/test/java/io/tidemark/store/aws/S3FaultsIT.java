@@ -85,7 +85,7 @@ class S3FaultsIT {
     }
 
     @Test
-    void failedReadReportsThatNoDataChanged() {
+    void failedReadIsReportedAsHavingNoEffect() {
         PROXY.inject(operation -> AwsConnectionFault.ERROR_503);
         assertUnavailable(() -> objects.get("o", 0, 9), Effect.NONE, Kind.OUTAGE);
         assertUnavailable(() -> objects.list("o", "", 9), Effect.NONE, Kind.OUTAGE);

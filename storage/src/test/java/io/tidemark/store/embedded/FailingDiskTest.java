@@ -108,10 +108,7 @@ class FailingDiskTest {
         assertContainsAfterReopening(numbered(written), Optional.of(SECOND));
     }
 
-    /**
-     * Writes the numbers 1, 2, 3, … until a write fails, and returns the last number that was acknowledged. This needs
-     * many writes, because the store makes a checkpoint only when the journal is full.
-     */
+    /** Writes the numbers 1, 2, 3, … until a write fails. Returns the last acknowledged number. */
     private int writeUntilFailure() {
         for (int n = 1; n < 10_000; n++) {
             try {

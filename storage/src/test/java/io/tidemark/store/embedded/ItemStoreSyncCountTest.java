@@ -18,7 +18,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks that the embedded item store needs few syncs for many writes, and that its file stays small. */
+/** Checks that the embedded item store needs few fsyncs for many writes, and that its file stays small. */
 class ItemStoreSyncCountTest {
     private static final ItemKey HEAD = new ItemKey("p", "H");
     private static final long MIB = 1024 * 1024;

@@ -32,7 +32,7 @@ class KilledStoreProcessTest {
     java.nio.file.Path directory;
 
     @Test
-    void acknowledgedWritesSurviveKilledProcess() throws Exception {
+    void acknowledgedWritesSurviveWhenTheProcessIsKilled() throws Exception {
         SplittableRandom random = new SplittableRandom(SEED);
         Map<String, Long> acknowledged = new TreeMap<>();
         for (int kill = 0; kill < KILLS; kill++) {

@@ -28,7 +28,7 @@ public final class ApiVersionsApi {
     private static final Map<String, Short> FEATURES =
             Map.of("transaction.version", (short) 2, "group.version", (short) 1, "streams.version", (short) 1);
 
-    /** First version of the ApiVersions request whose response may list features with minimum level 0 (KAFKA-17492). */
+    /** From this ApiVersions version on, clients accept features whose minimum level is 0 (KAFKA-17492). */
     private static final int FIRST_VERSION_WITH_LEVEL_0 = 4;
 
     private final RequestHandlerRegistry served;

@@ -31,12 +31,15 @@ public record BrokerSettings(
         this(createsTopics, maxTransactionTimeout, groups, true, Optional.empty());
     }
 
-    /** Returns whether the server coordinates consumer groups. With shared stores, this needs an advertised address. */
+    /**
+     * Returns whether the server coordinates consumer groups. A server that shares its stores does so only if it has an
+     * advertised address.
+     */
     public boolean hasGroups() {
         return isAlone || advertised.isPresent();
     }
 
-    /** Returns the settings with the names that they have in Kafka. */
+    /** Returns the settings, keyed by their Kafka config names. */
     Map<String, String> configs() {
         return new TreeMap<>(Map.of(
                 "auto.create.topics.enable",

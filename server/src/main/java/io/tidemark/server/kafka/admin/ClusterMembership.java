@@ -48,7 +48,7 @@ public final class ClusterMembership implements AutoCloseable {
     private volatile List<ServerRegistrationItem> live = List.of();
     private volatile Runnable whenSilent = () -> {};
 
-    /** @param answers returns whether this server responds on its own port. If it does not, it sends no heartbeat. */
+    /** @param answers health check of this server's own port. No heartbeat is sent while the check fails. */
     private record Membership(
             ServerRegistry registry,
             ServerRegistrationItem entry,
@@ -120,7 +120,7 @@ public final class ClusterMembership implements AutoCloseable {
             return;
         }
         if (isSilent()) {
-            // Other servers may have taken over the groups of this server since its last heartbeat.
+            // This heartbeat is late, so other servers may have taken over this server's consumer groups.
             whenSilent.run();
         }
         confirmedNanos = begin;

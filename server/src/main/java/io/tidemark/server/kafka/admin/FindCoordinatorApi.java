@@ -14,7 +14,7 @@ import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 import org.apache.kafka.common.requests.FindCoordinatorResponse;
 
 /**
- * Answers FindCoordinator requests. Any server can coordinate any transaction. A consumer group is coordinated by the
+ * Handles FindCoordinator requests. Any server can coordinate any transaction. A consumer group is coordinated by the
  * server that leads the group's partition of {@code __consumer_offsets}.
  */
 public final class FindCoordinatorApi {

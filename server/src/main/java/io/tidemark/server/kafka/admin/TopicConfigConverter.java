@@ -14,7 +14,7 @@ import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 
-/** Converts topic configs between Kafka's requests and the log. */
+/** Converts topic configs between Kafka's protocol classes and Tidemark's classes. */
 final class TopicConfigConverter {
     private TopicConfigConverter() {}
 

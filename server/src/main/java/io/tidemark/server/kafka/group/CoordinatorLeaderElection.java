@@ -94,8 +94,9 @@ final class CoordinatorLeaderElection {
     }
 
     /**
-     * Returns the server that leads a partition. Returns empty if there is no live leader, or if the leader is still
-     * loading the groups. A loading leader is hidden from clients, because it would reject their asynchronous commits.
+     * Returns the server that leads a partition. Returns empty if there is no live leader, or if this server is still
+     * loading the partition. Otherwise clients would connect too early, and their asynchronous offset commits would
+     * fail.
      */
     Optional<Broker> leader(int partition) {
         if (elected.contains(partition)) {
@@ -205,7 +206,7 @@ final class CoordinatorLeaderElection {
         long pauseMs = FIRST_RETRY.toMillis() << Math.min(before, MAX_RETRY_DOUBLINGS);
         LOG.warn("groups could not be loaded, partition={} retryMs={}", partition.number(), pauseMs, reason);
         try {
-            // Keep the partition in "elected". Otherwise balance() would start a second load before the retry.
+            // The partition stays in the set "elected" until the retry. Otherwise balance() would start a second load.
             ScheduledFuture<?> unused = timer.schedule(() -> retry(partition.number()), pauseMs, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
             LOG.debug("the server stops", e);

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Loads the state of groups from {@code __consumer_offsets}. At the start of each load, this server writes a new
- * fencing token into the partition's head, so that no other server can append during the load. Thread-safe.
+ * Loads the state of groups from {@code __consumer_offsets}. Each load first writes a new fencing token into the
+ * partition head. Otherwise another server could append during the load. Thread-safe.
  */
 final class CoordinatorLogLoader implements CoordinatorLoader<CoordinatorRecord> {
     private static final Logger LOG = LoggerFactory.getLogger(CoordinatorLogLoader.class);

@@ -31,7 +31,7 @@ final class CoordinatorLogWriter implements PartitionWriter {
     private final Tidemark tidemark;
     private final CoordinatorLeaderElection leaderElection;
 
-    /** The transaction that the current thread has passed to {@link #inTransaction}. */
+    /** The transaction of the offset commit that is running on this thread. Set by {@link #inTransaction}. */
     private static final ThreadLocal<Transaction> CURRENT = new ThreadLocal<>();
 
     /** The transactions of all offset commits that the coordinator is still working on. */
@@ -93,7 +93,7 @@ final class CoordinatorLogWriter implements PartitionWriter {
             return refused(partition, refused.details(), count);
         }
         if (isFirst) {
-            // No transaction was open before this batch, so the coordinator can skip all earlier transaction markers.
+            // All earlier transactions have ended, so the search for transaction markers can start at this batch.
             partition.markersReadTo(((ResultOrError.Success<BatchAppendResult>) appended)
                     .value()
                     .baseOffset());
@@ -113,8 +113,8 @@ final class CoordinatorLogWriter implements PartitionWriter {
 
     private long refused(OffsetsTopicPartitionState partition, KafkaErrorDetails refusal, int count) {
         if (refusal.error() == KafkaError.REQUEST_TIMED_OUT) {
-            // It is unknown whether the records are in the log. Return a wrong offset on purpose, to make the
-            // coordinator reload the partition.
+            // The records may or may not be in the log. Return a wrong offset on purpose: Kafka's coordinator notices
+            // the mismatch, and reloads its state from the log.
             return partition.coordinatorOffset() + count + 1;
         }
         if (refusal.error() == KafkaError.FENCED_LEADER_EPOCH) {

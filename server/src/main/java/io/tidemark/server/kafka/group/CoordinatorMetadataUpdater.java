@@ -29,7 +29,7 @@ final class CoordinatorMetadataUpdater {
 
     private volatile Map<TopicId, Topic> known = Map.of();
 
-    // The lock of this object guards this field.
+    // Guarded by {@code this}.
     private MetadataImage image = MetadataImage.EMPTY;
 
     CoordinatorMetadataUpdater(TopicAdmin topics, GroupCoordinator coordinator) {

@@ -119,8 +119,7 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
     }
 
     /**
-     * Makes this server the leader of leaderless {@code __consumer_offsets} partitions. If no other server shares the
-     * stores, only the first call has an effect.
+     * Takes over {@code __consumer_offsets} partitions that have no leader. A server that runs alone checks only once.
      */
     private void lead() {
         if (!hasLooked || servers.hasOthers()) {

@@ -63,7 +63,7 @@ final class OffsetsTopicPartitionState {
      * Marks the partition as not loaded, and cancels any running load. Must be called before each load, and when this
      * server loses the leadership.
      *
-     * @return the number for the next load
+     * @return the id of the next load attempt
      */
     synchronized int markUnloaded() {
         isLoaded = false;
@@ -80,8 +80,8 @@ final class OffsetsTopicPartitionState {
     /**
      * Called when this server has become the leader of the partition, before it reads the records of the partition.
      *
-     * @param load number of this load; each load of the partition has a higher one
-     * @param newLead identifies this server as the leader in the partition head
+     * @param load id of this load attempt, from {@link #markUnloaded}
+     * @param newLead the fencing token that this server wrote into the partition head
      */
     synchronized void led(int load, String newLead) {
         checkCurrent(load);
@@ -92,9 +92,9 @@ final class OffsetsTopicPartitionState {
     /**
      * Marks the partition as loaded, after the group coordinator has replayed all its records.
      *
-     * @param load the load number from {@link #markUnloaded}
-     * @param logEnd the log was read up to this offset
-     * @param lastOffset the offset that the coordinator expects next
+     * @param load id of this load attempt, from {@link #markUnloaded}
+     * @param logEnd the real log offset at which the replay ended
+     * @param lastOffset the virtual offset that the coordinator expects next
      * @param whenDone tells the coordinator that the load is complete. Must run before the coordinator receives a
      *     transaction marker.
      */

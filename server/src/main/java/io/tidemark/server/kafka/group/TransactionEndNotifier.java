@@ -10,8 +10,8 @@ import org.apache.kafka.coordinator.group.GroupCoordinator;
 import org.apache.kafka.server.common.TransactionVersion;
 
 /**
- * Tells the coordinator which transactions have ended. In Kafka, a WriteTxnMarkers request does this. In Tidemark, any
- * process can end a transaction, so this class reads the markers from the log. Thread-safe.
+ * Tells the group coordinator which transactions have ended. In Kafka, a WriteTxnMarkers request does this. In
+ * Tidemark, any process can end a transaction, so this class reads the markers from the log. Thread-safe.
  */
 final class TransactionEndNotifier {
     /** Placeholder for the producer epoch of a marker. The coordinator needs only the producer id. */
@@ -42,7 +42,7 @@ final class TransactionEndNotifier {
         }
     }
 
-    /** Does the same as {@link #run}. Returns false if this server does not coordinate the groups of the partition. */
+    /** Works like {@link #run}, but returns false instead of throwing if this server has not loaded the partition. */
     boolean runIfLoaded(OffsetsTopicPartitionState partition) {
         // The lock ensures that markers reach the coordinator in order, and that no reload completes meanwhile.
         synchronized (partition) {

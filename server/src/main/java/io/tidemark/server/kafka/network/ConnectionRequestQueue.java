@@ -63,7 +63,7 @@ final class ConnectionRequestQueue {
     }
 
     private boolean canStart(PendingRequest next) {
-        // Only Produce requests run in parallel, so it is enough to check the first started request.
+        // If the first running request is a Produce, then all running requests are.
         return started.isEmpty() || (next.isProduce() && started.getFirst().isProduce());
     }
 
@@ -104,7 +104,7 @@ final class ConnectionRequestQueue {
      * @param receiving the request that is being received
      */
     boolean isStalled(Optional<NetworkReceive> receiving, long nowMs, long maxMs) {
-        // A request that is waiting for the server to allocate its buffer does not count as a stalled client.
+        // Ignore a request that has no buffer yet. In that case the server causes the delay, not the client.
         int received = receiving
                 .filter(NetworkReceive::memoryAllocated)
                 .map(NetworkReceive::bytesRead)

@@ -32,14 +32,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The network thread: receives requests, gives them to their handlers, and sends the answers. After an invalid request,
- * closes only the connection that has sent it. {@link #add} and {@link #close} are thread-safe.
+ * The network thread: receives requests, gives them to their handlers, and sends the responses. After an invalid
+ * request, closes only the connection that has sent it. {@link #add} and {@link #close} are thread-safe.
  */
 public final class NetworkThread implements Runnable, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NetworkThread.class);
     private static final long POLL_MS = 300;
 
-    /** Maximum size of a request without records. The limit is low, because parsing multiplies the memory use. */
+    /**
+     * Maximum size of a request without records. It is low, because a parsed request needs many times its size in heap.
+     */
     private static final int MAX_BYTES_WITHOUT_RECORDS = 2 << 20;
 
     private final RequestHandlerRegistry served;
@@ -187,8 +189,8 @@ public final class NetworkThread implements Runnable, AutoCloseable {
                 channel.channelMetadataRegistry().clientInformation(),
                 false);
         AbstractRequest request = context.parseRequest(receive.payload()).request;
-        // If the version of an ApiVersions request is unknown, Kafka's parser returns a request of version 0. The
-        // answer then tells the client which versions it can use.
+        // Kafka parses an ApiVersions request of an unknown version as version 0. So the request passes this check, and
+        // the client learns the supported versions.
         boolean isServed = served.isServed(header.apiKey(), request.version());
         if (!isServed) {
             throw new InvalidRequestException(header.apiKey() + " version " + header.apiVersion() + " is not served");
@@ -211,7 +213,7 @@ public final class NetworkThread implements Runnable, AutoCloseable {
         }
     }
 
-    /** Closes the least recently used connections above the connection limit. Also closes stalled connections. */
+    /** Closes stalled connections. If too many connections are open, also closes the least recently used ones. */
     private void closeStalledAndIdle() {
         for (int open = selector.channels().size(); open > limits.maxConnections(); open--) {
             close(selector.lowestPriorityChannel().id());

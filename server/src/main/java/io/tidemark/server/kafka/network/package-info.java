@@ -1,8 +1,8 @@
 /**
- * Receives requests and sends answers in Kafka's protocol. Kafka's own classes read and write the bytes.
+ * Receives requests and sends responses in Kafka's protocol. Kafka's own classes read and write the bytes.
  *
- * <p>One thread, the {@link io.tidemark.server.kafka.network.NetworkThread}, does all input and output. Other threads
- * answer the requests.
+ * <p>The single {@link io.tidemark.server.kafka.network.NetworkThread} does all network I/O. Other threads handle the
+ * requests.
  */
 @NullMarked
 package io.tidemark.server.kafka.network;

@@ -15,7 +15,7 @@ import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.DeleteRecordsRequest;
 import org.apache.kafka.common.requests.DeleteRecordsResponse;
 
-/** Answers DeleteRecords requests, which delete all records below an offset. */
+/** Handles DeleteRecords requests, which delete all records below an offset. */
 public final class DeleteRecordsApi {
     private static final long ALL_RECORDS = -1;
 

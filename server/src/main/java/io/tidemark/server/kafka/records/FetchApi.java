@@ -22,13 +22,13 @@ import org.slf4j.LoggerFactory;
 /**
  * Answers Fetch requests. While a request waits for new records, it blocks no thread.
  *
- * <p>There are no fetch sessions (KIP-227): the session id in each answer is 0, so clients send complete requests.
+ * <p>There are no fetch sessions (KIP-227): the session id in each response is 0, so clients send complete requests.
  */
 public final class FetchApi {
-    /** Maximum size of the records in one answer. The client gets more records with its next request. */
+    /** Maximum size of the records in one response. The client gets more records with its next request. */
     static final int MAX_ANSWER_BYTES = 16 << 20;
 
-    /** Maximum size of the records in all answers that are not sent yet. */
+    /** Maximum size of the records in all responses that are not sent yet. */
     private static final long MAX_UNSENT_BYTES = 96L << 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(FetchApi.class);
@@ -78,7 +78,7 @@ public final class FetchApi {
         }
         if (tidemark.prefetcher().hasLocalStores() && hasOnePartition(request)) {
             FetchRequestConverter converted = new FetchRequestConverter(request, topics);
-            // A prefetched answer needs so little work that switching to a worker thread would only slow it down.
+            // The records are prefetched, so stay on this thread. Switching to a worker would only add latency.
             if (converted.reads().stream().anyMatch(tidemark.prefetcher()::isReady)) {
                 return start(converted).reply();
             }

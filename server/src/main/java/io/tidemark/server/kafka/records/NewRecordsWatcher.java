@@ -62,7 +62,10 @@ final class NewRecordsWatcher {
             return silenceMs < LONG_SILENCE_MS ? 1_000 : 2_000;
         }
 
-        /** Returns whether the offsets must be read now. All partitions with the same interval are read together. */
+        /**
+         * Returns whether to poll this partition's offsets now. Partitions with the same poll interval are polled
+         * together.
+         */
         boolean isDue(long nowMs) {
             long intervalMs = intervalMs(nowMs);
             return !waiting.isEmpty() && nowMs / intervalMs != lastReadMs / intervalMs;
@@ -83,8 +86,8 @@ final class NewRecordsWatcher {
     }
 
     /**
-     * Starts to watch the partitions, and returns the sum of their change counters. A fetch must call this method
-     * before it reads, so that {@link #nextChange} does not miss an append during the read.
+     * Starts to watch the partitions, and returns how many times they have changed in total. Call this method before
+     * reading records. Otherwise {@link #nextChange} can miss an append that happens during the read.
      */
     synchronized long startWatching(Collection<TopicPartition> asked) {
         long nowMs = clock.millis();

@@ -17,8 +17,8 @@ import org.apache.kafka.common.requests.OffsetsForLeaderEpochRequest;
 import org.apache.kafka.common.requests.OffsetsForLeaderEpochResponse;
 
 /**
- * Answers OffsetForLeaderEpoch requests. Consumers ask where the epoch of their last record ends, to find out whether a
- * new leader has lost records. Tidemark never loses records, so the only epoch is 0, and it ends at the high watermark.
+ * Answers OffsetForLeaderEpoch requests, which consumers send to detect log truncation after a leader change. Tidemark
+ * never loses records that way. So the only leader epoch is 0, and it ends at the high watermark.
  */
 public final class OffsetForLeaderEpochApi {
     private static final int CURRENT = 0;

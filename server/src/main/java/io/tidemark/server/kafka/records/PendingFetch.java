@@ -154,10 +154,13 @@ final class PendingFetch {
         }
     }
 
-    /** Returns the consumer's likely next reads, for partitions whose lag exceeds what was just fetched. */
+    /**
+     * Predicts the consumer's next reads. Includes a partition only if more records remain than this fetch returned.
+     */
     private List<FetchRequest> readsToPrefetch(List<FetchResult> answers) {
         List<FetchRequest> next = new ArrayList<>();
-        // The next reads are unpredictable if the per-partition size limits add up to more than fetch.max.bytes.
+        // Do not prefetch if the per-partition size limits add up to more than fetch.max.bytes. It is then unknown how
+        // much the next fetch will read from each partition.
         if (reads.stream().mapToLong(FetchRequest::maxSizeBytes).sum() > topics.maxBytes()) {
             return next;
         }

@@ -25,10 +25,10 @@ import java.util.function.Supplier;
  * sends one request at a time never waits. Several groups of a connection can run at the same time.
  */
 final class ProduceQueue {
-    /** Maximum time that a request group waits for more requests. */
+    /** Maximum time to wait for more requests before appending, similar to the producer's {@code linger.ms}. */
     static final Duration MAX_WAIT = Duration.ofMillis(3);
 
-    /** A request group of this size does not wait for more requests. */
+    /** Once the collected requests reach this size, they are appended without waiting for more. */
     static final int FULL_GROUP_BYTES = 512 << 10;
 
     private static final int MAX_REMEMBERED_CONNECTIONS = 1_000;
@@ -37,7 +37,7 @@ final class ProduceQueue {
     private final Executor workers;
     private final Duration maxWait;
 
-    /** The connections with unanswered requests. The lock of this queue guards them and their request groups. */
+    /** The connections with in-flight requests. All their state is guarded by {@code this}. */
     private final Map<String, Connection> busy = new HashMap<>();
 
     /** For each connection: how many requests were unanswered when its last request arrived. */
@@ -98,7 +98,7 @@ final class ProduceQueue {
                     busy.remove(id);
                 }
             }
-            // Unblock the next request group, in case this group failed before it queued its batches.
+            // Complete the future even after a failure. Otherwise the connection's later requests would wait forever.
             group.queued.complete(true);
         }
     }
@@ -112,7 +112,8 @@ final class ProduceQueue {
                 new CompletableFuture<>();
 
         /**
-         * Completes once this group's batches are queued for appending. The connection's next group waits until then.
+         * Completes once the batches are queued for appending. The connection's next {@link RequestGroup} waits for
+         * this future, which keeps the requests in order.
          */
         private final CompletableFuture<Boolean> queued = new CompletableFuture<>();
 
@@ -137,7 +138,7 @@ final class ProduceQueue {
             return answers.thenApply(all -> all.get(index));
         }
 
-        /** Waits until this request group is full, or the time is up. Then appends its requests. */
+        /** Waits up to {@code maxWait} for more requests, and then appends all collected requests. */
         List<List<ResultOrError<BatchAppendResult>>> append(String connectionId) {
             try {
                 boolean unused = closed.await(maxWait.toNanos(), TimeUnit.NANOSECONDS);

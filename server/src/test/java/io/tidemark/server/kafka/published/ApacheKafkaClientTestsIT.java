@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.platform.engine.DiscoverySelector;
 
-/** Runs Apache Kafka's own short client and tool tests against Tidemark: a few in each build, all in CI. */
+/** Runs Apache Kafka's own fast tests of clients and tools against Tidemark. A normal build runs a few; CI runs all. */
 final class ApacheKafkaClientTestsIT extends ApacheKafkaTestRunner {
     static Stream<List<DiscoverySelector>> tests() {
         Stream<List<DiscoverySelector>> always = classes(

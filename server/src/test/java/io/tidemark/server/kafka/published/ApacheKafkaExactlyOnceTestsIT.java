@@ -34,7 +34,7 @@ final class ApacheKafkaExactlyOnceTestsIT extends ApacheKafkaTestRunner {
                 .toList());
     }
 
-    /** Selects which invocations of a parameterized test to run. Skips those that differ only in their threading. */
+    /** Selects at most one invocation of a parameterized test for each group protocol. */
     private static DiscoverySelector variants(Method test) {
         DiscoverySelector all = selectMethod(EosIntegrationTest.class, test);
         boolean hasThreads = test.getParameterCount() == 2;

@@ -5,7 +5,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.platform.engine.DiscoverySelector;
 
-/** Tests of the tool that resets the offsets of groups. */
+/** Runs Apache Kafka's own tests of {@code kafka-consumer-groups --reset-offsets}. */
 @EnabledIfSystemProperty(named = "tidemark.thorough", matches = "true")
 final class ApacheKafkaResetOffsetsTestsIT extends ApacheKafkaTestRunner {
     static Stream<List<DiscoverySelector>> tests() {

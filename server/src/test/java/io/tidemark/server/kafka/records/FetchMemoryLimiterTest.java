@@ -10,7 +10,7 @@ final class FetchMemoryLimiterTest {
 
     private final FetchMemoryLimiter memory = new FetchMemoryLimiter(2L * ANSWER_BYTES);
 
-    /** Allocates 10,000 buffers of 8 MiB. Without reuse, they would need 80 GB. */
+    /** Also checks that released buffers do not leak: 10,000 buffers of 8 MiB would need 80 GB. */
     @Test
     void bufferIsNotReusedBeforeItIsReleased() {
         FetchMemoryLimiter.Reserved unsent = memory.reserve(ANSWER_BYTES).orElseThrow();

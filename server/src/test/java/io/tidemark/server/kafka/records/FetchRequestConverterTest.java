@@ -22,7 +22,7 @@ final class FetchRequestConverterTest {
     private static final short VERSION = 12;
 
     @Test
-    void deletedRecordsAreFetchedAsOneEmptyBatch() {
+    void fetchReturnsEmptyBatchToSkipDeletedOffsets() {
         RecordBatch batch = records(5, 9).batches().iterator().next();
 
         assertThat(batch.baseOffset()).isEqualTo(5);

@@ -81,7 +81,7 @@ final class NewRecordsWatcherTest {
     }
 
     @Test
-    void appendOfAnotherProcessWakesFetchAtTheNextCheck() {
+    void pollingWakesFetchAfterAnotherProcessAppends() {
         ends.put(ORDERS, 5L);
         CompletableFuture<Boolean> change = waitAtEnd(ORDERS);
         runChecks(3);

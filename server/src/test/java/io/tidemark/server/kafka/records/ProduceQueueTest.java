@@ -62,7 +62,7 @@ final class ProduceQueueTest {
     }
 
     @Test
-    void requestAfterABurstIsAppendedEvenIfNoMoreRequestsFollow() {
+    void singleRequestAfterABurstIsStillAppended() {
         ProduceQueue queue = queue(ProduceQueue.MAX_WAIT);
         assertThat(send(queue, 5, SMALL_BYTES)).hasSize(5);
 
@@ -84,7 +84,7 @@ final class ProduceQueueTest {
         return new ProduceQueue(env.process(calls), tasks::add, maxWait);
     }
 
-    /** Sends requests without waiting for answers. Returns their offsets, or -1 for a request without an answer. */
+    /** Sends pipelined requests. Returns their offsets, or -1 for a request that got no response. */
     private List<Long> send(ProduceQueue queue, int count, int sizeBytes) {
         List<CompletableFuture<Long>> offsets = new ArrayList<>();
         for (int i = 0; i < count; i++) {

@@ -42,10 +42,7 @@ final class FileObjectStore implements ObjectStore {
     private final Path temporary;
     private final AtomicLong temporaryFiles = new AtomicLong();
 
-    /**
-     * Directories that were already synced, so that they survive a crash. When the store creates an object in such a
-     * directory, it does not have to sync the parent directories again.
-     */
+    /** Directories that are known to be durable. Creating an object in one needs no fsync of its parent directories. */
     private final LruCache<Path, Boolean> durableDirectories = new LruCache<>(MAX_DURABLE_DIRECTORIES);
 
     /** Makes sure that no thread deletes an empty directory while another thread creates a file in it. */

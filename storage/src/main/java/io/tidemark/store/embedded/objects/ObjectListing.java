@@ -68,8 +68,8 @@ final class ObjectListing {
     }
 
     /**
-     * Returns the files and subdirectories of a directory with their sizes, sorted by name. The name of a subdirectory
-     * ends with a slash. So it is sorted like the object keys that begin with it.
+     * Returns the files and subdirectories of a directory with their sizes, sorted by name. Subdirectory names get a
+     * trailing slash, so that the order matches the order of object keys.
      */
     private static Map<String, Long> children(Path directory, String base) throws IOException {
         Map<String, Long> children = new TreeMap<>();

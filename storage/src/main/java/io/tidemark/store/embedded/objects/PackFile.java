@@ -95,8 +95,8 @@ final class PackFile implements Closeable {
             next = readNext(isNewest);
         }
         if (isNewest) {
-            // The previous process may have crashed before it synced its newest objects. Sync them now, because readers
-            // must see only durable objects.
+            // The previous process may have crashed before its last fsync. Call fsync now, because readers must see
+            // only durable objects.
             file.setLength(end);
             file.sync();
         } else if (end < file.length()) {
@@ -184,7 +184,7 @@ final class PackFile implements Closeable {
         }
     }
 
-    /** Deletes objects, and syncs the file once. Their space stays occupied until the whole file is removed. */
+    /** Deletes objects, with one fsync. Their space stays occupied until the whole file is removed. */
     void delete(List<PackedObject> objects) throws IOException {
         for (PackedObject object : objects) {
             file.write(object.position(), Bytes.wrap(new byte[] {DELETED}));
@@ -216,7 +216,7 @@ final class PackFile implements Closeable {
         usedBytes = 0;
     }
 
-    /** Removes all objects, and then deletes the file. */
+    /** Truncates the file to 0 bytes, and then deletes it. */
     void remove() throws IOException {
         file.setLength(0);
         file.sync();

@@ -176,8 +176,8 @@ final class PackFileStore implements Closeable {
                 .flatMap(Optional::stream)
                 .toList();
         try {
-            // First remove the leftovers of failed writes. Otherwise, a leftover copy of a deleted object could
-            // reappear after a crash.
+            // First discard the data of failed writes. It may contain a copy of a deleted object, which crash recovery
+            // would restore.
             if (newest.isPresent()) {
                 newest.get().removeUnsynced();
             }

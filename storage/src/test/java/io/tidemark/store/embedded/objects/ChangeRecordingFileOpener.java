@@ -111,7 +111,7 @@ final class ChangeRecordingFileOpener implements PackFileStore.FileOpener {
 
         @Override
         public void sync() throws IOException {
-            // The tests simulate a power loss from the recorded events, so they need no real sync.
+            // Only record the fsync. A real one is not needed, because power loss is simulated.
             record(new Event.Synced(name));
         }
     }

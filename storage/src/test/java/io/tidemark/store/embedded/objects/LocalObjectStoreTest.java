@@ -154,7 +154,7 @@ class LocalObjectStoreTest extends ObjectStoreContract {
     }
 
     @Test
-    void onlyOneConcurrentPutWinsEvenIfObjectSizesDiffer() throws Exception {
+    void onlyOnePutWinsWhenSmallAndLargeObjectsRace() throws Exception {
         for (int round = 0; round < 20; round++) {
             String key = "race/" + round;
             List<Boolean> created = ConcurrentRunner.run(6, thread -> switch (thread % 3) {

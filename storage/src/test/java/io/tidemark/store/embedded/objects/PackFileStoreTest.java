@@ -109,7 +109,7 @@ class PackFileStoreTest {
         assertThat(store.list("", "", 9)).hasSize(1);
     }
 
-    /** Object 0 is moved to a new file, but truncating the old file fails. This leaves the stale copy. */
+    /** Object 0 is moved to a new file, but truncating the old file fails. So the old file keeps a stale copy. */
     @Test
     void staleCopyDoesNotRestoreDeletedObjectOnRestart() throws IOException {
         put(0, 4);
@@ -125,7 +125,7 @@ class PackFileStoreTest {
     }
 
     @Test
-    void restartDeletesFileThatHoldsOnlyStaleCopies() throws IOException {
+    void fileWithOnlyStaleObjectCopiesIsDeletedOnRestart() throws IOException {
         put(0, 4);
         files.fault = event -> event instanceof Change.Truncated;
         store.delete(names(1, 4).toList());

@@ -130,8 +130,9 @@ class PackedObjectsCrashTest {
     }
 
     /**
-     * Opens a store with these files, and checks that all acknowledged puts and deletes are visible. Two operations may
-     * or may not be visible: the one that the crash interrupted, and a failed put just before it.
+     * Opens a store with these files, and checks that all acknowledged puts and deletes are visible. The operation that
+     * the crash interrupted may or may not be visible. A put that failed just before that operation may also be
+     * visible.
      */
     private void assertContains(Contents contents, int acknowledged) throws IOException {
         Map<String, Bytes> before = states.get(acknowledged);
@@ -159,7 +160,7 @@ class PackedObjectsCrashTest {
             }
         }
         for (Map.Entry<String, byte[]> file : contents.byFile.entrySet()) {
-            // an empty file means "removed" or "just created"; after a crash, such a file may or may not exist
+            // An empty file was either deleted or just created. After a crash, it may or may not exist.
             if (file.getValue().length > 0 || random.nextBoolean()) {
                 Files.write(crashed.resolve(file.getKey()), file.getValue());
             }

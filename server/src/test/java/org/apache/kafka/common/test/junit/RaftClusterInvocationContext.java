@@ -155,7 +155,10 @@ public final class RaftClusterInvocationContext implements TestTemplateInvocatio
             }
         }
 
-        /** Waits until {@code __consumer_offsets} is loaded, by describing enough groups to reach every partition. */
+        /**
+         * Waits until the group coordinator is ready. Describes many groups, to reach every partition of
+         * {@code __consumer_offsets}.
+         */
         private void awaitCoordinators() throws InterruptedException {
             List<String> groups =
                     IntStream.range(0, 50).mapToObj(number -> "group-" + number).toList();
@@ -224,7 +227,7 @@ public final class RaftClusterInvocationContext implements TestTemplateInvocatio
 
         @Override
         public void waitForReadyBrokers() {
-            // the server is ready when it has started
+            // No-op: starting the server already waits until it is ready.
         }
 
         @Override

@@ -25,7 +25,7 @@ import org.apache.kafka.server.util.MockTime;
  * that the unchanged tests use Tidemark instead of brokers.
  */
 public final class EmbeddedKafkaCluster {
-    /** The tests read this field. */
+    /** Public because the Kafka Streams tests access it. */
     public final MockTime time = new MockTime(System.currentTimeMillis(), System.nanoTime());
 
     private final Map<String, String> settings = new HashMap<>(Map.of(
@@ -42,7 +42,7 @@ public final class EmbeddedKafkaCluster {
     private Optional<TestServer> server = Optional.empty();
     private Optional<ScheduledExecutorService> schedule = Optional.empty();
 
-    /** Called by Kafka's tests. */
+    /** Has the signature that Kafka's tests expect. Ignores {@code brokers}. */
     public EmbeddedKafkaCluster(int brokers, Properties properties) {
         properties.forEach((name, value) -> settings.put(name.toString(), value.toString()));
         Optional.ofNullable(settings.get("log.message.timestamp.after.max.ms"))
@@ -101,7 +101,7 @@ public final class EmbeddedKafkaCluster {
         });
     }
 
-    /** Does nothing, because the server already has this setting for all groups. */
+    /** Only checks that {@code replicas} equals the server-wide setting. Tidemark cannot set it per group. */
     public void setGroupStandbyReplicas(String group, int replicas) {
         if (!settings.get("group.streams.num.standby.replicas").equals(Integer.toString(replicas))) {
             throw new UnsupportedOperationException("the server has no settings for single groups");
