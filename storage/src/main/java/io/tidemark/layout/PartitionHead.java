@@ -41,7 +41,7 @@ public record PartitionHead(
     public static final AttributePath SINCE = AttributePath.of("since");
     public static final AttributePath FLOOR = AttributePath.of("floor");
     public static final AttributePath TURN = AttributePath.of("turn");
-    public static final AttributePath PARKED = AttributePath.of("parked");
+    public static final AttributePath OFFLOADED_BELOW = AttributePath.of("parked");
     public static final AttributePath LEAD = AttributePath.of("lead");
     public static final AttributePath SIZE = AttributePath.of("bytes");
 
@@ -90,15 +90,15 @@ public record PartitionHead(
      *     may have deleted them as orphans.
      * @param turn a counter. Incrementing it fences all appends in flight, such as one that timed out but may still
      *     arrive.
-     * @param parked every producer evicted to a {@link ParkedProducerItem} wrote its last batch below this offset; 0 if
-     *     no producer was ever evicted
+     * @param offloadedBelow every producer offloaded to a {@link OffloadedProducerItem} wrote its last batch below this offset; 0 if
+     *     no producer was ever offloaded
      * @param lead token of the leader, the only server that may append. Each new leader writes a unique token. Empty
      *     for client topics, which have no leader.
      */
-    public record Guards(long floorMs, long turn, long parked, Optional<String> lead) {
+    public record Guards(long floorMs, long turn, long offloadedBelow, Optional<String> lead) {
         /** Creates the fencing values of a partition that has no leader. */
-        public Guards(long floorMs, long turn, long parked) {
-            this(floorMs, turn, parked, Optional.empty());
+        public Guards(long floorMs, long turn, long offloadedBelow) {
+            this(floorMs, turn, offloadedBelow, Optional.empty());
         }
     }
 
@@ -212,7 +212,7 @@ public record PartitionHead(
                 .set(SINCE, ItemValue.of(sealedMax.since()))
                 .set(FLOOR, ItemValue.of(guards.floorMs()))
                 .set(TURN, ItemValue.of(guards.turn()))
-                .set(PARKED, ItemValue.of(guards.parked()))
+                .set(OFFLOADED_BELOW, ItemValue.of(guards.offloadedBelow()))
                 .set(SIZE, ItemValue.of(sizeBytes))
                 .set(ProducerStateCodec.STATES, ProducerStateCodec.encodeStates(producers))
                 .set(ProducerStateCodec.NEWEST_OFFSETS, ProducerStateCodec.encodeNewestOffsets(producers))
@@ -237,7 +237,7 @@ public record PartitionHead(
                 new Guards(
                         attributes.number(FLOOR),
                         attributes.number(TURN),
-                        attributes.number(PARKED),
+                        attributes.number(OFFLOADED_BELOW),
                         attributes.optionalText(LEAD)),
                 attributes.number(SIZE),
                 ProducerStateCodec.decode(attributes),

@@ -54,7 +54,7 @@ public final class MaintenanceRunner {
     private final EndTransactionsStep endTransactions;
     private final TopicAndObjectCleanup globalSteps;
     private final LastMaintenanceRun lastRun;
-    private final LruCache<PartitionId, Instant> nextReadsOfParked = new LruCache<>(MAX_PARTITIONS_REMEMBERED);
+    private final LruCache<PartitionId, Instant> nextReadsOfOffloaded = new LruCache<>(MAX_PARTITIONS_REMEMBERED);
 
     public MaintenanceRunner(ObjectStore objects, ItemStore items, RuntimeEnvironment environment) {
         this(objects, items, environment, MaintenanceSettings.USUAL);
@@ -115,7 +115,7 @@ public final class MaintenanceRunner {
                 new DeleteOldItemsStep(limited),
                 new MergePagesStep(limited, objects, environment, settings.mergeMaxAge()),
                 new CompactLogStep(new LogCompaction(limited, objects, environment, mapSizeBytes)),
-                new ParkIdleProducersStep(limited, environment, nextReadsOfParked));
+                new OffloadIdleProducersStep(limited, environment, nextReadsOfOffloaded));
     }
 
     private void runTransactions(

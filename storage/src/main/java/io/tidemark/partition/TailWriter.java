@@ -32,7 +32,7 @@ public final class TailWriter {
 
     private final PartitionHeadStore heads;
     private final TailSealer sealer;
-    private final ParkedProducerStore parkedProducers;
+    private final OffloadedProducerStore offloadedProducers;
     private final MaintenanceScheduler scheduler;
     private final RuntimeEnvironment environment;
     private final AtomicInteger longestTail = new AtomicInteger();
@@ -50,7 +50,7 @@ public final class TailWriter {
         this.sealsInBackground = sealsInBackground;
         this.heads = heads;
         this.sealer = new TailSealer(heads, environment.executor());
-        this.parkedProducers = new ParkedProducerStore(heads, environment.executor());
+        this.offloadedProducers = new OffloadedProducerStore(heads, environment.executor());
         this.scheduler = new MaintenanceScheduler(heads.items(), environment);
         this.environment = environment;
     }
@@ -59,8 +59,8 @@ public final class TailWriter {
         return heads;
     }
 
-    public ParkedProducerStore parkedProducers() {
-        return parkedProducers;
+    public OffloadedProducerStore offloadedProducers() {
+        return offloadedProducers;
     }
 
     /** Returns the length of the longest tail that this process has seen since the last call of this method. */
@@ -145,7 +145,7 @@ public final class TailWriter {
     public void seal(PartitionId partition, PartitionHead head) {
         try {
             if (sealer.seal(partition, head) instanceof ConditionalWriteResult.Applied<PartitionHead> applied) {
-                parkedProducers.parkAll(
+                offloadedProducers.offloadAll(
                         partition, applied.item(), environment.clock().instant());
             }
         } catch (StoreUnavailableException e) {

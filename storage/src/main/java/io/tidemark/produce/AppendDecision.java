@@ -84,13 +84,13 @@ sealed interface AppendDecision {
     enum Need implements AppendDecision {
         /** Read the head again, because the cached one may be stale. */
         NEWER_HEAD,
-        /** Read the {@link io.tidemark.layout.ParkedProducerItem}: the producer may have been evicted from the head. */
-        PARKED_STATE,
+        /** Read the {@link io.tidemark.layout.OffloadedProducerItem}: the producer may have been offloaded from the head. */
+        OFFLOADED_STATE,
         /** Tell the coordinator that the transaction writes to this partition. */
         TRANSACTION,
         /** Store the batch again, because its object is so old that maintenance may have deleted it as an orphan. */
         NEW_OBJECT,
-        /** Evict idle producers, because the head has reached its producer limit. */
+        /** Offload idle producers, because the head has reached its producer limit. */
         FEWER_PRODUCERS
     }
 
@@ -110,10 +110,10 @@ sealed interface AppendDecision {
         }
         PartitionHead head = seen.head();
         Optional<ProducerState> inHead = head.knownProducer(stamp.get().producerId());
-        if (inHead.isEmpty() && !batch.knowsParkedState(head)) {
-            return Need.PARKED_STATE;
+        if (inHead.isEmpty() && !batch.knowsOffloadedState(head)) {
+            return Need.OFFLOADED_STATE;
         }
-        Optional<ProducerState> known = inHead.isPresent() ? inHead : batch.parkedState();
+        Optional<ProducerState> known = inHead.isPresent() ? inHead : batch.offloadedState();
         SequenceRules.Verdict verdict = judge(known, stamp.get(), batch, head);
         if (verdict instanceof SequenceRules.Verdict.Next next) {
             AppendDecision decision = append(next, inHead, seen, batch);

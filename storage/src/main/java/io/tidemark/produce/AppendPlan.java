@@ -33,7 +33,7 @@ final class AppendPlan {
     private final Map<Long, ProducerEntry> producers = new HashMap<>();
     private final ItemUpdate.Builder update = ItemUpdate.builder().when(ItemFormatVersion.currentCondition());
     private long recordCount;
-    private boolean mayBeParked;
+    private boolean mayBeOffloaded;
     private boolean needsExactOffsets;
 
     /**
@@ -105,7 +105,7 @@ final class AppendPlan {
             needsExactOffsets = true;
         } else {
             AttributePath path = PartitionHead.producer(producerId);
-            mayBeParked |= change.before().isEmpty();
+            mayBeOffloaded |= change.before().isEmpty();
             update.when(change.before()
                     .map(state -> ItemCondition.equal(path, ItemValue.of(ProducerStateCodec.pack(state))))
                     .orElseGet(() -> ItemCondition.absent(path)));
@@ -127,10 +127,10 @@ final class AppendPlan {
                         PartitionHead.producer(id), ItemValue.of(ProducerStateCodec.pack(newest.after())))
                 .setFrom(PartitionHead.producerOffset(id), PartitionHead.HIGH, newest.offsetsBefore()));
         long high = seen.head().offsets().high();
-        if (mayBeParked) {
+        if (mayBeOffloaded) {
             // A producer was not in the head, so it was treated as new. Fail if another process may have added and
-            // evicted that producer meanwhile. Otherwise its stored sequence numbers would be ignored.
-            update.when(ItemCondition.atMost(PartitionHead.PARKED, high));
+            // offloaded that producer meanwhile. Otherwise its stored sequence numbers would be ignored.
+            update.when(ItemCondition.atMost(PartitionHead.OFFLOADED_BELOW, high));
         }
         if (needsExactOffsets) {
             // If a producer has several batches, its new state contains absolute offsets. Fail if the high watermark

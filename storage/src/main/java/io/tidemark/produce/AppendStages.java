@@ -180,15 +180,15 @@ final class AppendStages {
             batch.answer(ResultOrError.failure(reject.details()));
         } else if (decision == Need.NEWER_HEAD) {
             heads.read(batch.partition());
-        } else if (decision == Need.PARKED_STATE) {
+        } else if (decision == Need.OFFLOADED_STATE) {
             long producerId = batch.content().producer().orElseThrow().producerId();
-            batch.setParkedState(head, tails.parkedProducers().read(batch.partition(), producerId));
+            batch.setOffloadedState(head, tails.offloadedProducers().read(batch.partition(), producerId));
         } else if (decision == Need.NEW_OBJECT) {
             store(List.of(batch));
         } else {
-            PartitionHead parked = tails.parkedProducers()
-                    .parkAll(batch.partition(), head, environment.clock().instant());
-            if (parked.producers().size() >= AppendDecision.MAX_PRODUCERS) {
+            PartitionHead offloaded = tails.offloadedProducers()
+                    .offloadAll(batch.partition(), head, environment.clock().instant());
+            if (offloaded.producers().size() >= AppendDecision.MAX_PRODUCERS) {
                 batch.answer(ResultOrError.failure(TOO_MANY_PRODUCERS));
             }
         }

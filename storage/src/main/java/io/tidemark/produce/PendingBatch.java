@@ -31,7 +31,7 @@ final class PendingBatch {
     private long staleUntil;
     private Optional<ProducerBatchOrderEnforcer.Place> place = Optional.empty();
     private Optional<BatchReference.InObject> reference = Optional.empty();
-    private ParkedState parked = new ParkedState(0, Optional.empty());
+    private OffloadedState offloaded = new OffloadedState(0, Optional.empty());
     private Optional<ConfirmedTransaction> confirmed = Optional.empty();
     private Optional<ProducerTransaction> firstMet;
     private boolean isSentAgain;
@@ -61,11 +61,11 @@ final class PendingBatch {
             Optional<ProduceRequest.Leader> leader) {}
 
     /**
-     * Cached state of a producer that was evicted ("parked") from the partition head.
+     * Cached state of a producer that was offloaded from the partition head.
      *
-     * @param validUpTo the state may be stale once {@link PartitionHead.Guards#parked} exceeds this offset
+     * @param validUpTo the state may be stale once {@link PartitionHead.Guards#offloadedBelow} exceeds this offset
      */
-    private record ParkedState(long validUpTo, Optional<ProducerState> state) {}
+    private record OffloadedState(long validUpTo, Optional<ProducerState> state) {}
 
     /**
      * A transaction that the transaction coordinator has confirmed as open.
@@ -78,10 +78,10 @@ final class PendingBatch {
          * Returns whether the transaction may have ended in this partition since the coordinator confirmed it.
          *
          * <p>A transaction ends with a new fencing counter or a new producer epoch. The new epoch can be lost if the
-         * producer is evicted from the head. So this method also returns true after a recent eviction.
+         * producer is offloaded from the head. So this method also returns true after a recent offload.
          */
         boolean mayHaveEnded(PartitionHead now) {
-            return now.guards().turn() != turn || now.guards().parked() > highWatermark;
+            return now.guards().turn() != turn || now.guards().offloadedBelow() > highWatermark;
         }
     }
 
@@ -169,24 +169,24 @@ final class PendingBatch {
     }
 
     /**
-     * Returns whether the cached state of the evicted producer is still valid. Call this only if the producer is not in
+     * Returns whether the cached state of the offloaded producer is still valid. Call this only if the producer is not in
      * the head.
      */
-    boolean knowsParkedState(PartitionHead head) {
-        return head.guards().parked() <= parked.validUpTo();
+    boolean knowsOffloadedState(PartitionHead head) {
+        return head.guards().offloadedBelow() <= offloaded.validUpTo();
     }
 
-    Optional<ProducerState> parkedState() {
-        return parked.state();
+    Optional<ProducerState> offloadedState() {
+        return offloaded.state();
     }
 
     /**
-     * Caches the state from the producer's {@code ParkedProducerItem}.
+     * Caches the state from the producer's {@code OffloadedProducerItem}.
      *
      * @param before the partition head; must have been read before the producer's item
      */
-    void setParkedState(PartitionHead before, Optional<ProducerState> state) {
-        parked = new ParkedState(before.offsets().high(), state);
+    void setOffloadedState(PartitionHead before, Optional<ProducerState> state) {
+        offloaded = new OffloadedState(before.offsets().high(), state);
     }
 
     /**

@@ -6,7 +6,7 @@ import io.tidemark.layout.PartitionMaintenanceEntry;
 import io.tidemark.layout.TransactionItem;
 import io.tidemark.layout.TransactionMaintenanceEntry;
 import io.tidemark.layout.UnreadableItemException;
-import io.tidemark.partition.ParkedProducerStore;
+import io.tidemark.partition.OffloadedProducerStore;
 import io.tidemark.producer.TransactionalId;
 import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemQueryResult;
@@ -115,8 +115,8 @@ final class MaintenanceQueueRepair {
                 || Math.max(offsets.low(), offsets.merged()) < offsets.sealed()
                 || (config.isCompacted() && offsets.cleaned() < offsets.merged())
                 || (hasRetention && offsets.low() < offsets.high())
-                || ParkedProducerStore.mayBecomeIdle(head)
-                || head.guards().parked() > 0;
+                || OffloadedProducerStore.mayBecomeIdle(head)
+                || head.guards().offloadedBelow() > 0;
     }
 
     /** Adds a maintenance queue entry for each transactional id that has none, or whose entry is scheduled too late. */

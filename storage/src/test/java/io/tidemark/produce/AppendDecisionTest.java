@@ -80,24 +80,24 @@ final class AppendDecisionTest {
     }
 
     @Test
-    void evictedProducerStateIsLoadedBeforeAppending() {
-        PartitionHead parked = head(Map.of(), 601, OpenTransactions.NONE);
+    void offloadedProducerStateIsLoadedBeforeAppending() {
+        PartitionHead offloaded = head(Map.of(), 601, OpenTransactions.NONE);
         PendingBatch batch = batch(4, 15);
-        assertThat(decide(parked, batch)).isEqualTo(Need.PARKED_STATE);
+        assertThat(decide(offloaded, batch)).isEqualTo(Need.OFFLOADED_STATE);
 
-        batch.setParkedState(parked, Optional.of(KNOWN));
+        batch.setOffloadedState(offloaded, Optional.of(KNOWN));
 
-        assertThat(change(decide(parked, batch)).before())
+        assertThat(change(decide(offloaded, batch)).before())
                 .as("state in the head")
                 .isEmpty();
-        assertThat(change(decide(parked, batch)).next().nextSequence()).isEqualTo(18);
+        assertThat(change(decide(offloaded, batch)).next().nextSequence()).isEqualTo(18);
         assertThat(decide(head(Map.of(), 1_001, OpenTransactions.NONE), batch))
-                .as("the producer may have been parked again")
-                .isEqualTo(Need.PARKED_STATE);
+                .as("the producer may have been offloaded again")
+                .isEqualTo(Need.OFFLOADED_STATE);
     }
 
     @Test
-    void producerStateIsNotLoadedIfNoProducerWasEvicted() {
+    void producerStateIsNotLoadedIfNoProducerWasOffloaded() {
         assertThat(change(decide(head(Map.of()), batch(0, 40))).before()).isEmpty();
     }
 
@@ -167,7 +167,7 @@ final class AppendDecisionTest {
     }
 
     @Test
-    void newProducerNeedsAnEvictionIfProducerLimitIsReached() {
+    void newProducerNeedsAnOffloadIfProducerLimitIsReached() {
         Map<Long, ProducerState> producers = new HashMap<>();
         for (long id = 1_000; id < 1_000 + AppendDecision.MAX_PRODUCERS; id++) {
             producers.put(id, KNOWN);
@@ -251,12 +251,12 @@ final class AppendDecisionTest {
     }
 
     /** Returns a partition head with the high watermark 1,000. */
-    private static PartitionHead head(Map<Long, ProducerState> producers, long parked, OpenTransactions transactions) {
+    private static PartitionHead head(Map<Long, ProducerState> producers, long offloadedBelow, OpenTransactions transactions) {
         return new PartitionHead(
                 new PartitionHead.Offsets(0, 1_000, 1_000, 0, 0),
                 List.of(),
                 new PartitionHead.SealedMax(5, 1, 0),
-                new PartitionHead.Guards(0, 0, parked),
+                new PartitionHead.Guards(0, 0, offloadedBelow),
                 900,
                 producers,
                 transactions);

@@ -8,7 +8,7 @@ import io.tidemark.log.DeleteRecordsRequest;
 import io.tidemark.maintenance.MaintenanceReport;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.maintenance.MaintenanceStepName;
-import io.tidemark.partition.ParkedProducerStore;
+import io.tidemark.partition.OffloadedProducerStore;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.TailSealer;
 import io.tidemark.record.ResultOrError;
@@ -45,7 +45,7 @@ record MaintenanceActor(
                 case 0 -> deleteRecords();
                 case 1 -> process.maintain(this::removePages);
                 case 2 -> sweep();
-                case 3, 4 -> process.maintain(this::park);
+                case 3, 4 -> process.maintain(this::offload);
                 default -> process.maintain(this::seal);
             }
         }
@@ -76,12 +76,12 @@ record MaintenanceActor(
         }
     }
 
-    /** Evicts all producer states, even active ones, from the partition head into separate items. */
-    private boolean park(ItemStore items) {
+    /** Offloads all producer states, even active ones, from the partition head into separate items. */
+    private boolean offload(ItemStore items) {
         try {
             PartitionHeadStore heads = new PartitionHeadStore(items);
             PartitionHead head = heads.read(partition).orElseThrow();
-            new ParkedProducerStore(heads, process.executor(), 0).parkAll(partition, head, process.now());
+            new OffloadedProducerStore(heads, process.executor(), 0).offloadAll(partition, head, process.now());
             return true;
         } catch (StoreUnavailableException e) {
             return false;

@@ -1,7 +1,7 @@
 package io.tidemark.partition;
 
 import io.tidemark.layout.ItemFormatVersion;
-import io.tidemark.layout.ParkedProducerItem;
+import io.tidemark.layout.OffloadedProducerItem;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.ProducerStateCodec;
 import io.tidemark.producer.IdempotencyKey;
@@ -25,53 +25,53 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /**
- * Evicts ("parks") idle producers from the {@link PartitionHead}, each into its own {@link ParkedProducerItem}.
+ * Offloads idle producers from the {@link PartitionHead}, each into its own {@link OffloadedProducerItem}.
  * Otherwise the head would grow with every client restart, and appends would cost more. Thread-safe.
  *
- * <p>When an evicted producer appends again, its state is read from its item. A concurrent eviction can make that read
- * stale; {@link PartitionHead.Guards#parked} is used to detect this race.
+ * <p>When an offloaded producer appends again, its state is read from its item. A concurrent offload can make that read
+ * stale; {@link PartitionHead.Guards#offloadedBelow} is used to detect this race.
  */
-public final class ParkedProducerStore {
+public final class OffloadedProducerStore {
     /** Idle producers are moved out of the head when it holds more than this many producers. */
-    public static final int PARK_IDLE_ABOVE = 8;
+    public static final int OFFLOAD_IDLE_ABOVE = 8;
 
-    /** Maximum number of producers in the head. Above it, even active producers are evicted (LRU). */
-    static final int PARK_ANY_ABOVE = 64;
+    /** Maximum number of producers in the head. Above it, even active producers are offloaded (LRU). */
+    static final int OFFLOAD_ANY_ABOVE = 64;
 
     /** A producer is idle if it has not appended for more than this time. */
     public static final Duration IDLE_TIME = Duration.ofMinutes(2);
 
-    /** Maximum number of producers evicted per head update. DynamoDB limits the size of an update expression. */
+    /** Maximum number of producers offloaded per head update. DynamoDB limits the size of an update expression. */
     static final int MAX_AT_ONCE = 25;
 
     private static final ConditionalWriteResult<PartitionHead> NOTHING =
             new ConditionalWriteResult.ConditionFailed<>(Optional.empty());
 
-    private final int parkAnyAbove;
+    private final int offloadAnyAbove;
     private final PartitionHeadStore heads;
     private final ItemStore items;
     private final Executor executor;
 
-    public ParkedProducerStore(PartitionHeadStore heads, Executor executor) {
-        this(heads, executor, PARK_ANY_ABOVE);
+    public OffloadedProducerStore(PartitionHeadStore heads, Executor executor) {
+        this(heads, executor, OFFLOAD_ANY_ABOVE);
     }
 
-    /** @param parkAnyAbove maximum number of producers in the head; used instead of {@link #PARK_ANY_ABOVE} */
-    public ParkedProducerStore(PartitionHeadStore heads, Executor executor, int parkAnyAbove) {
-        this.parkAnyAbove = parkAnyAbove;
+    /** @param offloadAnyAbove maximum number of producers in the head; used instead of {@link #OFFLOAD_ANY_ABOVE} */
+    public OffloadedProducerStore(PartitionHeadStore heads, Executor executor, int offloadAnyAbove) {
+        this.offloadAnyAbove = offloadAnyAbove;
         this.heads = heads;
         this.items = heads.items();
         this.executor = executor;
     }
 
     /**
-     * Repeats {@link #parkSome} until no producer is left to evict, or until a head update has a conflict.
+     * Repeats {@link #offloadSome} until no producer is left to offload, or until a head update has a conflict.
      *
      * @return the head after the last update
      */
-    public PartitionHead parkAll(PartitionId partition, PartitionHead head, Instant now) {
+    public PartitionHead offloadAll(PartitionId partition, PartitionHead head, Instant now) {
         PartitionHead current = head;
-        while (parkSome(partition, current, now).orElse(NOTHING)
+        while (offloadSome(partition, current, now).orElse(NOTHING)
                 instanceof ConditionalWriteResult.Applied<PartitionHead> applied) {
             current = applied.item();
         }
@@ -79,13 +79,13 @@ public final class ParkedProducerStore {
     }
 
     /**
-     * Evicts at most {@link #MAX_AT_ONCE} producers from the head, in one update.
+     * Offloads at most {@link #MAX_AT_ONCE} producers from the head, in one update.
      *
-     * @return the result of the update; empty if there is no producer to evict
+     * @return the result of the update; empty if there is no producer to offload
      */
-    public Optional<ConditionalWriteResult<PartitionHead>> parkSome(
+    public Optional<ConditionalWriteResult<PartitionHead>> offloadSome(
             PartitionId partition, PartitionHead head, Instant now) {
-        List<ParkedProducerItem> idle = idle(head, now);
+        List<OffloadedProducerItem> idle = idle(head, now);
         if (idle.isEmpty()) {
             return Optional.empty();
         }
@@ -93,20 +93,20 @@ public final class ParkedProducerStore {
         return Optional.of(heads.update(partition, removal(head, idle)));
     }
 
-    /** Returns the state of a producer that was evicted from the partition head, or empty if none is stored. */
+    /** Returns the state of a producer that was offloaded from the partition head, or empty if none is stored. */
     public Optional<ProducerState> read(PartitionId partition, long producerId) {
-        ItemKey key = ParkedProducerItem.key(partition, producerId);
-        return items.get(key).map(item -> ParkedProducerItem.decode(key, item).state());
+        ItemKey key = OffloadedProducerItem.key(partition, producerId);
+        return items.get(key).map(item -> OffloadedProducerItem.decode(key, item).state());
     }
 
-    /** Returns whether the head holds so many producers that idle ones must be evicted, now or later. */
+    /** Returns whether the head holds so many producers that idle ones must be offloaded, now or later. */
     public static boolean mayBecomeIdle(PartitionHead head) {
         return head.producers().size()
-                > PARK_IDLE_ABOVE + head.transactions().open().size();
+                > OFFLOAD_IDLE_ABOVE + head.transactions().open().size();
     }
 
-    /** Returns the producers to evict next. A producer with an open transaction is never evicted. */
-    private List<ParkedProducerItem> idle(PartitionHead head, Instant now) {
+    /** Returns the producers to offload next. A producer with an open transaction is never offloaded. */
+    private List<OffloadedProducerItem> idle(PartitionHead head, Instant now) {
         List<Map.Entry<Long, ProducerState>> longestIdleFirst = head.producers().entrySet().stream()
                 .filter(producer ->
                         head.transactions().openOf(producer.getKey()).isEmpty())
@@ -114,25 +114,25 @@ public final class ParkedProducerStore {
                                 -rank(producer.getKey(), producer.getValue(), now))
                         .thenComparing(Map.Entry::getKey))
                 .toList();
-        Instant parkedAt = now.truncatedTo(ChronoUnit.MILLIS);
+        Instant offloadedAt = now.truncatedTo(ChronoUnit.MILLIS);
         int left = head.producers().size();
-        List<ParkedProducerItem> parked = new ArrayList<>();
+        List<OffloadedProducerItem> offloaded = new ArrayList<>();
         for (Map.Entry<Long, ProducerState> producer : longestIdleFirst) {
             int idleMinutes = rank(producer.getKey(), producer.getValue(), now);
-            boolean leaves = left > parkAnyAbove
-                    || (left > PARK_IDLE_ABOVE && idleMinutes > IDLE_TIME.toMinutes())
+            boolean leaves = left > offloadAnyAbove
+                    || (left > OFFLOAD_IDLE_ABOVE && idleMinutes > IDLE_TIME.toMinutes())
                     || IdempotencyKey.isProducerId(producer.getKey());
-            if (!leaves || parked.size() == MAX_AT_ONCE) {
-                return parked;
+            if (!leaves || offloaded.size() == MAX_AT_ONCE) {
+                return offloaded;
             }
-            parked.add(new ParkedProducerItem(producer.getKey(), producer.getValue(), parkedAt));
+            offloaded.add(new OffloadedProducerItem(producer.getKey(), producer.getValue(), offloadedAt));
             left--;
         }
-        return parked;
+        return offloaded;
     }
 
     /**
-     * Returns the eviction priority: the producer's idle time in minutes. A producer created for an idempotency key
+     * Returns the offload priority: the producer's idle time in minutes. A producer created for an idempotency key
      * appends only once, so it gets the highest priority.
      */
     private static int rank(long producerId, ProducerState state, Instant now) {
@@ -140,40 +140,40 @@ public final class ParkedProducerStore {
     }
 
     /** Stores the item of a producer. Replaces an older state of the same producer, but never a newer one. */
-    private boolean put(PartitionId partition, ParkedProducerItem producer) {
-        ItemKey key = ParkedProducerItem.key(partition, producer.producerId());
+    private boolean put(PartitionId partition, OffloadedProducerItem producer) {
+        ItemKey key = OffloadedProducerItem.key(partition, producer.producerId());
         List<ItemCondition> conditions = List.of(ItemFormatVersion.absentCondition());
         while (true) {
             ConditionalWriteResult<Item> outcome = items.put(key, producer.encode(), conditions);
             if (outcome instanceof ConditionalWriteResult.Applied) {
                 return true;
             }
-            Optional<ParkedProducerItem> stored = ((ConditionalWriteResult.ConditionFailed<Item>) outcome)
+            Optional<OffloadedProducerItem> stored = ((ConditionalWriteResult.ConditionFailed<Item>) outcome)
                     .current()
-                    .map(item -> ParkedProducerItem.decode(key, item));
+                    .map(item -> OffloadedProducerItem.decode(key, item));
             if (stored.isPresent() && !stored.get().state().isOlderThan(producer.state())) {
                 return false;
             }
-            conditions = stored.map(ParkedProducerItem::unchangedConditions)
+            conditions = stored.map(OffloadedProducerItem::unchangedConditions)
                     .orElseGet(() -> List.of(ItemFormatVersion.absentCondition()));
         }
     }
 
-    private static ItemUpdate removal(PartitionHead head, List<ParkedProducerItem> producers) {
+    private static ItemUpdate removal(PartitionHead head, List<OffloadedProducerItem> producers) {
         ItemUpdate.Builder update = ItemUpdate.builder().when(ItemFormatVersion.currentCondition());
-        long parked = 0;
-        for (ParkedProducerItem producer : producers) {
+        long offloadedBelow = 0;
+        for (OffloadedProducerItem producer : producers) {
             long id = producer.producerId();
             update.when(ItemCondition.equal(
                             PartitionHead.producer(id), ItemValue.of(ProducerStateCodec.pack(producer.state()))))
                     .remove(PartitionHead.producer(id))
                     .remove(PartitionHead.producerOffset(id));
             long newest = producer.state().newestOffset().orElse(head.offsets().high() - 1);
-            parked = Math.max(parked, newest + 1);
+            offloadedBelow = Math.max(offloadedBelow, newest + 1);
         }
-        if (head.guards().parked() < parked) {
-            update.when(ItemCondition.atMost(PartitionHead.PARKED, parked))
-                    .set(PartitionHead.PARKED, ItemValue.of(parked));
+        if (head.guards().offloadedBelow() < offloadedBelow) {
+            update.when(ItemCondition.atMost(PartitionHead.OFFLOADED_BELOW, offloadedBelow))
+                    .set(PartitionHead.OFFLOADED_BELOW, ItemValue.of(offloadedBelow));
         }
         return update.build();
     }

@@ -1,10 +1,10 @@
 package io.tidemark.maintenance;
 
 import io.tidemark.concurrent.LruCache;
-import io.tidemark.layout.ParkedProducerItem;
+import io.tidemark.layout.OffloadedProducerItem;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.partition.ParallelCalls;
-import io.tidemark.partition.ParkedProducerStore;
+import io.tidemark.partition.OffloadedProducerStore;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.ItemIterator;
@@ -19,10 +19,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Maintenance step that evicts ("parks") idle producers from the partition head. Each producer's state moves to a
- * {@link ParkedProducerItem}, which is deleted after a day. Thread-safe.
+ * Maintenance step that offloads idle producers from the partition head. Each producer's state moves to a
+ * {@link OffloadedProducerItem}, which is deleted after a day. Thread-safe.
  */
-final class ParkIdleProducersStep implements MaintenanceStep {
+final class OffloadIdleProducersStep implements MaintenanceStep {
     /**
      * How long the state of a producer is kept after it was moved out of the head. Kafka forgets idle producers after
      * the same time ({@code producer.id.expiration.ms}).
@@ -38,18 +38,18 @@ final class ParkIdleProducersStep implements MaintenanceStep {
     private final ItemStore items;
     private final RuntimeEnvironment environment;
     private final LruCache<PartitionId, Instant> nextReads;
-    private final ParkedProducerStore parkedProducers;
+    private final OffloadedProducerStore offloadedProducers;
 
     /**
      * Creates the step.
      *
      * @param nextReads time of each partition's next scan for expired producer states; shared by the whole process
      */
-    ParkIdleProducersStep(ItemStore items, RuntimeEnvironment environment, LruCache<PartitionId, Instant> nextReads) {
+    OffloadIdleProducersStep(ItemStore items, RuntimeEnvironment environment, LruCache<PartitionId, Instant> nextReads) {
         this.items = items;
         this.environment = environment;
         this.nextReads = nextReads;
-        this.parkedProducers = new ParkedProducerStore(new PartitionHeadStore(items), environment.executor());
+        this.offloadedProducers = new OffloadedProducerStore(new PartitionHeadStore(items), environment.executor());
     }
 
     @Override
@@ -59,17 +59,17 @@ final class ParkIdleProducersStep implements MaintenanceStep {
 
     @Override
     public MaintenanceStepResult run(MaintenanceStepInput job) {
-        Optional<ConditionalWriteResult<PartitionHead>> parked =
-                parkedProducers.parkSome(job.partition(), job.head(), job.now());
-        if (parked.isPresent()) {
-            return parked.get() instanceof ConditionalWriteResult.Applied<PartitionHead> applied
+        Optional<ConditionalWriteResult<PartitionHead>> offloaded =
+                offloadedProducers.offloadSome(job.partition(), job.head(), job.now());
+        if (offloaded.isPresent()) {
+            return offloaded.get() instanceof ConditionalWriteResult.Applied<PartitionHead> applied
                     ? new MaintenanceStepResult.Done(applied.item(), true)
                     : new MaintenanceStepResult.Skipped("an idle producer has appended meanwhile");
         }
         PartitionHead head = job.head();
-        Optional<Instant> nextExpiration = head.guards().parked() == 0 ? Optional.empty() : deleteExpired(job);
-        if (ParkedProducerStore.mayBecomeIdle(head)) {
-            return MaintenanceStepResult.idleUntil(job.now().plus(ParkedProducerStore.IDLE_TIME));
+        Optional<Instant> nextExpiration = head.guards().offloadedBelow() == 0 ? Optional.empty() : deleteExpired(job);
+        if (OffloadedProducerStore.mayBecomeIdle(head)) {
+            return MaintenanceStepResult.idleUntil(job.now().plus(OffloadedProducerStore.IDLE_TIME));
         }
         return nextExpiration.map(MaintenanceStepResult::idleUntil).orElseGet(MaintenanceStepResult::idle);
     }
@@ -88,17 +88,17 @@ final class ParkIdleProducersStep implements MaintenanceStep {
     }
 
     /**
-     * Deletes expired {@link ParkedProducerItem}s until maintenance runs out of time. Returns when the next item
+     * Deletes expired {@link OffloadedProducerItem}s until maintenance runs out of time. Returns when the next item
      * expires.
      */
     private Optional<Instant> readAndDelete(MaintenanceStepInput job) {
         Optional<Instant> next = Optional.empty();
-        List<ParkedProducerItem> expired = new ArrayList<>();
-        ItemIterator stored = new ItemIterator(items, ParkedProducerItem.range(job.partition(), ITEMS_PER_QUERY));
+        List<OffloadedProducerItem> expired = new ArrayList<>();
+        ItemIterator stored = new ItemIterator(items, OffloadedProducerItem.range(job.partition(), ITEMS_PER_QUERY));
         while (stored.hasNext() && environment.clock().instant().isBefore(job.end())) {
             ItemQueryResult.Entry entry = stored.next();
-            ParkedProducerItem producer = ParkedProducerItem.decode(entry.key(), entry.item());
-            Instant expiration = producer.parkedAt().plus(EXPIRATION);
+            OffloadedProducerItem producer = OffloadedProducerItem.decode(entry.key(), entry.item());
+            Instant expiration = producer.offloadedAt().plus(EXPIRATION);
             if (!expiration.isAfter(job.now())) {
                 expired.add(producer);
             } else if (next.isEmpty() || expiration.isBefore(next.get())) {
@@ -112,12 +112,12 @@ final class ParkIdleProducersStep implements MaintenanceStep {
         return next;
     }
 
-    private void delete(PartitionId partition, List<ParkedProducerItem> expired) {
+    private void delete(PartitionId partition, List<OffloadedProducerItem> expired) {
         ParallelCalls.map(
                 environment.executor(),
                 DELETES_AT_ONCE,
                 expired,
                 producer -> items.delete(
-                        ParkedProducerItem.key(partition, producer.producerId()), producer.unchangedConditions()));
+                        OffloadedProducerItem.key(partition, producer.producerId()), producer.unchangedConditions()));
     }
 }

@@ -10,10 +10,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.concurrent.LruCache;
 import io.tidemark.layout.OpenTransactions;
-import io.tidemark.layout.ParkedProducerItem;
+import io.tidemark.layout.OffloadedProducerItem;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.ProducerStateCodec;
-import io.tidemark.partition.ParkedProducerStore;
+import io.tidemark.partition.OffloadedProducerStore;
 import io.tidemark.partition.PartitionFinder;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.TailWriter;
@@ -52,20 +52,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests how maintenance evicts ("parks") idle producers from the partition head to separate items. */
-final class ParkIdleProducersStepTest {
+/** Tests how maintenance offloads idle producers from the partition head to separate items. */
+final class OffloadIdleProducersStepTest {
     private final OnePartitionEnvironment heads = new OnePartitionEnvironment(61);
-    private final ParkIdleProducersStep step = step(heads.items());
+    private final OffloadIdleProducersStep step = step(heads.items());
     private final TopicPartition partition = new TopicPartition(heads.topic.name(), 0);
 
-    private ParkIdleProducersStep step(ItemStore items) {
+    private OffloadIdleProducersStep step(ItemStore items) {
         RuntimeEnvironment environment = new RuntimeEnvironment(
                 new ManualClock(heads.now().toEpochMilli()), new Random(1), pause -> {}, Runnable::run);
-        return new ParkIdleProducersStep(items, environment, new LruCache<>(10));
+        return new OffloadIdleProducersStep(items, environment, new LruCache<>(10));
     }
 
     @Test
-    void longestIdleProducersAreEvictedFirst() {
+    void longestIdleProducersAreOffloadedFirst() {
         for (int id = 0; id < 12; id++) {
             setProducer(id, heads.now().minus(Duration.ofMinutes(20 - id)));
         }
@@ -73,12 +73,12 @@ final class ParkIdleProducersStepTest {
         heads.runAll(step);
 
         assertThat(heads.head().producers().keySet()).containsExactlyInAnyOrder(4L, 5L, 6L, 7L, 8L, 9L, 10L, 11L);
-        assertThat(parked()).containsExactly(0L, 1L, 2L, 3L);
+        assertThat(offloaded()).containsExactly(0L, 1L, 2L, 3L);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {63, 64, 65, 66, 200})
-    void activeProducersAreEvictedIfTheHeadHasTooMany(int count) {
+    void activeProducersAreOffloadedIfTheHeadHasTooMany(int count) {
         for (int id = 0; id < count; id++) {
             setProducer(id, heads.now());
         }
@@ -91,11 +91,11 @@ final class ParkIdleProducersStepTest {
                         LongStream.range(count - left, count).boxed().toList());
         assertThat(outcome)
                 .as("the step runs again when the producers may be idle")
-                .isEqualTo(MaintenanceStepResult.idleUntil(heads.now().plus(ParkedProducerStore.IDLE_TIME)));
+                .isEqualTo(MaintenanceStepResult.idleUntil(heads.now().plus(OffloadedProducerStore.IDLE_TIME)));
     }
 
     @Test
-    void producerDerivedFromIdempotencyKeyIsEvictedEvenIfNotIdle() {
+    void producerDerivedFromIdempotencyKeyIsOffloadedEvenIfNotIdle() {
         long producerId =
                 IdempotencyKey.stamp(heads.partition.topic(), "payment 9").producerId();
         setProducer(producerId, heads.now());
@@ -104,7 +104,7 @@ final class ParkIdleProducersStepTest {
         heads.runAll(step);
 
         assertThat(heads.head().producers()).containsOnlyKeys(5L);
-        assertThat(parked()).containsExactly(producerId);
+        assertThat(offloaded()).containsExactly(producerId);
     }
 
     @Test
@@ -136,37 +136,37 @@ final class ParkIdleProducersStepTest {
     }
 
     @Test
-    void evictedProducerStateIsDeletedAfterOneDay() {
-        parkAll(idempotent(stamp(5, 0, 0), "a", 1));
-        Instant parkedAt = heads.now();
-        heads.passes(ParkIdleProducersStep.EXPIRATION.minusHours(2));
+    void offloadedProducerStateIsDeletedAfterOneDay() {
+        offloadAll(idempotent(stamp(5, 0, 0), "a", 1));
+        Instant offloadedAt = heads.now();
+        heads.passes(OffloadIdleProducersStep.EXPIRATION.minusHours(2));
         assertThat(heads.runAll(step))
-                .isEqualTo(MaintenanceStepResult.idleUntil(parkedAt.plus(ParkIdleProducersStep.EXPIRATION)));
-        assertThat(parked()).containsExactly(5L);
+                .isEqualTo(MaintenanceStepResult.idleUntil(offloadedAt.plus(OffloadIdleProducersStep.EXPIRATION)));
+        assertThat(offloaded()).containsExactly(5L);
 
         heads.passes(Duration.ofHours(2));
         assertThat(heads.runAll(step)).isEqualTo(MaintenanceStepResult.idle());
 
-        assertThat(parked()).isEmpty();
+        assertThat(offloaded()).isEmpty();
     }
 
     @Test
     void expiredProducerStateIsNotDeletedIfUpdatedConcurrently() {
-        parkAll(idempotent(stamp(5, 0, 0), "a", 1));
-        heads.passes(ParkIdleProducersStep.EXPIRATION);
+        offloadAll(idempotent(stamp(5, 0, 0), "a", 1));
+        heads.passes(OffloadIdleProducersStep.EXPIRATION);
         FaultInjector deletion = new FaultInjector()
-                .beforeFirst(call -> call.kind() == Kind.DELETE, () -> parkAll(idempotent(stamp(5, 0, 1), "b", 2)));
+                .beforeFirst(call -> call.kind() == Kind.DELETE, () -> offloadAll(idempotent(stamp(5, 0, 1), "b", 2)));
 
         heads.runAll(step(heads.items(deletion)));
 
         assertThat(deletion.triggered()).isTrue();
-        assertThat(parked()).containsExactly(5L);
+        assertThat(offloaded()).containsExactly(5L);
     }
 
     @Test
-    void producerContinuesItsSequenceAfterEvictionFromTheHead() {
+    void producerContinuesItsSequenceAfterOffloadFromTheHead() {
         Bytes first = idempotent(stamp(5, 0, 0), "a", 1, 2);
-        parkAll(first);
+        offloadAll(first);
 
         assertThat(value(produce(heads.process(), partition, first)).baseOffset())
                 .isZero();
@@ -182,26 +182,26 @@ final class ParkIdleProducersStepTest {
     }
 
     @Test
-    void producerKeepsItsLatestSequenceAfterTwoEvictions() {
-        parkAll(idempotent(stamp(5, 0, 0), "a", 1));
-        parkAll(idempotent(stamp(5, 0, 1), "b", 2));
+    void producerKeepsItsLatestSequenceAfterTwoOffloads() {
+        offloadAll(idempotent(stamp(5, 0, 0), "a", 1));
+        offloadAll(idempotent(stamp(5, 0, 1), "b", 2));
 
         assertThat(value(produce(heads.process(), partition, idempotent(stamp(5, 0, 2), "c", 3)))
                         .baseOffset())
                 .isEqualTo(2);
     }
 
-    /** An append is delayed, and its retry succeeds. The original arrives after the producer was evicted. */
+    /** An append is delayed, and its retry succeeds. The original arrives after the producer was offloaded. */
     @Test
-    void delayedDuplicateIsRejectedAfterItsProducerWasEvicted() {
+    void delayedDuplicateIsRejectedAfterItsProducerWasOffloaded() {
         AppendLosingItemStore losing = new AppendLosingItemStore(heads.items());
         assertThat(append(losing, idempotent(stamp(5, 3, 0), "a", 7))).isInstanceOf(ResultOrError.Success.class);
-        parkAll();
+        offloadAll();
 
         assertLateUpdatesAreRejected(losing, 1);
     }
 
-    /** A transaction's first append arrives after the transaction has ended and its producer was evicted. */
+    /** A transaction's first append arrives after the transaction has ended and its producer was offloaded. */
     @Test
     void delayedAppendIsRejectedAfterItsTransactionHasEnded() {
         AppendLosingItemStore losing = new AppendLosingItemStore(heads.items());
@@ -212,7 +212,7 @@ final class ParkIdleProducersStepTest {
                         new TailWriter(new PartitionHeadStore(heads.items()), heads.environment()),
                         heads.environment())
                 .end(heads.topic.name(), heads.partition, numbered(new ProducerEpoch(5, (short) 3)), true, true);
-        parkAll();
+        offloadAll();
 
         assertLateUpdatesAreRejected(losing, 0);
     }
@@ -233,7 +233,7 @@ final class ParkIdleProducersStepTest {
      * Appends the batches, and makes maintenance move all producers out of the partition head. Maintenance leaves eight
      * producers in the head, so this method temporarily adds eight dummy producers.
      */
-    private void parkAll(Bytes... batches) {
+    private void offloadAll(Bytes... batches) {
         for (Bytes batch : batches) {
             value(produce(heads.process(), partition, batch));
         }
@@ -278,13 +278,13 @@ final class ParkIdleProducersStepTest {
     }
 
     /** Returns the ids of the producers whose state was moved from the head into a separate item. */
-    private List<Long> parked() {
-        return heads.items().query(ParkedProducerItem.range(heads.partition, 1_000)).entries().stream()
-                .map(ParkIdleProducersStepTest::producerId)
+    private List<Long> offloaded() {
+        return heads.items().query(OffloadedProducerItem.range(heads.partition, 1_000)).entries().stream()
+                .map(OffloadIdleProducersStepTest::producerId)
                 .toList();
     }
 
     private static long producerId(ItemQueryResult.Entry entry) {
-        return ParkedProducerItem.decode(entry.key(), entry.item()).producerId();
+        return OffloadedProducerItem.decode(entry.key(), entry.item()).producerId();
     }
 }

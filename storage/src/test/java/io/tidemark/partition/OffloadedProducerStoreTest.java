@@ -38,69 +38,69 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests races in {@link ParkedProducerStore}, which evicts ("parks") idle producers from the partition head into
- * separate items. A second process concurrently evicts the same producers, or appends their batches.
+ * Tests races in {@link OffloadedProducerStore}, which offloads idle producers from the partition head into
+ * separate items. A second process concurrently offloads the same producers, or appends their batches.
  */
-final class ParkedProducerStoreTest {
+final class OffloadedProducerStoreTest {
     private final TopicEnvironment env = TopicEnvironment.inMemory(1);
     private final PartitionId partition = env.topic().partition(0);
 
     @Test
     void manyIdleProducersAreMovedOutOfTheHeadInSeveralUpdates() {
-        int count = ParkedProducerStore.MAX_AT_ONCE * 2 + 1;
+        int count = OffloadedProducerStore.MAX_AT_ONCE * 2 + 1;
         for (int id = 0; id < count; id++) {
             value(produce(env.process(), 0, idempotent(stamp(id, 0, 0), "a", 1)));
         }
         assertThat(env.head(0).producers()).hasSize(count);
 
-        parkAll(StoreInterceptor.NONE);
+        offloadAll(StoreInterceptor.NONE);
 
         assertThat(env.head(0).producers()).isEmpty();
     }
 
     @Test
-    void slowEvictionDoesNotOverwriteNewerProducerState() {
+    void slowOffloadDoesNotOverwriteNewerProducerState() {
         append(0);
         FaultInjector slow = new FaultInjector().beforeFirst(call -> call.kind() == Kind.PUT, () -> {
             append(1);
-            parkAll(StoreInterceptor.NONE);
+            offloadAll(StoreInterceptor.NONE);
         });
 
-        parkAll(slow);
+        offloadAll(slow);
 
         assertThat(slow.triggered()).isTrue();
         assertThat(append(2)).isEqualTo(2);
     }
 
     @Test
-    void slowEvictionKeepsNewerStateIfProducerWasEvictedBefore() {
+    void slowOffloadKeepsNewerStateIfProducerWasOffloadedBefore() {
         append(0);
-        parkAll(StoreInterceptor.NONE);
+        offloadAll(StoreInterceptor.NONE);
         append(1);
         FaultInjector slow = new FaultInjector();
         slow.beforeFirst(call -> slow.count(Kind.PUT) == 2, () -> {
             append(2);
-            parkAll(StoreInterceptor.NONE);
+            offloadAll(StoreInterceptor.NONE);
         });
 
-        parkAll(slow);
+        offloadAll(slow);
 
         assertThat(slow.triggered()).isTrue();
         assertThat(append(3)).isEqualTo(3);
     }
 
     @Test
-    void concurrentEvictionsNeverLowerTheGuardOffsetInTheHead() {
+    void concurrentOffloadsNeverLowerTheGuardOffsetInTheHead() {
         append(0);
         ItemUpdate raise = ItemUpdate.builder()
-                .set(PartitionHead.PARKED, ItemValue.of(100))
+                .set(PartitionHead.OFFLOADED_BELOW, ItemValue.of(100))
                 .build();
         FaultInjector slow = new FaultInjector()
                 .beforeFirst(StoreCall::isHeadUpdate, () -> env.items().update(PartitionHead.key(partition), raise));
 
-        parkAll(slow);
+        offloadAll(slow);
 
-        assertThat(env.head(0).guards().parked()).isEqualTo(100);
+        assertThat(env.head(0).guards().offloadedBelow()).isEqualTo(100);
     }
 
     /**
@@ -108,11 +108,11 @@ final class ParkedProducerStoreTest {
      * head.
      */
     @Test
-    void duplicateIsDetectedAfterItsProducerWasEvicted() {
+    void duplicateIsDetectedAfterItsProducerWasOffloaded() {
         Bytes batch = idempotent(stamp(5, 0, 0), "a", 1);
         FaultInjector slow = new FaultInjector().beforeFirst(StoreCall::isHeadUpdate, () -> {
             value(produce(env.process(), 0, batch));
-            parkAll(StoreInterceptor.NONE);
+            offloadAll(StoreInterceptor.NONE);
         });
 
         assertThat(value(produce(env.process(slow), 0, batch)).baseOffset()).isZero();
@@ -126,7 +126,7 @@ final class ParkedProducerStoreTest {
      */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void slowAppendDoesNotReopenTheTransactionOfAnEvictedProducer(boolean parkedStateIsDeleted) {
+    void slowAppendDoesNotReopenTheTransactionOfAnOffloadedProducer(boolean offloadedStateIsDeleted) {
         ProducerEpoch producer =
                 value(env.process().initProducer(InitProducerRequest.begin(Optional.of("t"), Duration.ofMinutes(1))));
         ProduceRequest request = new ProduceRequest(
@@ -138,8 +138,8 @@ final class ParkedProducerStoreTest {
             Tidemark other = env.process();
             value(other.produce(request).get(0));
             value(other.endTransaction(new EndTransactionRequest("t", producer.producerId(), producer.epoch(), true)));
-            parkAll(StoreInterceptor.NONE);
-            if (parkedStateIsDeleted) {
+            offloadAll(StoreInterceptor.NONE);
+            if (offloadedStateIsDeleted) {
                 env.passes(Duration.ofDays(1).plusMinutes(1));
                 env.maintain(
                         StoreInterceptor.NONE,
@@ -166,8 +166,8 @@ final class ParkedProducerStoreTest {
                 .baseOffset();
     }
 
-    private void parkAll(StoreInterceptor interceptor) {
+    private void offloadAll(StoreInterceptor interceptor) {
         PartitionHeadStore heads = new PartitionHeadStore(env.items(interceptor));
-        new ParkedProducerStore(heads, Runnable::run, 0).parkAll(partition, env.head(0), env.now());
+        new OffloadedProducerStore(heads, Runnable::run, 0).offloadAll(partition, env.head(0), env.now());
     }
 }

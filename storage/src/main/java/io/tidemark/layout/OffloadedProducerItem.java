@@ -17,13 +17,13 @@ import java.util.Optional;
  * The state of an idle producer that was moved out of the head, so that the head stays small. Its item has the sort key
  * {@code Y#<producer id>}. Maintenance deletes the item after a day.
  *
- * @param parkedAt when the state was moved, with millisecond precision
+ * @param offloadedAt when the state was moved, with millisecond precision
  */
-public record ParkedProducerItem(long producerId, ProducerState state, Instant parkedAt) {
+public record OffloadedProducerItem(long producerId, ProducerState state, Instant offloadedAt) {
     private static final String PREFIX = "Y#";
     private static final AttributePath STATE = AttributePath.of("px");
     private static final AttributePath NEWEST_OFFSET = AttributePath.of("po");
-    private static final AttributePath PARKED_AT = AttributePath.of("at");
+    private static final AttributePath OFFLOADED_AT = AttributePath.of("at");
 
     public static ItemKey key(PartitionId partition, long producerId) {
         return new ItemKey(PartitionItemKeys.partitionKey(partition), PREFIX + PartitionItemKeys.sortable(producerId));
@@ -43,7 +43,7 @@ public record ParkedProducerItem(long producerId, ProducerState state, Instant p
         return List.of(
                 ItemFormatVersion.currentCondition(),
                 ItemCondition.equal(STATE, ItemValue.of(ProducerStateCodec.pack(state))),
-                ItemCondition.equal(PARKED_AT, ItemValue.of(parkedAt.toEpochMilli())),
+                ItemCondition.equal(OFFLOADED_AT, ItemValue.of(offloadedAt.toEpochMilli())),
                 state.newestOffset()
                         .map(offset -> ItemCondition.equal(NEWEST_OFFSET, ItemValue.of(offset)))
                         .orElseGet(() -> ItemCondition.absent(NEWEST_OFFSET)));
@@ -52,22 +52,22 @@ public record ParkedProducerItem(long producerId, ProducerState state, Instant p
     public Item encode() {
         ItemBuilder item = new ItemBuilder()
                 .set(STATE, ItemValue.of(ProducerStateCodec.pack(state)))
-                .set(PARKED_AT, ItemValue.of(parkedAt.toEpochMilli()));
+                .set(OFFLOADED_AT, ItemValue.of(offloadedAt.toEpochMilli()));
         state.newestOffset().ifPresent(offset -> item.set(NEWEST_OFFSET, ItemValue.of(offset)));
         return item.build();
     }
 
-    public static ParkedProducerItem decode(ItemKey key, Item item) {
-        AttributeReader attributes = ItemFormatVersion.read("parked producer " + key.sortKey(), item);
+    public static OffloadedProducerItem decode(ItemKey key, Item item) {
+        AttributeReader attributes = ItemFormatVersion.read("offloaded producer " + key.sortKey(), item);
         Optional<Long> newestOffset = item.attribute(NEWEST_OFFSET.attribute()).isPresent()
                 ? Optional.of(attributes.number(NEWEST_OFFSET))
                 : Optional.empty();
         try {
             ProducerState state = ProducerStateCodec.unpack(attributes.bytes(STATE.attribute()), newestOffset);
-            return new ParkedProducerItem(
+            return new OffloadedProducerItem(
                     Long.parseLong(key.sortKey().substring(PREFIX.length())),
                     state,
-                    Instant.ofEpochMilli(attributes.number(PARKED_AT)));
+                    Instant.ofEpochMilli(attributes.number(OFFLOADED_AT)));
         } catch (BufferUnderflowException | IllegalArgumentException e) {
             throw attributes.damaged(STATE.attribute(), "a packed producer");
         }
