@@ -2,7 +2,7 @@ package io.tidemark.compaction;
 
 import io.tidemark.layout.LogSegment;
 import io.tidemark.partition.BatchLoader;
-import io.tidemark.partition.LogSpan;
+import io.tidemark.partition.BatchRange;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.topic.PartitionId;
 import java.util.List;
@@ -50,7 +50,7 @@ final class KeyOffsetTableBuilder {
      * aborted transactions, because compaction removes them anyway.
      */
     void add(PartitionId partition, LogSegment segment, BatchLoader batches, RemovableTransactionTracker transactions) {
-        for (List<LogSpan> piece : BatchLoader.chunks(partition, List.of(segment), from)) {
+        for (List<BatchRange> piece : BatchLoader.chunks(partition, List.of(segment), from)) {
             for (StoredBatch batch : batches.load(piece)) {
                 if (!isFull && !batch.isControl() && batch.lastOffset() >= from && !transactions.isAborted(batch)) {
                     add(batch);

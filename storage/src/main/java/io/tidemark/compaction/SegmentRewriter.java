@@ -3,7 +3,7 @@ package io.tidemark.compaction;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.partition.BatchLoader;
-import io.tidemark.partition.LogSpan;
+import io.tidemark.partition.BatchRange;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.topic.PartitionId;
@@ -36,7 +36,7 @@ final class SegmentRewriter implements AutoCloseable {
 
     /** Writes and returns the new version of the segment. Returns empty if the filter has changed nothing. */
     Optional<LogSegment> run(OutdatedRecordRemover filter) {
-        List<List<LogSpan>> pieces = BatchLoader.chunks(partition, List.of(segment), segment.beginOffset());
+        List<List<BatchRange>> pieces = BatchLoader.chunks(partition, List.of(segment), segment.beginOffset());
         boolean changed = false;
         for (int i = 0; i < pieces.size(); i++) {
             List<StoredBatch> read = batches.load(pieces.get(i));

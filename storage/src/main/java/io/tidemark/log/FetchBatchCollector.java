@@ -2,7 +2,7 @@ package io.tidemark.log;
 
 import io.tidemark.layout.AbortedTransaction;
 import io.tidemark.partition.AbortedTransactionList;
-import io.tidemark.partition.LogSpan;
+import io.tidemark.partition.BatchRange;
 import io.tidemark.partition.PartitionSnapshot;
 import io.tidemark.record.StoredBatch;
 import java.util.ArrayList;
@@ -69,16 +69,16 @@ record FetchBatchCollector(FetchRequest request, PartitionSnapshot snapshot) {
     private List<StoredBatch> batchesBefore(long end) {
         long from = request.offset();
         while (from < end) {
-            List<LogSpan> spans = spansToRead(from, end);
-            if (spans.isEmpty()) {
+            List<BatchRange> ranges = rangesToRead(from, end);
+            if (ranges.isEmpty()) {
                 return List.of();
             }
-            List<StoredBatch> batches = select(snapshot.loadAll(spans), end);
+            List<StoredBatch> batches = select(snapshot.loadAll(ranges), end);
             if (!batches.isEmpty()) {
                 return batches;
             }
             // Compaction may have removed the records at this offset. Try the next batch or segment block.
-            from = spans.get(0).lastOffset() + 1;
+            from = ranges.get(0).lastOffset() + 1;
         }
         return List.of();
     }
@@ -91,23 +91,23 @@ record FetchBatchCollector(FetchRequest request, PartitionSnapshot snapshot) {
      * Chooses the batches and segment blocks to read, up to the size limit. Never truncates the first batch or block,
      * because the requested offset can be anywhere in it.
      */
-    private List<LogSpan> spansToRead(long from, long end) {
-        List<LogSpan> chosen = new ArrayList<>();
+    private List<BatchRange> rangesToRead(long from, long end) {
+        List<BatchRange> chosen = new ArrayList<>();
         long left = maxSizeBytes();
-        Iterator<LogSpan> spans = snapshot.manySpansFrom(from, left);
-        while (spans.hasNext() && (left > 0 || chosen.isEmpty())) {
-            LogSpan span = spans.next();
-            if (span.baseOffset() >= end) {
+        Iterator<BatchRange> ranges = snapshot.batchRangesWithReadAhead(from, left);
+        while (ranges.hasNext() && (left > 0 || chosen.isEmpty())) {
+            BatchRange range = ranges.next();
+            if (range.baseOffset() >= end) {
                 return chosen;
             }
             if (chosen.isEmpty()) {
-                chosen.add(span);
+                chosen.add(range);
                 // Do not count the first segment block against the size limit: an unknown part of it lies before the
                 // requested offset.
-                left -= span.isBlock() ? 0 : span.sizeBytes();
-            } else if (span.isBlock() || span.sizeBytes() <= left) {
-                chosen.add(span.cutTo(left));
-                left -= span.sizeBytes();
+                left -= range.isBlock() ? 0 : range.sizeBytes();
+            } else if (range.isBlock() || range.sizeBytes() <= left) {
+                chosen.add(range.cutTo(left));
+                left -= range.sizeBytes();
             } else {
                 return chosen;
             }

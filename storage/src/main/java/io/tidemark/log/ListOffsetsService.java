@@ -1,7 +1,7 @@
 package io.tidemark.log;
 
 import io.tidemark.log.ListOffsetsRequest.Entry;
-import io.tidemark.partition.LogSpan;
+import io.tidemark.partition.BatchRange;
 import io.tidemark.partition.ParallelCalls;
 import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.partition.PartitionFinder;
@@ -180,9 +180,9 @@ public final class ListOffsetsService {
         }
 
         private Optional<OffsetAndTimestamp> firstRecordFrom(long offset) {
-            Iterator<LogSpan> spans = snapshot.spansFrom(offset);
-            while (spans.hasNext()) {
-                for (StoredBatch batch : snapshot.load(spans.next())) {
+            Iterator<BatchRange> ranges = snapshot.batchRangesFrom(offset);
+            while (ranges.hasNext()) {
+                for (StoredBatch batch : snapshot.load(ranges.next())) {
                     Optional<OffsetAndTimestamp> first = batch.firstAtOrAfter(Long.MIN_VALUE, offset);
                     if (first.isPresent()) {
                         return first;

@@ -2,7 +2,7 @@ package io.tidemark.log;
 
 import io.tidemark.layout.SegmentOrPage;
 import io.tidemark.partition.DataMovedException;
-import io.tidemark.partition.LogSpan;
+import io.tidemark.partition.BatchRange;
 import io.tidemark.partition.PartitionSnapshot;
 import io.tidemark.record.OffsetAndTimestamp;
 import java.util.Iterator;
@@ -26,11 +26,11 @@ final class TimestampLookup {
         if (timestampMs > snapshot.head().maxTimestampMs()) {
             return Optional.empty();
         }
-        Iterator<LogSpan> spans = snapshot.spansFrom(searchStart(timestampMs));
-        while (spans.hasNext()) {
-            LogSpan span = spans.next();
+        Iterator<BatchRange> ranges = snapshot.batchRangesFrom(searchStart(timestampMs));
+        while (ranges.hasNext()) {
+            BatchRange range = ranges.next();
             Optional<OffsetAndTimestamp> match =
-                    span.maxTimestampMs() < timestampMs ? Optional.empty() : firstIn(span, timestampMs);
+                    range.maxTimestampMs() < timestampMs ? Optional.empty() : firstIn(range, timestampMs);
             if (match.isPresent()) {
                 return match;
             }
@@ -55,8 +55,8 @@ final class TimestampLookup {
                 .orElse(low);
     }
 
-    private Optional<OffsetAndTimestamp> firstIn(LogSpan span, long timestampMs) {
-        return snapshot.load(span).stream()
+    private Optional<OffsetAndTimestamp> firstIn(BatchRange range, long timestampMs) {
+        return snapshot.load(range).stream()
                 .flatMap(batch -> batch.firstAtOrAfter(timestampMs, snapshot.logStartOffset()).stream())
                 .findFirst();
     }
@@ -68,29 +68,29 @@ final class TimestampLookup {
     Optional<OffsetAndTimestamp> maximum() {
         long largestMs = snapshot.head().maxTimestampMs();
         Optional<OffsetAndTimestamp> match = atOrAfter(largestMs);
-        return match.isPresent() || largestMs == SegmentOrPage.NO_TIMESTAMP ? match : maximumOfAllSpans();
+        return match.isPresent() || largestMs == SegmentOrPage.NO_TIMESTAMP ? match : maximumOfAllRanges();
     }
 
     /**
      * Scans the whole partition for the first record with the largest timestamp. Used when the maximum in the partition
      * head belongs to a deleted record.
      *
-     * <p>Uses the stored maximum of each {@link LogSpan}. If a span is partly deleted, reads its records instead.
+     * <p>Uses the stored maximum of each {@link BatchRange}. If a batch range is partly deleted, reads its records instead.
      */
-    private Optional<OffsetAndTimestamp> maximumOfAllSpans() {
-        Optional<OffsetAndTimestamp> inFirstSpan = Optional.empty();
+    private Optional<OffsetAndTimestamp> maximumOfAllRanges() {
+        Optional<OffsetAndTimestamp> inFirstRange = Optional.empty();
         long largestMs = SegmentOrPage.NO_TIMESTAMP;
-        Iterator<LogSpan> spans = snapshot.spansFrom(snapshot.logStartOffset());
-        while (spans.hasNext()) {
-            LogSpan span = spans.next();
-            if (span.baseOffset() < snapshot.logStartOffset()) {
-                inFirstSpan = maximumIn(span);
+        Iterator<BatchRange> ranges = snapshot.batchRangesFrom(snapshot.logStartOffset());
+        while (ranges.hasNext()) {
+            BatchRange range = ranges.next();
+            if (range.baseOffset() < snapshot.logStartOffset()) {
+                inFirstRange = maximumIn(range);
             } else {
-                largestMs = Math.max(largestMs, span.maxTimestampMs());
+                largestMs = Math.max(largestMs, range.maxTimestampMs());
             }
         }
-        if (inFirstSpan.isPresent() && inFirstSpan.get().timestampMs() >= largestMs) {
-            return inFirstSpan;
+        if (inFirstRange.isPresent() && inFirstRange.get().timestampMs() >= largestMs) {
+            return inFirstRange;
         }
         Optional<OffsetAndTimestamp> match = atOrAfter(largestMs);
         if (match.isEmpty() && largestMs > SegmentOrPage.NO_TIMESTAMP) {
@@ -99,8 +99,8 @@ final class TimestampLookup {
         return match;
     }
 
-    private Optional<OffsetAndTimestamp> maximumIn(LogSpan span) {
-        return snapshot.load(span).stream()
+    private Optional<OffsetAndTimestamp> maximumIn(BatchRange range) {
+        return snapshot.load(range).stream()
                 .flatMap(batch -> batch.firstWithMaxTimestamp(snapshot.logStartOffset()).stream())
                 .reduce((first, next) -> next.timestampMs() > first.timestampMs() ? next : first);
     }

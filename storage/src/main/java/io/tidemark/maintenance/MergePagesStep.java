@@ -8,7 +8,7 @@ import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.partition.BatchLoader;
 import io.tidemark.partition.DataMovedException;
-import io.tidemark.partition.LogSpan;
+import io.tidemark.partition.BatchRange;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.Item;
@@ -149,7 +149,7 @@ final class MergePagesStep implements MaintenanceStep {
         LogSegment written;
         try (SegmentWriter writer =
                 new SegmentWriter(objects, job.partition(), begin, pages.get(0).baseOffset(), object)) {
-            for (List<LogSpan> chunk :
+            for (List<BatchRange> chunk :
                     BatchLoader.chunks(job.partition(), pages, pages.get(0).baseOffset())) {
                 batches.load(chunk).forEach(writer::add);
             }

@@ -1,7 +1,7 @@
 package io.tidemark.partition;
 
 import io.tidemark.layout.SegmentOrPage;
-import io.tidemark.partition.LogSpan.Source;
+import io.tidemark.partition.BatchRange.Source;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.CorruptBatchException;
 import io.tidemark.record.KafkaError;
@@ -40,42 +40,42 @@ public final class BatchLoader {
      * Splits segments or pages into chunks, so that the caller can {@link #load} one chunk at a time to save memory.
      * Skips batches and blocks that end below the offset {@code from}.
      */
-    public static List<List<LogSpan>> chunks(PartitionId partition, List<? extends SegmentOrPage> parts, long from) {
-        List<List<LogSpan>> chunks = new ArrayList<>();
+    public static List<List<BatchRange>> chunks(PartitionId partition, List<? extends SegmentOrPage> parts, long from) {
+        List<List<BatchRange>> chunks = new ArrayList<>();
         long sizeBytes = 0;
         for (SegmentOrPage part : parts) {
-            for (LogSpan span : LogSpan.of(partition, part)) {
-                if (span.lastOffset() < from) {
+            for (BatchRange range : BatchRange.of(partition, part)) {
+                if (range.lastOffset() < from) {
                     continue;
                 }
-                sizeBytes += span.sizeBytes();
+                sizeBytes += range.sizeBytes();
                 if (chunks.isEmpty() || sizeBytes > CHUNK_SIZE_BYTES) {
                     chunks.add(new ArrayList<>());
-                    sizeBytes = span.sizeBytes();
+                    sizeBytes = range.sizeBytes();
                 }
-                chunks.get(chunks.size() - 1).add(span);
+                chunks.get(chunks.size() - 1).add(range);
             }
         }
         return chunks;
     }
 
     /**
-     * Reads all batches in these {@link LogSpan}s, in order.
+     * Reads all batches in these {@link BatchRange}s, in order.
      *
      * @throws DataMovedException if an object does not exist any more, because maintenance has compacted or deleted it
      */
-    public List<StoredBatch> load(List<LogSpan> spans) {
-        List<List<LogSpan>> groups = adjacent(spans);
-        List<ObjectRange> ranges = new ArrayList<>(groups.size());
-        for (List<LogSpan> group : groups) {
+    public List<StoredBatch> load(List<BatchRange> ranges) {
+        List<List<BatchRange>> groups = adjacent(ranges);
+        List<ObjectRange> objectRanges = new ArrayList<>(groups.size());
+        for (List<BatchRange> group : groups) {
             if (group.get(0).source() instanceof Source.Stored source) {
-                ranges.add(new ObjectRange(source.objectKey(), source.position(), sizeBytes(group)));
+                objectRanges.add(new ObjectRange(source.objectKey(), source.position(), sizeBytes(group)));
             }
         }
-        Iterator<Optional<Bytes>> contents = objects.getAll(ranges).iterator();
+        Iterator<Optional<Bytes>> contents = objects.getAll(objectRanges).iterator();
         List<StoredBatch> batches = new ArrayList<>();
-        for (List<LogSpan> group : groups) {
-            LogSpan first = group.get(0);
+        for (List<BatchRange> group : groups) {
+            BatchRange first = group.get(0);
             if (first.source() instanceof Source.Marker source) {
                 Bytes marker = source.marker().bytes();
                 batches.add(checked(first, StoredBatch.at(first.baseOffset(), marker)));
@@ -86,48 +86,48 @@ public final class BatchLoader {
         return batches;
     }
 
-    /** Groups {@link LogSpan}s that are contiguous in the same object, so that each group needs only one ranged GET. */
-    private static List<List<LogSpan>> adjacent(List<LogSpan> spans) {
-        List<List<LogSpan>> groups = new ArrayList<>();
-        for (int from = 0; from < spans.size(); ) {
+    /** Groups {@link BatchRange}s that are contiguous in the same object, so that each group needs only one ranged GET. */
+    private static List<List<BatchRange>> adjacent(List<BatchRange> ranges) {
+        List<List<BatchRange>> groups = new ArrayList<>();
+        for (int from = 0; from < ranges.size(); ) {
             int to = from + 1;
-            int sizeBytes = spans.get(from).sizeBytes();
-            while (to < spans.size()
+            int sizeBytes = ranges.get(from).sizeBytes();
+            while (to < ranges.size()
                     && sizeBytes < RANGE_SIZE_BYTES
-                    && spans.get(to - 1).isFollowedBy(spans.get(to))) {
-                sizeBytes += spans.get(to).sizeBytes();
+                    && ranges.get(to - 1).isFollowedBy(ranges.get(to))) {
+                sizeBytes += ranges.get(to).sizeBytes();
                 to++;
             }
-            groups.add(spans.subList(from, to));
+            groups.add(ranges.subList(from, to));
             from = to;
         }
         return groups;
     }
 
-    private static int sizeBytes(List<LogSpan> spans) {
+    private static int sizeBytes(List<BatchRange> ranges) {
         int sizeBytes = 0;
-        for (LogSpan span : spans) {
-            sizeBytes += span.sizeBytes();
+        for (BatchRange range : ranges) {
+            sizeBytes += range.sizeBytes();
         }
         return sizeBytes;
     }
 
     /** Splits the result of one ranged GET into batches, and adds them to {@code batches}. */
-    private static void addBatches(List<StoredBatch> batches, List<LogSpan> adjacent, Optional<Bytes> content) {
+    private static void addBatches(List<StoredBatch> batches, List<BatchRange> adjacent, Optional<Bytes> content) {
         String key = ((Source.Stored) adjacent.get(0).source()).objectKey();
         Bytes bytes = content.orElseThrow(() -> new DataMovedException("object " + key + " is gone"));
         int position = 0;
-        for (LogSpan span : adjacent) {
-            if (bytes.size() < position + span.sizeBytes()) {
-                throw damaged(span, "its object ends early");
+        for (BatchRange range : adjacent) {
+            if (bytes.size() < position + range.sizeBytes()) {
+                throw damaged(range, "its object ends early");
             }
-            Bytes own = bytes.slice(position, span.sizeBytes());
-            if (span.isBlock()) {
-                addBatches(batches, span, own);
+            Bytes own = bytes.slice(position, range.sizeBytes());
+            if (range.isBlock()) {
+                addBatches(batches, range, own);
             } else {
-                batches.add(checked(span, StoredBatch.at(span.baseOffset(), own)));
+                batches.add(checked(range, StoredBatch.at(range.baseOffset(), own)));
             }
-            position += span.sizeBytes();
+            position += range.sizeBytes();
         }
     }
 
@@ -135,8 +135,8 @@ public final class BatchLoader {
      * Adds all batches of a block to the list. If only the beginning of the block was read, leaves out an incomplete
      * batch at its end.
      */
-    private static void addBatches(List<StoredBatch> batches, LogSpan span, Bytes block) {
-        boolean isCut = ((Source.Stored) span.source()).content() == LogSpan.Content.CUT_BLOCK;
+    private static void addBatches(List<StoredBatch> batches, BatchRange range, Bytes block) {
+        boolean isCut = ((Source.Stored) range.source()).content() == BatchRange.Content.CUT_BLOCK;
         int position = 0;
         while (position < block.size()) {
             Bytes rest = block.slice(position, block.size() - position);
@@ -144,29 +144,29 @@ public final class BatchLoader {
                 return;
             }
             if (rest.size() < BASE_OFFSET_SIZE_BYTES) {
-                throw damaged(span, "its block ends early");
+                throw damaged(range, "its block ends early");
             }
             StoredBatch batch =
                     StoredBatch.at(rest.asByteBuffer().getLong(0), rest).verified();
-            if (batch.baseOffset() < span.baseOffset() || batch.lastOffset() > span.lastOffset()) {
-                throw damaged(span, "it contains the offsets " + batch.baseOffset() + " to " + batch.lastOffset());
+            if (batch.baseOffset() < range.baseOffset() || batch.lastOffset() > range.lastOffset()) {
+                throw damaged(range, "it contains the offsets " + batch.baseOffset() + " to " + batch.lastOffset());
             }
             batches.add(batch);
             position += batch.sizeBytes();
         }
     }
 
-    private static StoredBatch checked(LogSpan span, StoredBatch batch) {
-        if (batch.lastOffset() != span.lastOffset()) {
-            throw damaged(span, "its last offset is " + batch.lastOffset());
+    private static StoredBatch checked(BatchRange range, StoredBatch batch) {
+        if (batch.lastOffset() != range.lastOffset()) {
+            throw damaged(range, "its last offset is " + batch.lastOffset());
         }
         return batch.verified();
     }
 
-    private static CorruptBatchException damaged(LogSpan span, String reason) {
+    private static CorruptBatchException damaged(BatchRange range, String reason) {
         return new CorruptBatchException(
                 KafkaError.CORRUPT_MESSAGE,
-                "The batch at offset " + span.baseOffset() + " is damaged: " + reason + ". It was read from "
-                        + span.source() + ".");
+                "The batch at offset " + range.baseOffset() + " is damaged: " + reason + ". It was read from "
+                        + range.source() + ".");
     }
 }

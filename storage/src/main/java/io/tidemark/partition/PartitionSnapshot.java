@@ -59,7 +59,7 @@ public final class PartitionSnapshot {
 
     /**
      * Returns the aborted transactions for a READ_COMMITTED read that starts at {@code offset}. Call this before
-     * {@link #spansFrom}. Otherwise aborted records could look committed; see {@link AbortedTransactionList}.
+     * {@link #batchRangesFrom}. Otherwise aborted records could look committed; see {@link AbortedTransactionList}.
      */
     public AbortedTransactionList abortedFrom(long offset) {
         return AbortedTransactionList.read(items, partition, head, offset);
@@ -82,32 +82,32 @@ public final class PartitionSnapshot {
     }
 
     /**
-     * Iterates lazily over the {@link LogSpan}s (batches or segment blocks), starting with the one that contains
+     * Iterates lazily over the {@link BatchRange}s (batches or segment blocks), starting with the one that contains
      * {@code offset}.
      */
-    public Iterator<LogSpan> spansFrom(long offset) {
-        return spans(LogIterator.of(items, partition, head, offset), offset);
+    public Iterator<BatchRange> batchRangesFrom(long offset) {
+        return ranges(LogIterator.of(items, partition, head, offset), offset);
     }
 
     /**
-     * Works like {@link #spansFrom}, but reads ahead to save queries.
+     * Works like {@link #batchRangesFrom}, but reads ahead to save queries.
      *
      * @param expectedBytes how many bytes of batches the caller expects to read
      */
-    public Iterator<LogSpan> manySpansFrom(long offset, long expectedBytes) {
-        return spans(LogIterator.of(items, partition, head, offset).expecting(expectedBytes), offset);
+    public Iterator<BatchRange> batchRangesWithReadAhead(long offset, long expectedBytes) {
+        return ranges(LogIterator.of(items, partition, head, offset).expecting(expectedBytes), offset);
     }
 
-    private Iterator<LogSpan> spans(Iterator<SegmentOrPage> parts, long offset) {
+    private Iterator<BatchRange> ranges(Iterator<SegmentOrPage> parts, long offset) {
         return new Iterator<>() {
-            private final Queue<LogSpan> unread = new ArrayDeque<>();
+            private final Queue<BatchRange> unread = new ArrayDeque<>();
 
             @Override
             public boolean hasNext() {
                 while (unread.isEmpty() && parts.hasNext()) {
-                    for (LogSpan span : LogSpan.of(partition, parts.next())) {
-                        if (span.lastOffset() >= offset) {
-                            unread.add(span);
+                    for (BatchRange range : BatchRange.of(partition, parts.next())) {
+                        if (range.lastOffset() >= offset) {
+                            unread.add(range);
                         }
                     }
                 }
@@ -115,7 +115,7 @@ public final class PartitionSnapshot {
             }
 
             @Override
-            public LogSpan next() {
+            public BatchRange next() {
                 if (!hasNext()) {
                     throw new NoSuchElementException();
                 }
@@ -124,14 +124,14 @@ public final class PartitionSnapshot {
         };
     }
 
-    /** Reads all batches of one {@link LogSpan}, and checks their checksums and offsets. */
-    public List<StoredBatch> load(LogSpan span) {
-        return loadAll(List.of(span));
+    /** Reads all batches of one {@link BatchRange}, and checks their checksums and offsets. */
+    public List<StoredBatch> load(BatchRange range) {
+        return loadAll(List.of(range));
     }
 
-    /** Works like {@link #load} for several {@link LogSpan}s. Adjacent byte ranges of an object share one request. */
-    public List<StoredBatch> loadAll(List<LogSpan> spans) {
-        return loader.load(spans);
+    /** Works like {@link #load} for several {@link BatchRange}s. Adjacent byte ranges of an object share one request. */
+    public List<StoredBatch> loadAll(List<BatchRange> ranges) {
+        return loader.load(ranges);
     }
 
     /**

@@ -1,6 +1,6 @@
 package io.tidemark.produce;
 
-import io.tidemark.partition.LogSpan;
+import io.tidemark.partition.BatchRange;
 import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.partition.PartitionFinder;
 import io.tidemark.partition.PartitionReader;
@@ -116,9 +116,9 @@ public final class RecordProduceService {
 
     private static Map<Long, Long> timestamps(PartitionSnapshot snapshot, BatchAppendResult batch) {
         Map<Long, Long> timestamps = new HashMap<>();
-        Iterator<LogSpan> spans = snapshot.spansFrom(Math.max(batch.baseOffset(), snapshot.logStartOffset()));
-        if (spans.hasNext()) {
-            snapshot.load(spans.next()).stream()
+        Iterator<BatchRange> ranges = snapshot.batchRangesFrom(Math.max(batch.baseOffset(), snapshot.logStartOffset()));
+        if (ranges.hasNext()) {
+            snapshot.load(ranges.next()).stream()
                     .filter(stored -> stored.baseOffset() == batch.baseOffset())
                     .flatMap(stored -> stored.records().stream())
                     .forEach(stored -> timestamps.put(stored.offset(), stored.timestampMs()));

@@ -13,14 +13,14 @@ import java.util.List;
 /**
  * The smallest unit in which the log is read: a single batch, a block of batches in a segment, or a transaction marker.
  *
- * @param lastOffset the last offset that belongs to this span. After a compaction, the last batch may end at a lower
+ * @param lastOffset the last offset that belongs to this batch range. After a compaction, the last batch may end at a lower
  *     offset.
  * @param maxTimestampMs an upper limit for the timestamps of the records; -1 if no record has a timestamp. Compaction
  *     may have deleted the record that had this timestamp.
  */
-public record LogSpan(Source source, int sizeBytes, long baseOffset, long lastOffset, long maxTimestampMs) {
+public record BatchRange(Source source, int sizeBytes, long baseOffset, long lastOffset, long maxTimestampMs) {
 
-    /** Where the bytes of a {@link LogSpan} come from. */
+    /** Where the bytes of a {@link BatchRange} come from. */
     public sealed interface Source {
 
         /**
@@ -34,7 +34,7 @@ public record LogSpan(Source source, int sizeBytes, long baseOffset, long lastOf
         record Marker(TransactionMarker marker) implements Source {}
     }
 
-    /** The kind of data in a {@link LogSpan}. */
+    /** The kind of data in a {@link BatchRange}. */
     public enum Content {
         /** One batch. Its base offset is stored as 0, because it was not known when the object was written. */
         BATCH,
@@ -47,20 +47,20 @@ public record LogSpan(Source source, int sizeBytes, long baseOffset, long lastOf
     }
 
     /** Splits a segment into its blocks, or a page into its batches. Returns them in offset order. */
-    static List<LogSpan> of(PartitionId partition, SegmentOrPage part) {
+    static List<BatchRange> of(PartitionId partition, SegmentOrPage part) {
         return part instanceof LogSegment segment ? of(partition, segment) : of((BatchReferencePage) part);
     }
 
-    private static List<LogSpan> of(BatchReferencePage page) {
-        List<LogSpan> spans = new ArrayList<>(page.references().size());
+    private static List<BatchRange> of(BatchReferencePage page) {
+        List<BatchRange> ranges = new ArrayList<>(page.references().size());
         for (BatchReferenceAtOffset batch : page.placed()) {
-            spans.add(of(batch));
+            ranges.add(of(batch));
         }
-        return spans;
+        return ranges;
     }
 
-    static LogSpan of(BatchReferenceAtOffset batch) {
-        return new LogSpan(
+    static BatchRange of(BatchReferenceAtOffset batch) {
+        return new BatchRange(
                 source(batch.reference()),
                 batch.reference().sizeBytes(),
                 batch.baseOffset(),
@@ -75,22 +75,22 @@ public record LogSpan(Source source, int sizeBytes, long baseOffset, long lastOf
         return new Source.Marker(((BatchReference.Marker) reference).content());
     }
 
-    private static List<LogSpan> of(PartitionId partition, LogSegment segment) {
+    private static List<BatchRange> of(PartitionId partition, LogSegment segment) {
         List<LogSegment.Block> blocks = segment.blocks();
-        List<LogSpan> spans = new ArrayList<>(blocks.size());
+        List<BatchRange> ranges = new ArrayList<>(blocks.size());
         for (int i = 0; i < blocks.size(); i++) {
             LogSegment.Block block = blocks.get(i);
             boolean isLast = i + 1 == blocks.size();
             long end = isLast ? segment.sizeBytes() : blocks.get(i + 1).position();
             long lastOffset = isLast ? segment.lastOffset() : blocks.get(i + 1).baseOffset() - 1;
-            spans.add(new LogSpan(
+            ranges.add(new BatchRange(
                     new Source.Stored(segment.objectKey(partition), block.position(), Content.BLOCK),
                     Math.toIntExact(end - block.position()),
                     block.baseOffset(),
                     lastOffset,
                     block.maxTimestampMs()));
         }
-        return spans;
+        return ranges;
     }
 
     /** Returns whether this is a {@link Content#BLOCK} or a {@link Content#CUT_BLOCK}. */
@@ -99,20 +99,20 @@ public record LogSpan(Source source, int sizeBytes, long baseOffset, long lastOf
     }
 
     /** Returns this block truncated to at most {@code maxSizeBytes}. If this is not a block, returns it unchanged. */
-    public LogSpan cutTo(long maxSizeBytes) {
+    public BatchRange cutTo(long maxSizeBytes) {
         if (!isBlock() || sizeBytes <= maxSizeBytes) {
             return this;
         }
         Source.Stored whole = (Source.Stored) source;
         Source cut = new Source.Stored(whole.objectKey(), whole.position(), Content.CUT_BLOCK);
-        return new LogSpan(cut, (int) maxSizeBytes, baseOffset, lastOffset, maxTimestampMs);
+        return new BatchRange(cut, (int) maxSizeBytes, baseOffset, lastOffset, maxTimestampMs);
     }
 
     /**
-     * Returns whether {@code next} begins exactly where this span ends in the same object, so that one request can read
-     * both spans.
+     * Returns whether {@code next} begins exactly where this batch range ends in the same object, so that one request can read
+     * both batch ranges.
      */
-    boolean isFollowedBy(LogSpan next) {
+    boolean isFollowedBy(BatchRange next) {
         return source instanceof Source.Stored here
                 && next.source instanceof Source.Stored there
                 && here.objectKey().equals(there.objectKey())
