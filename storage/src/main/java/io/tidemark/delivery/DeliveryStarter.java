@@ -1,6 +1,6 @@
 package io.tidemark.delivery;
 
-import io.tidemark.layout.DeliveryReminder;
+import io.tidemark.layout.DeliveryRetryTimer;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.SubscriptionCursor;
 import io.tidemark.layout.SubscriptionCursor.Lease;
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Asynchronously starts a {@link PartitionDelivery} for each partition with undelivered records. Thread-safe.
  *
- * <p>A delivery can crash or never start. So this class first stores a {@link DeliveryReminder}, a durable timer. If
+ * <p>A delivery can crash or never start. So this class first stores a {@link DeliveryRetryTimer}, a durable timer. If
  * records are still undelivered when the timer expires, {@link #wakeDue} restarts the delivery.
  */
 final class DeliveryStarter {
@@ -34,17 +34,17 @@ final class DeliveryStarter {
     private static final Logger LOG = LoggerFactory.getLogger(DeliveryStarter.class);
 
     private final SubscriptionStore subscriptions;
-    private final DeliveryReminderStore reminders;
+    private final DeliveryRetryTimerStore retryTimers;
     private final PartitionHeadStore heads;
     private final RuntimeEnvironment environment;
 
     DeliveryStarter(
             SubscriptionStore subscriptions,
-            DeliveryReminderStore reminders,
+            DeliveryRetryTimerStore retryTimers,
             PartitionHeadStore heads,
             RuntimeEnvironment environment) {
         this.subscriptions = subscriptions;
-        this.reminders = reminders;
+        this.retryTimers = retryTimers;
         this.heads = heads;
         this.environment = environment;
     }
@@ -68,22 +68,22 @@ final class DeliveryStarter {
         Instant now = environment.clock().instant();
         boolean isLeased = leaseEnd(cursor).isAfter(now);
         if (!isLeased && cursor.attempts().notBefore().isAfter(now)) {
-            // delivery is backing off after a failure; a stored DeliveryReminder restarts it later
+            // delivery is backing off after a failure; a stored DeliveryRetryTimer restarts it later
             return;
         }
-        reminders.putForStart(id, now);
+        retryTimers.putForStart(id, now);
         if (!isLeased) {
             start.accept(id);
         }
     }
 
     /**
-     * Handles all expired {@link DeliveryReminder} timers. If handling one timer fails, it is retried later, and the
+     * Handles all expired {@link DeliveryRetryTimer} timers. If handling one timer fails, it is retried later, and the
      * other timers are still handled.
      */
     void wakeDue(Consumer<SubscribedPartition> start) {
         Instant now = environment.clock().instant();
-        ItemIterator due = reminders.due(now);
+        ItemIterator due = retryTimers.due(now);
         while (due.hasNextPage()) {
             List<ItemKey> keys =
                     due.nextPage().stream().map(entry -> entry.key()).toList();
@@ -93,30 +93,30 @@ final class DeliveryStarter {
 
     private boolean handle(ItemKey key, Instant now, Consumer<SubscribedPartition> start) {
         try {
-            handle(DeliveryReminder.decode(key), now, start);
+            handle(DeliveryRetryTimer.decode(key), now, start);
             return true;
         } catch (StoreUnavailableException | UnreadableItemException e) {
-            LOG.warn("a delivery reminder stays due, reminder={} reason={}", key.sortKey(), e.toString());
+            LOG.warn("a delivery retry timer stays due, timer={} reason={}", key.sortKey(), e.toString());
             return false;
         }
     }
 
-    private void handle(DeliveryReminder reminder, Instant now, Consumer<SubscribedPartition> start) {
-        SubscribedPartition id = reminder.partition();
+    private void handle(DeliveryRetryTimer retryTimer, Instant now, Consumer<SubscribedPartition> start) {
+        SubscribedPartition id = retryTimer.partition();
         Optional<SubscriptionCursor> cursor = subscriptions.cursor(id).filter(found -> found.state() != State.PAUSED);
         if (cursor.isPresent()) {
             Instant busyUntil = busyUntil(cursor.get());
             if (busyUntil.isAfter(now)) {
-                reminders.put(DeliveryReminder.notBefore(busyUntil, id), now);
+                retryTimers.put(DeliveryRetryTimer.notBefore(busyUntil, id), now);
             } else if (Optional.ofNullable(
                             heads.readAll(List.of(id.partition())).get(id.partition()))
                     .filter(head -> isBehind(cursor.get(), head))
                     .isPresent()) {
-                reminders.putForStart(id, now);
+                retryTimers.putForStart(id, now);
                 start.accept(id);
             }
         }
-        reminders.delete(reminder);
+        retryTimers.delete(retryTimer);
     }
 
     private static boolean isBehind(SubscriptionCursor cursor, PartitionHead head) {

@@ -2,7 +2,7 @@ package io.tidemark.delivery;
 
 import io.tidemark.delivery.DeliveryRetryPolicy.Decision;
 import io.tidemark.delivery.SubscriberInvoker.Answer;
-import io.tidemark.layout.DeliveryReminder;
+import io.tidemark.layout.DeliveryRetryTimer;
 import io.tidemark.layout.Subscription;
 import io.tidemark.layout.SubscriptionCursor;
 import io.tidemark.layout.SubscriptionCursor.Lease;
@@ -42,7 +42,7 @@ final class PartitionDelivery {
 
     /**
      * Longest backoff that is spent sleeping while holding the lease. For a longer backoff, delivery stops and
-     * schedules the retry with a {@link DeliveryReminder}.
+     * schedules the retry with a {@link DeliveryRetryTimer}.
      */
     private static final Duration MAX_PAUSE = Duration.ofSeconds(5);
 
@@ -51,7 +51,7 @@ final class PartitionDelivery {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionDelivery.class);
 
     private final SubscriptionStore subscriptions;
-    private final DeliveryReminderStore reminders;
+    private final DeliveryRetryTimerStore retryTimers;
     private final DeadLetterTopics deadLetters;
     private final Reader reader;
     private final RuntimeEnvironment environment;
@@ -61,12 +61,12 @@ final class PartitionDelivery {
 
     PartitionDelivery(
             SubscriptionStore subscriptions,
-            DeliveryReminderStore reminders,
+            DeliveryRetryTimerStore retryTimers,
             DeadLetterTopics deadLetters,
             Reader reader,
             RuntimeEnvironment environment) {
         this.subscriptions = subscriptions;
-        this.reminders = reminders;
+        this.retryTimers = retryTimers;
         this.deadLetters = deadLetters;
         this.reader = reader;
         this.environment = environment;
@@ -162,7 +162,7 @@ final class PartitionDelivery {
                 return ended(cursor);
             }
             if (deadline.hasPassed(environment.clock())) {
-                reminders.put(DeliveryReminder.notBefore(now, id), now);
+                retryTimers.put(DeliveryRetryTimer.notBefore(now, id), now);
                 return ended(cursor);
             }
             if (notBefore.isAfter(now)) {
@@ -262,14 +262,14 @@ final class PartitionDelivery {
 
         /**
          * Stores the new cursor. Keeps the lease only if more records can be delivered within {@link #MAX_PAUSE}. For a
-         * longer backoff, schedules the retry with a {@link DeliveryReminder}.
+         * longer backoff, schedules the retry with a {@link DeliveryRetryTimer}.
          */
         private Optional<SubscriptionCursor> goOn(
                 SubscriptionCursor expected, SubscriptionCursor next, boolean hasMore) {
             Instant notBefore = next.attempts().notBefore();
             boolean mustWait = notBefore.isAfter(now().plus(MAX_PAUSE));
             if (mustWait) {
-                reminders.put(DeliveryReminder.notBefore(notBefore, id), now());
+                retryTimers.put(DeliveryRetryTimer.notBefore(notBefore, id), now());
             }
             return replace(expected, next.with(hasMore && !mustWait ? newLease() : Optional.empty()));
         }

@@ -70,7 +70,7 @@ public final class SubscriptionService {
             Function<ProduceRequest, List<ResultOrError<BatchAppendResult>>> produce) {}
 
     public SubscriptionService(ItemStore items, LogAccess log, RuntimeEnvironment environment) {
-        DeliveryReminderStore reminders = new DeliveryReminderStore(items);
+        DeliveryRetryTimerStore retryTimers = new DeliveryRetryTimerStore(items);
         DeadLetterTopics deadLetters = new DeadLetterTopics(log.topics(), log.produce());
         this.topics = log.topics();
         this.store = new SubscriptionStore(items, environment);
@@ -78,11 +78,11 @@ public final class SubscriptionService {
         this.creation = new SubscriptionCreator(topics, store, startFinder, deadLetters, environment);
         this.delivery = new PartitionDelivery(
                 store,
-                reminders,
+                retryTimers,
                 deadLetters,
                 new PartitionDelivery.Reader(log.partitions(), log.fetch()),
                 environment);
-        this.starter = new DeliveryStarter(store, reminders, log.heads(), environment);
+        this.starter = new DeliveryStarter(store, retryTimers, log.heads(), environment);
         this.reader = log.reader();
         this.environment = environment;
     }

@@ -4,7 +4,7 @@
  * {@link io.tidemark.delivery.SubscriptionService} is the entry point.
  *
  * <p>Each subscription has a cursor in each partition. A delivery takes a lease on the cursor, invokes the function,
- * and then advances the cursor. After a crash, a stored timer ({@link io.tidemark.layout.DeliveryReminder}) restarts
+ * and then advances the cursor. After a crash, a stored timer ({@link io.tidemark.layout.DeliveryRetryTimer}) restarts
  * the delivery.
  */
 @NullMarked

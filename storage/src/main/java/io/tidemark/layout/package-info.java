@@ -30,7 +30,7 @@
  * <tr><td>{@code V}</td><td>{@code <topic id>#<subscription>}</td>
  * <td>{@link io.tidemark.layout.Subscription}</td></tr>
  * <tr><td>{@code W}</td><td>{@code <time>#<topic id>#<partition>#<subscription>}</td>
- * <td>{@link io.tidemark.layout.DeliveryReminder}</td></tr>
+ * <td>{@link io.tidemark.layout.DeliveryRetryTimer}</td></tr>
  * </table>
  *
  * <p>The object {@code data/<hex>/<ulid>} contains the batches of one produce request

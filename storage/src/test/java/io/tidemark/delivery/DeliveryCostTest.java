@@ -31,18 +31,18 @@ final class DeliveryCostTest {
         env.append(0, IntStream.range(0, 8).mapToObj(Integer::toString).toArray(String[]::new));
 
         StoreUsage delivered = cost(env::deliver);
-        StoreUsage reminder = cost(() -> env.passes(Duration.ofMinutes(3)));
+        StoreUsage retryTimer = cost(() -> env.passes(Duration.ofMinutes(3)));
 
         assertThat(env.calls).hasSize(2);
         assertThat(delivered.itemWrites())
-                .as("a reminder, the lease, and the new offset")
+                .as("a retry timer, the lease, and the new offset")
                 .isEqualTo(new ItemWrites(3, 0, 0, 0, 3));
         assertThat(delivered.itemReads())
                 .as(
                         "wake: head and cursors; run: cursor, subscription, head, aborted transactions, records, head again")
                 .isEqualTo(new ItemReads(6, 2, 7, 8));
-        assertThat(reminder.itemWrites()).isEqualTo(new ItemWrites(0, 0, 1, 0, 1));
-        assertThat(reminder.itemReads())
+        assertThat(retryTimer.itemWrites()).isEqualTo(new ItemWrites(0, 0, 1, 0, 1));
+        assertThat(retryTimer.itemReads())
                 .as("one query a minute, the cursor and the head")
                 .isEqualTo(new ItemReads(2, 3, 3, 5));
     }

@@ -6,7 +6,7 @@ import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.layout.DeliveryReminder;
+import io.tidemark.layout.DeliveryRetryTimer;
 import io.tidemark.layout.Subscription;
 import io.tidemark.layout.Subscription.Settings;
 import io.tidemark.layout.SubscriptionCursor;
@@ -252,7 +252,7 @@ final class SubscriptionServiceTest {
         assertThat(cursors()).isZero();
         assertThat(env.log
                         .items()
-                        .query(DeliveryReminder.due(env.log.now().plus(Duration.ofDays(1)), 10))
+                        .query(DeliveryRetryTimer.due(env.log.now().plus(Duration.ofDays(1)), 10))
                         .entries())
                 .isEmpty();
     }

@@ -21,7 +21,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests the stored items of subscriptions: {@link Subscription}, {@link SubscriptionCursor}, {@link DeliveryReminder}.
+ * Tests the stored items of subscriptions: {@link Subscription}, {@link SubscriptionCursor}, {@link DeliveryRetryTimer}.
  */
 final class SubscriptionTest {
     private static final TopicId TOPIC = TopicId.parse("0f8fad5b-d9cb-469f-a165-70867728950e");
@@ -75,14 +75,14 @@ final class SubscriptionTest {
     }
 
     @Test
-    void deliveryReminderEncodingMatchesGoldenFile() {
+    void deliveryRetryTimerEncodingMatchesGoldenFile() {
         StoredItemExample golden = StoredItemExample.read("delivery-reminder.txt");
-        DeliveryReminder reminder = DeliveryReminder.notBefore(Instant.ofEpochMilli(1_699_999_980_001L), PARTITION);
+        DeliveryRetryTimer retryTimer = DeliveryRetryTimer.notBefore(Instant.ofEpochMilli(1_699_999_980_001L), PARTITION);
 
-        assertThat(new StoredItemExample(reminder.key(), reminder.encode())).isEqualTo(golden);
-        assertThat(DeliveryReminder.decode(golden.key())).isEqualTo(reminder);
-        assertThat(DeliveryReminder.notBefore(reminder.at(), PARTITION)).isEqualTo(reminder);
-        assertThatThrownBy(() -> DeliveryReminder.decode(new ItemKey("W", "1#2")))
+        assertThat(new StoredItemExample(retryTimer.key(), retryTimer.encode())).isEqualTo(golden);
+        assertThat(DeliveryRetryTimer.decode(golden.key())).isEqualTo(retryTimer);
+        assertThat(DeliveryRetryTimer.notBefore(retryTimer.at(), PARTITION)).isEqualTo(retryTimer);
+        assertThatThrownBy(() -> DeliveryRetryTimer.decode(new ItemKey("W", "1#2")))
                 .isInstanceOf(UnreadableItemException.class);
     }
 

@@ -17,8 +17,8 @@ import java.time.Instant;
  *
  * @param at when the timer fires; a multiple of {@link #STEP}
  */
-public record DeliveryReminder(Instant at, SubscribedPartition partition) {
-    /** Interval at which reminders are polled. A reminder's time is rounded up to a multiple of this interval. */
+public record DeliveryRetryTimer(Instant at, SubscribedPartition partition) {
+    /** Interval at which retry timers are polled. A retry timer's time is rounded up to a multiple of this interval. */
     public static final Duration STEP = Duration.ofMinutes(1);
 
     private static final String PARTITION_KEY = "W";
@@ -27,13 +27,13 @@ public record DeliveryReminder(Instant at, SubscribedPartition partition) {
     private static final int PARTS = 4;
 
     /** Creates a timer that fires at {@code time}, rounded up to a multiple of {@link #STEP}. */
-    public static DeliveryReminder notBefore(Instant time, SubscribedPartition partition) {
+    public static DeliveryRetryTimer notBefore(Instant time, SubscribedPartition partition) {
         long stepMs = STEP.toMillis();
         long steps = Math.floorDiv(Math.max(0, time.toEpochMilli()) + stepMs - 1, stepMs);
-        return new DeliveryReminder(Instant.ofEpochMilli(steps * stepMs), partition);
+        return new DeliveryRetryTimer(Instant.ofEpochMilli(steps * stepMs), partition);
     }
 
-    /** Returns the query for the reminders that fire at or before {@code now}, oldest first. */
+    /** Returns the query for the retry timers that fire at or before {@code now}, oldest first. */
     public static ItemRangeQuery due(Instant now, int limit) {
         return ItemRangeQuery.ascending(
                 PARTITION_KEY, LOWEST, PartitionItemKeys.sortable(now.toEpochMilli()) + "~", limit);
@@ -55,13 +55,13 @@ public record DeliveryReminder(Instant at, SubscribedPartition partition) {
         return new ItemBuilder().build();
     }
 
-    public static DeliveryReminder decode(ItemKey key) {
+    public static DeliveryRetryTimer decode(ItemKey key) {
         String[] parts = key.sortKey().split(SEPARATOR, PARTS);
         if (parts.length != PARTS) {
             throw new UnreadableItemException(
-                    "delivery reminder " + key.sortKey() + " has no time, partition and name");
+                    "delivery retry timer " + key.sortKey() + " has no time, partition and name");
         }
-        return new DeliveryReminder(
+        return new DeliveryRetryTimer(
                 Instant.ofEpochMilli(Long.parseLong(parts[0])),
                 new SubscribedPartition(
                         new PartitionId(TopicId.parse(parts[1]), Integer.parseInt(parts[2])),

@@ -1,0 +1,55 @@
+package io.tidemark.delivery;
+
+import io.tidemark.concurrent.LruCache;
+import io.tidemark.layout.DeliveryRetryTimer;
+import io.tidemark.store.ItemIterator;
+import io.tidemark.store.ItemStore;
+import io.tidemark.topic.SubscribedPartition;
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * Stores and reads {@link DeliveryRetryTimer}s, the timers that trigger a check for undelivered records. Thread-safe.
+ *
+ * <p>A process skips writing a retry timer that it has already stored. This is safe, because a retry timer is never deleted
+ * before its scheduled time.
+ */
+final class DeliveryRetryTimerStore {
+    private static final int MAX_REMEMBERED = 10_000;
+    private static final int ITEMS_PER_QUERY = 100;
+
+    private final ItemStore items;
+    private final LruCache<SubscribedPartition, DeliveryRetryTimer> written = new LruCache<>(MAX_REMEMBERED);
+
+    DeliveryRetryTimerStore(ItemStore items) {
+        this.items = items;
+    }
+
+    /**
+     * Schedules a retry in one to two minutes, in case the asynchronous invocation that starts the delivery is lost.
+     * Lambda discards that invocation if it is still queued after one minute.
+     */
+    void putForStart(SubscribedPartition partition, Instant now) {
+        put(DeliveryRetryTimer.notBefore(now.plus(DeliveryRetryTimer.STEP), partition), now);
+    }
+
+    /** Stores the retry timer. No-op if this process has just stored it and its time is still in the future. */
+    void put(DeliveryRetryTimer retryTimer, Instant now) {
+        boolean isThere =
+                written.get(retryTimer.partition()).filter(retryTimer::equals).isPresent()
+                        && retryTimer.at().isAfter(now);
+        if (!isThere) {
+            items.put(retryTimer.key(), retryTimer.encode(), List.of());
+            written.put(retryTimer.partition(), retryTimer);
+        }
+    }
+
+    void delete(DeliveryRetryTimer retryTimer) {
+        items.delete(retryTimer.key(), List.of());
+    }
+
+    /** Returns the retry timers whose scheduled time has been reached, oldest first. */
+    ItemIterator due(Instant now) {
+        return new ItemIterator(items, DeliveryRetryTimer.due(now, ITEMS_PER_QUERY));
+    }
+}
