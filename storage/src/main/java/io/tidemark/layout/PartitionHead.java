@@ -40,7 +40,7 @@ public record PartitionHead(
     public static final AttributePath INDEX = AttributePath.of("index");
     public static final AttributePath SINCE = AttributePath.of("since");
     public static final AttributePath FLOOR = AttributePath.of("floor");
-    public static final AttributePath TURN = AttributePath.of("turn");
+    public static final AttributePath FENCING_COUNTER = AttributePath.of("turn");
     public static final AttributePath OFFLOADED_BELOW = AttributePath.of("parked");
     public static final AttributePath LEAD = AttributePath.of("lead");
     public static final AttributePath SIZE = AttributePath.of("bytes");
@@ -88,17 +88,17 @@ public record PartitionHead(
      *
      * @param floorMs cutoff time in epoch milliseconds. Older batch objects cannot be committed, because maintenance
      *     may have deleted them as orphans.
-     * @param turn a counter. Incrementing it fences all appends in flight, such as one that timed out but may still
+     * @param fencingCounter a counter. Incrementing it fences all appends in flight, such as one that timed out but may still
      *     arrive.
      * @param offloadedBelow every producer offloaded to a {@link OffloadedProducerItem} wrote its last batch below this offset; 0 if
      *     no producer was ever offloaded
      * @param lead token of the leader, the only server that may append. Each new leader writes a unique token. Empty
      *     for client topics, which have no leader.
      */
-    public record Guards(long floorMs, long turn, long offloadedBelow, Optional<String> lead) {
+    public record Guards(long floorMs, long fencingCounter, long offloadedBelow, Optional<String> lead) {
         /** Creates the fencing values of a partition that has no leader. */
-        public Guards(long floorMs, long turn, long offloadedBelow) {
-            this(floorMs, turn, offloadedBelow, Optional.empty());
+        public Guards(long floorMs, long fencingCounter, long offloadedBelow) {
+            this(floorMs, fencingCounter, offloadedBelow, Optional.empty());
         }
     }
 
@@ -211,7 +211,7 @@ public record PartitionHead(
                 .set(INDEX, ItemValue.of(sealedMax.indexVersion()))
                 .set(SINCE, ItemValue.of(sealedMax.since()))
                 .set(FLOOR, ItemValue.of(guards.floorMs()))
-                .set(TURN, ItemValue.of(guards.turn()))
+                .set(FENCING_COUNTER, ItemValue.of(guards.fencingCounter()))
                 .set(OFFLOADED_BELOW, ItemValue.of(guards.offloadedBelow()))
                 .set(SIZE, ItemValue.of(sizeBytes))
                 .set(ProducerStateCodec.STATES, ProducerStateCodec.encodeStates(producers))
@@ -236,7 +236,7 @@ public record PartitionHead(
                 new SealedMax(attributes.number(MAX_TIMESTAMP), attributes.number(INDEX), attributes.number(SINCE)),
                 new Guards(
                         attributes.number(FLOOR),
-                        attributes.number(TURN),
+                        attributes.number(FENCING_COUNTER),
                         attributes.number(OFFLOADED_BELOW),
                         attributes.optionalText(LEAD)),
                 attributes.number(SIZE),

@@ -150,7 +150,7 @@ final class AppendPlan {
             sizeBytes += batch.content().bytes().size();
         }
         return update.when(ItemCondition.atMost(
-                        PartitionHead.TURN, seen.head().guards().turn()))
+                        PartitionHead.FENCING_COUNTER, seen.head().guards().fencingCounter()))
                 .when(ItemCondition.atMost(PartitionHead.FLOOR, oldestMs))
                 .when(ItemCondition.listShorterThan(
                         PartitionHead.TAIL, AppendDecision.MAX_TAIL_LENGTH + 1 - references.size()))

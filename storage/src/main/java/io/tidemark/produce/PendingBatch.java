@@ -70,10 +70,10 @@ final class PendingBatch {
     /**
      * A transaction that the transaction coordinator has confirmed as open.
      *
-     * @param turn the head's fencing counter ({@link PartitionHead.Guards#turn}) before the coordinator call
+     * @param fencingCounter the head's fencing counter before the coordinator call
      * @param highWatermark the high watermark before the coordinator call
      */
-    private record ConfirmedTransaction(ProducerTransaction transaction, long turn, long highWatermark) {
+    private record ConfirmedTransaction(ProducerTransaction transaction, long fencingCounter, long highWatermark) {
         /**
          * Returns whether the transaction may have ended in this partition since the coordinator confirmed it.
          *
@@ -81,7 +81,7 @@ final class PendingBatch {
          * producer is offloaded from the head. So this method also returns true after a recent offload.
          */
         boolean mayHaveEnded(PartitionHead now) {
-            return now.guards().turn() != turn || now.guards().offloadedBelow() > highWatermark;
+            return now.guards().fencingCounter() != fencingCounter || now.guards().offloadedBelow() > highWatermark;
         }
     }
 
@@ -221,7 +221,7 @@ final class PendingBatch {
      */
     void transactionConfirmed(ProducerTransaction transaction, PartitionHead before, long moment) {
         confirmed = Optional.of(new ConfirmedTransaction(
-                transaction, before.guards().turn(), before.offsets().high()));
+                transaction, before.guards().fencingCounter(), before.offsets().high()));
         staleUntil = moment;
     }
 

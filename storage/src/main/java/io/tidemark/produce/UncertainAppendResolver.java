@@ -20,11 +20,11 @@ import java.util.Optional;
 /**
  * Finds out whether an append was applied although its response was lost. Thread-safe.
  *
- * <p>First fences the append by incrementing {@link PartitionHead#TURN}, and then searches the log for the batch.
+ * <p>First fences the append by incrementing {@link PartitionHead#FENCING_COUNTER}, and then searches the log for the batch.
  * Without the fencing, a delayed append could still be applied after the search.
  */
 final class UncertainAppendResolver {
-    /** Maximum number of attempts to increment the fencing counter {@link PartitionHead#TURN}. */
+    /** Maximum number of attempts to increment {@link PartitionHead#FENCING_COUNTER}. */
     static final int MAX_TRIES = 4;
 
     private static final int PAGES_PER_QUERY = 64;
@@ -64,7 +64,7 @@ final class UncertainAppendResolver {
      * @param from the high watermark before the append was sent. The batch cannot have a lower offset.
      */
     Result find(PartitionId partition, BatchReference.InObject reference, long from) {
-        Optional<ConditionalWriteResult<PartitionHead>> outcome = raiseTurn(partition);
+        Optional<ConditionalWriteResult<PartitionHead>> outcome = incrementFencingCounter(partition);
         if (outcome.isEmpty()) {
             return new Result.Unclear();
         }
@@ -84,11 +84,11 @@ final class UncertainAppendResolver {
         }
     }
 
-    /** Increments the fencing counter {@link PartitionHead#TURN}, with retries. Incrementing twice is harmless. */
-    private Optional<ConditionalWriteResult<PartitionHead>> raiseTurn(PartitionId partition) {
+    /** Increments {@link PartitionHead#FENCING_COUNTER}, with retries. Incrementing twice is harmless. */
+    private Optional<ConditionalWriteResult<PartitionHead>> incrementFencingCounter(PartitionId partition) {
         ItemUpdate update = ItemUpdate.builder()
                 .when(ItemFormatVersion.currentCondition())
-                .add(PartitionHead.TURN, 1)
+                .add(PartitionHead.FENCING_COUNTER, 1)
                 .build();
         for (int tries = 0; tries < MAX_TRIES; tries++) {
             try {

@@ -25,7 +25,7 @@ import java.util.Optional;
  * <ul>
  *   <li>Normally, the update that writes the marker also stores the producer's new epoch.
  *   <li>Clients before Kafka 4.0 keep their epoch. The update increments the fencing counter
- *       {@link PartitionHead.Guards#turn} instead, which fails all appends in flight.
+ *       {@link PartitionHead.Guards#fencingCounter} instead, which fails all appends in flight.
  *   <li>If the transaction is not open in the partition, the update increments the counter and writes no marker.
  * </ul>
  *
@@ -52,10 +52,10 @@ record TransactionEndPlan(ProducerTransaction transaction, BatchReference.Marker
         record CloseAborted(AbortedTransaction aborted, ItemUpdate close) implements Step {}
 
         /**
-         * Increment the fencing counter {@link PartitionHead.Guards#turn}, so that delayed appends fail. No marker is
+         * Increment {@link PartitionHead.Guards#fencingCounter}, so that delayed appends fail. No marker is
          * needed, because the transaction is not open in this partition.
          */
-        record RaiseTurn(ItemUpdate update) implements Step {}
+        record IncrementFencingCounter(ItemUpdate update) implements Step {}
 
         /** Make room for the marker by moving the head's batch references into a page. Then retry the marker. */
         record SealTail(PartitionHead head) implements Step {}
@@ -94,7 +94,7 @@ record TransactionEndPlan(ProducerTransaction transaction, BatchReference.Marker
     private void rejectLateBatches(ItemUpdate.Builder update) {
         short epoch = marker.producer().epoch();
         if (epoch == transaction.producer().epoch()) {
-            update.add(PartitionHead.TURN, 1);
+            update.add(PartitionHead.FENCING_COUNTER, 1);
             return;
         }
         int minute = ProducerState.minuteOf(Instant.ofEpochMilli(marker.timeMs()));
@@ -148,10 +148,10 @@ record TransactionEndPlan(ProducerTransaction transaction, BatchReference.Marker
                 // The head already has a newer producer epoch, which fences delayed batches.
                 return new Step.Done();
             }
-            return new Step.RaiseTurn(ItemUpdate.builder()
+            return new Step.IncrementFencingCounter(ItemUpdate.builder()
                     .when(ItemFormatVersion.currentCondition())
                     .when(ItemCondition.absent(PartitionHead.openTransaction(transaction)))
-                    .add(PartitionHead.TURN, 1)
+                    .add(PartitionHead.FENCING_COUNTER, 1)
                     .build());
         }
         return head.tail().size() >= BatchReferencePage.MAX_REFERENCES ? new Step.SealTail(head) : begin();

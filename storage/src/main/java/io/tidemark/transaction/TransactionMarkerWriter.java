@@ -141,7 +141,7 @@ public final class TransactionMarkerWriter {
                 heads.items().put(key, aborted.encode(), List.of());
                 return updateHead(closing.close());
             }
-            if (step instanceof Step.RaiseTurn next) {
+            if (step instanceof Step.IncrementFencingCounter next) {
                 return updateHead(next.update());
             }
             tails.seal(partition, ((Step.SealTail) step).head());

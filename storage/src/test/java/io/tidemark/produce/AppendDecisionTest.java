@@ -117,8 +117,8 @@ final class AppendDecisionTest {
         PartitionHead head = head(Map.of());
         PendingBatch batch = transactional(0, 0);
         batch.transactionConfirmed(TRANSACTION, head, ARRIVED);
-        // Simulate the end of a transaction by incrementing the head's fencing counter (Guards.turn).
-        PartitionHead nextTurn = new PartitionHead(
+        // Simulate the end of a transaction by incrementing the head's fencing counter.
+        PartitionHead fenced = new PartitionHead(
                 head.offsets(),
                 head.tail(),
                 head.sealedMax(),
@@ -127,7 +127,7 @@ final class AppendDecisionTest {
                 Map.of(),
                 OpenTransactions.NONE);
 
-        assertThat(decide(nextTurn, batch)).isEqualTo(Need.TRANSACTION);
+        assertThat(decide(fenced, batch)).isEqualTo(Need.TRANSACTION);
     }
 
     @Test

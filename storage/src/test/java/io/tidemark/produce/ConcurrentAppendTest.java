@@ -35,17 +35,17 @@ final class ConcurrentAppendTest {
     @Test
     void appendSucceedsDespiteRepeatedHeadUpdateConflicts() {
         // Increments the fencing counter of the head, so that the head update of an in-flight append fails.
-        ItemUpdate nextTurn = ItemUpdate.builder().add(PartitionHead.TURN, 1).build();
+        ItemUpdate fenceAppends = ItemUpdate.builder().add(PartitionHead.FENCING_COUNTER, 1).build();
         FaultInjector gate = new FaultInjector().beforeEach((call, number) -> {
-            if (call.isHeadUpdate() && env.head(0).guards().turn() < TIMES) {
-                env.items().update(PartitionHead.key(env.topic().partition(0)), nextTurn);
+            if (call.isHeadUpdate() && env.head(0).guards().fencingCounter() < TIMES) {
+                env.items().update(PartitionHead.key(env.topic().partition(0)), fenceAppends);
             }
         });
 
         assertThat(value(produce(env.process(gate), 0, plain("slow", 1))).baseOffset())
                 .isZero();
 
-        assertThat(env.head(0).guards().turn()).isEqualTo(TIMES);
+        assertThat(env.head(0).guards().fencingCounter()).isEqualTo(TIMES);
     }
 
     /**

@@ -136,14 +136,14 @@ final class UncertainAppendResolverTest {
         return new UncertainAppendResolver(heads, env.environment()).find(partition, own, from);
     }
 
-    /** Appends a one-record batch, using {@code turn} as its fencing token. */
-    private ConditionalWriteResult<PartitionHead> append(BatchReference.InObject reference, long turn) {
+    /** Appends a one-record batch, using {@code fencingCounter} as its fencing token. */
+    private ConditionalWriteResult<PartitionHead> append(BatchReference.InObject reference, long fencingCounter) {
         return new PartitionHeadStore(env.items())
                 .update(
                         partition,
                         ItemUpdate.builder()
                                 .when(ItemFormatVersion.currentCondition())
-                                .when(ItemCondition.atMost(PartitionHead.TURN, turn))
+                                .when(ItemCondition.atMost(PartitionHead.FENCING_COUNTER, fencingCounter))
                                 .add(PartitionHead.HIGH, 1)
                                 .append(PartitionHead.TAIL, List.of(reference.packed()))
                                 .build());
