@@ -89,9 +89,9 @@ final class PartitionCreator {
      */
     private boolean grow(TopicItem current, Topic grown) {
         Instant begin = items.now(environment.clock());
-        long floorMs = begin.minus(TopicCreator.FLOOR_MARGIN).toEpochMilli();
+        long objectCutoffMs = begin.minus(TopicCreator.OBJECT_CUTOFF_MARGIN).toEpochMilli();
         for (int i = current.topic().partitionCount(); i < grown.partitionCount(); i++) {
-            putHead(grown.partition(i), floorMs);
+            putHead(grown.partition(i), objectCutoffMs);
         }
         subscribe(current.topic(), grown);
         boolean inTime = !items.now(environment.clock()).isAfter(begin.plus(TopicCreator.MAX_TIME));
@@ -105,20 +105,20 @@ final class PartitionCreator {
     /**
      * Creates the head of a new partition, or reuses a head that a crashed request has left.
      *
-     * @param floorMs the partition must reject batches uploaded before this time, even with a reused head. Otherwise it
+     * @param objectCutoffMs the partition must reject batches uploaded before this time, even with a reused head. Otherwise it
      *     could accept a batch whose S3 object was already deleted as an orphan.
      */
-    private void putHead(PartitionId partition, long floorMs) {
+    private void putHead(PartitionId partition, long objectCutoffMs) {
         ItemKey key = PartitionHead.key(partition);
         ConditionalWriteResult<Item> outcome =
-                items.put(key, PartitionHead.empty(floorMs).encode(), List.of(ItemFormatVersion.absentCondition()));
+                items.put(key, PartitionHead.empty(objectCutoffMs).encode(), List.of(ItemFormatVersion.absentCondition()));
         if (outcome instanceof ConditionalWriteResult.ConditionFailed<Item>) {
             items.update(
                     key,
                     ItemUpdate.builder()
                             .when(ItemFormatVersion.currentCondition())
-                            .when(ItemCondition.atMost(PartitionHead.FLOOR, floorMs))
-                            .set(PartitionHead.FLOOR, ItemValue.of(floorMs))
+                            .when(ItemCondition.atMost(PartitionHead.OBJECT_CUTOFF, objectCutoffMs))
+                            .set(PartitionHead.OBJECT_CUTOFF, ItemValue.of(objectCutoffMs))
                             .build());
         }
     }

@@ -44,7 +44,7 @@ final class TopicCreator {
      * Allowed clock skew between processes. Without this margin, a new partition would reject batches from a process
      * with a slow clock as too old.
      */
-    static final Duration FLOOR_MARGIN = Duration.ofMinutes(5);
+    static final Duration OBJECT_CUTOFF_MARGIN = Duration.ofMinutes(5);
 
     private static final Logger LOG = LoggerFactory.getLogger(TopicCreator.class);
 
@@ -91,8 +91,8 @@ final class TopicCreator {
     }
 
     private void putHeads(Topic topic) {
-        long floorMs = topic.createdAt().minus(FLOOR_MARGIN).toEpochMilli();
-        Item head = PartitionHead.empty(floorMs).encode();
+        long objectCutoffMs = topic.createdAt().minus(OBJECT_CUTOFF_MARGIN).toEpochMilli();
+        Item head = PartitionHead.empty(objectCutoffMs).encode();
         List<ItemCondition> isNew = List.of(ItemFormatVersion.absentCondition());
         topics.forEachPartition(topic, partition -> items.put(PartitionHead.key(partition), head, isNew));
     }

@@ -39,7 +39,7 @@ public record PartitionHead(
     public static final AttributePath MAX_TIMESTAMP = AttributePath.of("maxTs");
     public static final AttributePath INDEX = AttributePath.of("index");
     public static final AttributePath SINCE = AttributePath.of("since");
-    public static final AttributePath FLOOR = AttributePath.of("floor");
+    public static final AttributePath OBJECT_CUTOFF = AttributePath.of("floor");
     public static final AttributePath FENCING_COUNTER = AttributePath.of("turn");
     public static final AttributePath OFFLOADED_BELOW = AttributePath.of("parked");
     public static final AttributePath LEAD = AttributePath.of("lead");
@@ -86,7 +86,7 @@ public record PartitionHead(
      * Fencing values, which make stale appends fail. An append checks them in its conditional update of the head. The
      * numbers never decrease.
      *
-     * @param floorMs cutoff time in epoch milliseconds. Older batch objects cannot be committed, because maintenance
+     * @param objectCutoffMs cutoff time in epoch milliseconds. Older batch objects cannot be committed, because maintenance
      *     may have deleted them as orphans.
      * @param fencingCounter a counter. Incrementing it fences all appends in flight, such as one that timed out but may still
      *     arrive.
@@ -95,10 +95,10 @@ public record PartitionHead(
      * @param lead token of the leader, the only server that may append. Each new leader writes a unique token. Empty
      *     for client topics, which have no leader.
      */
-    public record Guards(long floorMs, long fencingCounter, long offloadedBelow, Optional<String> lead) {
+    public record Guards(long objectCutoffMs, long fencingCounter, long offloadedBelow, Optional<String> lead) {
         /** Creates the fencing values of a partition that has no leader. */
-        public Guards(long floorMs, long fencingCounter, long offloadedBelow) {
-            this(floorMs, fencingCounter, offloadedBelow, Optional.empty());
+        public Guards(long objectCutoffMs, long fencingCounter, long offloadedBelow) {
+            this(objectCutoffMs, fencingCounter, offloadedBelow, Optional.empty());
         }
     }
 
@@ -110,14 +110,14 @@ public record PartitionHead(
     /**
      * Returns the head of a new, empty partition.
      *
-     * @param floorMs cutoff time for batch objects; see {@link Guards#floorMs}
+     * @param objectCutoffMs cutoff time for batch objects; see {@link Guards#objectCutoffMs}
      */
-    public static PartitionHead empty(long floorMs) {
+    public static PartitionHead empty(long objectCutoffMs) {
         return new PartitionHead(
                 new Offsets(0, 0, 0, 0, 0),
                 List.of(),
                 new SealedMax(-1, 1, 0),
-                new Guards(floorMs, 0, 0),
+                new Guards(objectCutoffMs, 0, 0),
                 0,
                 Map.of(),
                 OpenTransactions.NONE);
@@ -150,8 +150,8 @@ public record PartitionHead(
         return OpenTransactions.abortingPath(transaction);
     }
 
-    public long floorMs() {
-        return guards.floorMs();
+    public long objectCutoffMs() {
+        return guards.objectCutoffMs();
     }
 
     public List<BatchReferenceAtOffset> placedTail() {
@@ -210,7 +210,7 @@ public record PartitionHead(
                 .set(MAX_TIMESTAMP, ItemValue.of(sealedMax.maxTimestampMs()))
                 .set(INDEX, ItemValue.of(sealedMax.indexVersion()))
                 .set(SINCE, ItemValue.of(sealedMax.since()))
-                .set(FLOOR, ItemValue.of(guards.floorMs()))
+                .set(OBJECT_CUTOFF, ItemValue.of(guards.objectCutoffMs()))
                 .set(FENCING_COUNTER, ItemValue.of(guards.fencingCounter()))
                 .set(OFFLOADED_BELOW, ItemValue.of(guards.offloadedBelow()))
                 .set(SIZE, ItemValue.of(sizeBytes))
@@ -235,7 +235,7 @@ public record PartitionHead(
                         .toList(),
                 new SealedMax(attributes.number(MAX_TIMESTAMP), attributes.number(INDEX), attributes.number(SINCE)),
                 new Guards(
-                        attributes.number(FLOOR),
+                        attributes.number(OBJECT_CUTOFF),
                         attributes.number(FENCING_COUNTER),
                         attributes.number(OFFLOADED_BELOW),
                         attributes.optionalText(LEAD)),

@@ -28,7 +28,7 @@ public final class PartitionHeadStore {
     private final ItemStore items;
     private final LruCache<PartitionId, CachedHead> cache = new LruCache<>(MAX_CACHED);
     private final AtomicLong moments = new AtomicLong();
-    private final AtomicLong highestFloorMs = new AtomicLong();
+    private final AtomicLong highestObjectCutoffMs = new AtomicLong();
 
     public PartitionHeadStore(ItemStore items) {
         this.items = items;
@@ -58,11 +58,11 @@ public final class PartitionHeadStore {
     }
 
     /**
-     * Returns the highest cutoff time ("floor") in all heads that this process has seen, in epoch milliseconds. A
+     * Returns the highest object cutoff in all heads that this process has seen, in epoch milliseconds. A
      * partition rejects batch objects that were created before its cutoff time.
      */
-    public long highestFloorMs() {
-        return highestFloorMs.get();
+    public long highestObjectCutoffMs() {
+        return highestObjectCutoffMs.get();
     }
 
     public Optional<CachedHead> cached(PartitionId partition) {
@@ -142,7 +142,7 @@ public final class PartitionHeadStore {
             cache.remove(partition);
             return;
         }
-        highestFloorMs.accumulateAndGet(seen.get().head().floorMs(), Math::max);
+        highestObjectCutoffMs.accumulateAndGet(seen.get().head().objectCutoffMs(), Math::max);
         cache.merge(partition, seen.get(), PartitionHeadStore::newer);
     }
 

@@ -213,7 +213,7 @@ sealed interface AppendDecision {
     private static AppendDecision appendUnlessTooOld(
             PendingBatch batch, PartitionHead head, Optional<ProducerChange> producer) {
         boolean tooOld = batch.reference()
-                .filter(reference -> reference.timeMs() < head.floorMs())
+                .filter(reference -> reference.timeMs() < head.objectCutoffMs())
                 .isPresent();
         return tooOld ? Need.NEW_OBJECT : new Append(producer);
     }

@@ -151,7 +151,7 @@ final class AppendPlan {
         }
         return update.when(ItemCondition.atMost(
                         PartitionHead.FENCING_COUNTER, seen.head().guards().fencingCounter()))
-                .when(ItemCondition.atMost(PartitionHead.FLOOR, oldestMs))
+                .when(ItemCondition.atMost(PartitionHead.OBJECT_CUTOFF, oldestMs))
                 .when(ItemCondition.listShorterThan(
                         PartitionHead.TAIL, AppendDecision.MAX_TAIL_LENGTH + 1 - references.size()))
                 .add(PartitionHead.HIGH, recordCount)

@@ -126,7 +126,7 @@ public final class OrphanObjectSweep {
     /** The state of a sweep during one maintenance run. Used by one thread. */
     private final class Run {
         private final Instant now;
-        private final long floorMs;
+        private final long objectCutoffMs;
         private final BooleanSupplier isOver;
         private Optional<OrphanSweepCursor> stored;
         private long partitionsRead;
@@ -137,7 +137,7 @@ public final class OrphanObjectSweep {
 
         Run(Instant now, Optional<OrphanSweepCursor> stored, BooleanSupplier isOver) {
             this.now = now;
-            this.floorMs = now.minus(grace).toEpochMilli();
+            this.objectCutoffMs = now.minus(grace).toEpochMilli();
             this.stored = stored;
             this.isOver = isOver;
         }
@@ -150,7 +150,7 @@ public final class OrphanObjectSweep {
             OrphanSweepCursor cursor = begin;
             while (!cursor.done() && !isOver.getAsBoolean()) {
                 ReferencedObjectIds referenced = new ReferencedObjectIds(maxIds, cursor.fromSlice(), cursor.toSlice());
-                if (!finder.findAll(floorMs, referenced, onChecked(cursor), isOver)) {
+                if (!finder.findAll(objectCutoffMs, referenced, onChecked(cursor), isOver)) {
                     // The next maintenance run must read all partitions again, because findAll saves no progress.
                     LOG.warn(
                             "no time to read all partitions, so the sweep deletes nothing, partitions={}",
@@ -233,7 +233,7 @@ public final class OrphanObjectSweep {
          */
         private boolean isOrphan(String key, ReferencedObjectIds referenced) {
             Optional<ObjectId> segment = LogSegment.objectOfKey(key);
-            long olderThanMs = segment.isPresent() ? floorMs - segmentGrace.toMillis() : floorMs;
+            long olderThanMs = segment.isPresent() ? objectCutoffMs - segmentGrace.toMillis() : objectCutoffMs;
             return segment.or(() -> ObjectId.ofKey(key))
                     .filter(id -> id.timeMs() < olderThanMs && referenced.covers(id) && !referenced.contains(id))
                     .isPresent();

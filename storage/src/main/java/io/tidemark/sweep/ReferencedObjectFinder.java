@@ -58,16 +58,16 @@ final class ReferencedObjectFinder {
     /**
      * Collects the ids of all objects that any partition refers to.
      *
-     * <p>Before scanning a partition, makes it reject batches uploaded before {@code floorMs}. Otherwise, a slow append
+     * <p>Before scanning a partition, makes it reject batches uploaded before {@code objectCutoffMs}. Otherwise, a slow append
      * could commit an object that garbage collection then deletes.
      *
-     * @param floorMs partitions will reject batches that were uploaded before this time
+     * @param objectCutoffMs partitions will reject batches that were uploaded before this time
      * @param referenced the set to which the ids are added
      * @param onChecked gets each partition after all its objects were added
      * @return false if the deadline passed before all partitions were handled
      */
     boolean findAll(
-            long floorMs,
+            long objectCutoffMs,
             ReferencedObjectIds referenced,
             Consumer<CheckedPartition> onChecked,
             BooleanSupplier isOver) {
@@ -84,31 +84,31 @@ final class ReferencedObjectFinder {
                 if (isOver.getAsBoolean()) {
                     return false;
                 }
-                checkGroup(group, floorMs, referenced, onChecked);
+                checkGroup(group, objectCutoffMs, referenced, onChecked);
                 group.clear();
             }
         }
         if (isOver.getAsBoolean()) {
             return false;
         }
-        checkGroup(group, floorMs, referenced, onChecked);
+        checkGroup(group, objectCutoffMs, referenced, onChecked);
         return true;
     }
 
     private void checkGroup(
             List<UncheckedPartition> group,
-            long floorMs,
+            long objectCutoffMs,
             ReferencedObjectIds referenced,
             Consumer<CheckedPartition> onChecked) {
-        ParallelCalls.map(executor, group, partition -> addObjectsOfPartition(partition, floorMs, referenced))
+        ParallelCalls.map(executor, group, partition -> addObjectsOfPartition(partition, objectCutoffMs, referenced))
                 .forEach(checked -> checked.ifPresent(onChecked));
     }
 
     private Optional<CheckedPartition> addObjectsOfPartition(
-            UncheckedPartition unchecked, long floorMs, ReferencedObjectIds referenced) {
+            UncheckedPartition unchecked, long objectCutoffMs, ReferencedObjectIds referenced) {
         Topic topic = unchecked.topic();
         PartitionId partition = unchecked.id();
-        Optional<PartitionHead> head = raiseFloor(partition, floorMs);
+        Optional<PartitionHead> head = raiseObjectCutoff(partition, objectCutoffMs);
         if (head.isEmpty()) {
             checkDeleted(topic, partition);
             return Optional.empty();
@@ -161,22 +161,22 @@ final class ReferencedObjectFinder {
     }
 
     /**
-     * Makes the partition reject appends of batches that were uploaded before {@code floorMs}. Returns the current
+     * Makes the partition reject appends of batches that were uploaded before {@code objectCutoffMs}. Returns the current
      * head, or empty if the partition has no head.
      */
-    private Optional<PartitionHead> raiseFloor(PartitionId partition, long floorMs) {
+    private Optional<PartitionHead> raiseObjectCutoff(PartitionId partition, long objectCutoffMs) {
         ItemUpdate update = ItemUpdate.builder()
                 .when(ItemFormatVersion.currentCondition())
-                .when(ItemCondition.atMost(PartitionHead.FLOOR, floorMs))
-                .set(PartitionHead.FLOOR, ItemValue.of(floorMs))
+                .when(ItemCondition.atMost(PartitionHead.OBJECT_CUTOFF, objectCutoffMs))
+                .set(PartitionHead.OBJECT_CUTOFF, ItemValue.of(objectCutoffMs))
                 .build();
         ConditionalWriteResult<PartitionHead> outcome = heads.update(partition, update);
         if (outcome instanceof ConditionalWriteResult.Applied<PartitionHead> applied) {
             return Optional.of(applied.item());
         }
         Optional<PartitionHead> current = ((ConditionalWriteResult.ConditionFailed<PartitionHead>) outcome).current();
-        if (current.filter(head -> head.floorMs() < floorMs).isPresent()) {
-            throw new IllegalStateException("cannot raise the floor in the head of " + partition);
+        if (current.filter(head -> head.objectCutoffMs() < objectCutoffMs).isPresent()) {
+            throw new IllegalStateException("cannot raise the object cutoff in the head of " + partition);
         }
         return current;
     }

@@ -63,7 +63,7 @@ final class MaintenanceStepConflictTest {
                     .allMatch(line -> line.contains("topic=orders") && line.contains("partition=1"));
             assertThat(warnings).as(where).last().asString().contains("step=" + conflict.step.text());
             assertThat(report.done()).as("other partitions, %s", where).containsEntry(conflict.step, OTHERS);
-            assertThat(withoutFloor(env.head())).as(where).isEqualTo(withoutFloor(committed.get(0)));
+            assertThat(withoutObjectCutoff(env.head())).as(where).isEqualTo(withoutObjectCutoff(committed.get(0)));
             assertThat(env.itemsOf(env.contested)).as(where).containsAll(itemsOfOther);
             env.assertSound(where);
             assertNextRunsCompleteTheStep(conflict, env, where);
@@ -144,8 +144,8 @@ final class MaintenanceStepConflictTest {
         assertThat(conflict.isDone(env)).as(where).isTrue();
     }
 
-    /** Returns the head fields to compare. Omits {@code floorMs}, because orphan cleanup can change it. */
-    private static List<Object> withoutFloor(PartitionHead head) {
+    /** Returns the head fields to compare. Omits {@code objectCutoffMs}, because orphan cleanup can change it. */
+    private static List<Object> withoutObjectCutoff(PartitionHead head) {
         return List.of(head.offsets(), head.sealedMax(), head.tail(), head.producers(), head.sizeBytes());
     }
 

@@ -156,14 +156,14 @@ final class AppendDecisionTest {
     @Test
     void batchIsUploadedAgainIfItsObjectIsTooOld() {
         PendingBatch batch = plain();
-        assertThat(decide(headWithFloor(OBJECT_MS + 1), batch))
+        assertThat(decide(headWithObjectCutoff(OBJECT_MS + 1), batch))
                 .as("the batch has no object yet")
                 .isInstanceOf(AppendDecision.Append.class);
 
         batch.storedIn(ObjectId.create(Instant.ofEpochMilli(OBJECT_MS), new Random(1)), 0);
 
-        assertThat(decide(headWithFloor(OBJECT_MS), batch)).isInstanceOf(AppendDecision.Append.class);
-        assertThat(decide(headWithFloor(OBJECT_MS + 1), batch)).isEqualTo(Need.NEW_OBJECT);
+        assertThat(decide(headWithObjectCutoff(OBJECT_MS), batch)).isInstanceOf(AppendDecision.Append.class);
+        assertThat(decide(headWithObjectCutoff(OBJECT_MS + 1), batch)).isEqualTo(Need.NEW_OBJECT);
     }
 
     @Test
@@ -239,12 +239,12 @@ final class AppendDecisionTest {
         return head(producers, 0, OpenTransactions.NONE);
     }
 
-    private static PartitionHead headWithFloor(long floorMs) {
+    private static PartitionHead headWithObjectCutoff(long objectCutoffMs) {
         return new PartitionHead(
                 new PartitionHead.Offsets(0, 1_000, 1_000, 0, 0),
                 List.<BatchReference>of(),
                 new PartitionHead.SealedMax(5, 1, 0),
-                new PartitionHead.Guards(floorMs, 0, 0),
+                new PartitionHead.Guards(objectCutoffMs, 0, 0),
                 900,
                 Map.of(),
                 OpenTransactions.NONE);

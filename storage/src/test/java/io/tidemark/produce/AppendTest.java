@@ -178,7 +178,7 @@ final class AppendTest {
     @Test
     void appendUploadsBatchAgainIfFirstUploadIsTooOld() {
         FaultInjector risen = new FaultInjector()
-                .beforeFirst(StoreCall::isHeadUpdate, () -> raiseFloor(TopicEnvironment.START_MS + 1));
+                .beforeFirst(StoreCall::isHeadUpdate, () -> raiseObjectCutoff(TopicEnvironment.START_MS + 1));
         Tidemark process = env.process(risen);
 
         value(produce(process, 0, plain("a", 10)));
@@ -284,16 +284,16 @@ final class AppendTest {
     }
 
     /**
-     * Makes the head of partition 0 reject batches that were uploaded before {@code floorMs}. Maintenance does this
+     * Makes the head of partition 0 reject batches that were uploaded before {@code objectCutoffMs}. Maintenance does this
      * before it deletes orphan objects.
      */
-    private void raiseFloor(long floorMs) {
+    private void raiseObjectCutoff(long objectCutoffMs) {
         env.items()
                 .update(
                         PartitionHead.key(env.topic().partition(0)),
                         ItemUpdate.builder()
                                 .when(ItemFormatVersion.currentCondition())
-                                .set(PartitionHead.FLOOR, ItemValue.of(floorMs))
+                                .set(PartitionHead.OBJECT_CUTOFF, ItemValue.of(objectCutoffMs))
                                 .build());
     }
 
