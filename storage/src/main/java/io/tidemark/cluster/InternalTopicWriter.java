@@ -62,7 +62,7 @@ public final class InternalTopicWriter {
         Map<PartitionId, PartitionHead> read = heads.readAll(ids);
         return ids.stream()
                 .map(id -> Optional.ofNullable(read.get(id))
-                        .flatMap(head -> head.guards().lead()))
+                        .flatMap(head -> head.guards().leaderToken()))
                 .toList();
     }
 
@@ -75,12 +75,12 @@ public final class InternalTopicWriter {
      * @return the high watermark when the leader changed; FENCED_LEADER_EPOCH if {@code expected} is not the leader
      * @throws io.tidemark.store.StoreUnavailableException if it is unknown whether the leader was replaced
      */
-    public ResultOrError<Long> lead(TopicPartition partition, Optional<String> expected, String next) {
+    public ResultOrError<Long> becomeLeader(TopicPartition partition, Optional<String> expected, String next) {
         ItemUpdate update = ItemUpdate.builder()
                 .when(ItemFormatVersion.currentCondition())
-                .when(expected.map(lead -> ItemCondition.equal(PartitionHead.LEAD, ItemValue.of(lead)))
-                        .orElseGet(() -> ItemCondition.absent(PartitionHead.LEAD)))
-                .set(PartitionHead.LEAD, ItemValue.of(next))
+                .when(expected.map(leaderToken -> ItemCondition.equal(PartitionHead.LEADER_TOKEN, ItemValue.of(leaderToken)))
+                        .orElseGet(() -> ItemCondition.absent(PartitionHead.LEADER_TOKEN)))
+                .set(PartitionHead.LEADER_TOKEN, ItemValue.of(next))
                 .build();
         return partitions.find(partition).then(found -> {
             if (heads.update(found.id(), update) instanceof ConditionalWriteResult.Applied<PartitionHead> applied) {

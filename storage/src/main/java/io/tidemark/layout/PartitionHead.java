@@ -42,7 +42,7 @@ public record PartitionHead(
     public static final AttributePath OBJECT_CUTOFF = AttributePath.of("floor");
     public static final AttributePath FENCING_COUNTER = AttributePath.of("turn");
     public static final AttributePath OFFLOADED_BELOW = AttributePath.of("parked");
-    public static final AttributePath LEAD = AttributePath.of("lead");
+    public static final AttributePath LEADER_TOKEN = AttributePath.of("lead");
     public static final AttributePath SIZE = AttributePath.of("bytes");
 
     /**
@@ -92,10 +92,10 @@ public record PartitionHead(
      *     arrive.
      * @param offloadedBelow every producer offloaded to a {@link OffloadedProducerItem} wrote its last batch below this offset; 0 if
      *     no producer was ever offloaded
-     * @param lead token of the leader, the only server that may append. Each new leader writes a unique token. Empty
+     * @param leaderToken token of the leader, the only server that may append. Each new leader writes a unique token. Empty
      *     for client topics, which have no leader.
      */
-    public record Guards(long objectCutoffMs, long fencingCounter, long offloadedBelow, Optional<String> lead) {
+    public record Guards(long objectCutoffMs, long fencingCounter, long offloadedBelow, Optional<String> leaderToken) {
         /** Creates the fencing values of a partition that has no leader. */
         public Guards(long objectCutoffMs, long fencingCounter, long offloadedBelow) {
             this(objectCutoffMs, fencingCounter, offloadedBelow, Optional.empty());
@@ -200,7 +200,7 @@ public record PartitionHead(
         List<ItemValue> references =
                 tail.stream().map(reference -> ItemValue.of(reference.packed())).toList();
         ItemBuilder item = new ItemBuilder();
-        guards.lead().ifPresent(lead -> item.set(LEAD, ItemValue.of(lead)));
+        guards.leaderToken().ifPresent(leaderToken -> item.set(LEADER_TOKEN, ItemValue.of(leaderToken)));
         return item.set(LOW, ItemValue.of(offsets.low()))
                 .set(HIGH, ItemValue.of(offsets.high()))
                 .set(SEALED, ItemValue.of(offsets.sealed()))
@@ -238,7 +238,7 @@ public record PartitionHead(
                         attributes.number(OBJECT_CUTOFF),
                         attributes.number(FENCING_COUNTER),
                         attributes.number(OFFLOADED_BELOW),
-                        attributes.optionalText(LEAD)),
+                        attributes.optionalText(LEADER_TOKEN)),
                 attributes.number(SIZE),
                 ProducerStateCodec.decode(attributes),
                 OpenTransactions.decode(attributes));

@@ -99,8 +99,8 @@ sealed interface AppendDecision {
      * head is older than the request.
      */
     static AppendDecision decide(CachedHead seen, PendingBatch batch) {
-        boolean hasOtherLeader = batch.lead().isPresent()
-                && !batch.lead().equals(seen.head().guards().lead());
+        boolean hasOtherLeader = batch.leaderToken().isPresent()
+                && !batch.leaderToken().equals(seen.head().guards().leaderToken());
         if (hasOtherLeader) {
             return seen.isNewerThan(batch.staleUntil()) ? new Reject(OTHER_LEADER) : Need.NEWER_HEAD;
         }
@@ -149,7 +149,7 @@ sealed interface AppendDecision {
         }
         return TransactionalBatchRules.decide(
                 known,
-                batch.lead().isPresent() ? SequenceRules.withNextSequence(known, stamp) : stamp,
+                batch.leaderToken().isPresent() ? SequenceRules.withNextSequence(known, stamp) : stamp,
                 batch.content().recordCount(),
                 transactional,
                 head.transactions().openOf(stamp.producerId()).map(ProducerTransaction::producer));

@@ -139,8 +139,8 @@ final class AppendPlan {
         }
         // Fence a server that has lost leadership. All batches in the plan carry the same leader token.
         batches.get(0)
-                .lead()
-                .ifPresent(lead -> update.when(ItemCondition.equal(PartitionHead.LEAD, ItemValue.of(lead))));
+                .leaderToken()
+                .ifPresent(leaderToken -> update.when(ItemCondition.equal(PartitionHead.LEADER_TOKEN, ItemValue.of(leaderToken))));
         List<Bytes> references = new ArrayList<>();
         long oldestMs = Long.MAX_VALUE;
         long sizeBytes = 0;

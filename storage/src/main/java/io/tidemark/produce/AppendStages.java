@@ -313,7 +313,7 @@ final class AppendStages {
             batch.fail(TOO_LATE);
         } else if (outcome == Outcome.NotConfirmed.GAVE_UP) {
             batch.fail(GAVE_UP);
-        } else if (batch.content().producer().isEmpty() || batch.lead().isPresent()) {
+        } else if (batch.content().producer().isEmpty() || batch.leaderToken().isPresent()) {
             batch.answer(ResultOrError.failure(BatchAppendResult.OUTCOME_UNKNOWN));
         } else {
             // The caller retries. This is safe, because a duplicate of an idempotent batch is detected.

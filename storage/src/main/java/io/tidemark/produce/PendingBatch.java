@@ -131,8 +131,8 @@ final class PendingBatch {
     }
 
     /** Returns the fencing token of the server that appends to an internal topic. Empty for a client's batch. */
-    Optional<String> lead() {
-        return client.leader().map(ProduceRequest.Leader::lead);
+    Optional<String> leaderToken() {
+        return client.leader().map(ProduceRequest.Leader::leaderToken);
     }
 
     /**

@@ -29,10 +29,10 @@ public record ProduceRequest(
      * Identifies a server that appends to an internal topic as the partition leader. Tidemark assigns the sequence
      * numbers of this server's transactional batches.
      *
-     * @param lead the server's fencing token. The batch is rejected if the partition head holds another token.
+     * @param leaderToken the server's fencing token. The batch is rejected if the partition head holds another token.
      * @param transaction the batch's transaction. The batch is rejected if the transaction has ended.
      */
-    public record Leader(String lead, Optional<ProducerTransaction> transaction) {}
+    public record Leader(String leaderToken, Optional<ProducerTransaction> transaction) {}
 
     /** Creates a request that comes from a client, not from a Tidemark server. */
     public ProduceRequest(

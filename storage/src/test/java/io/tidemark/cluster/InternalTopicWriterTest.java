@@ -39,11 +39,11 @@ class InternalTopicWriterTest {
     void oldLeaderIsFencedAfterAnotherServerTakesOver() {
         Tidemark old = env.process();
         Tidemark young = env.process();
-        assertThat(value(old.internalTopicWriter().lead(OFFSETS, Optional.empty(), "old")))
+        assertThat(value(old.internalTopicWriter().becomeLeader(OFFSETS, Optional.empty(), "old")))
                 .isZero();
         assertThat(value(append(old, "old", "a")).baseOffset()).isZero();
 
-        assertThat(value(young.internalTopicWriter().lead(OFFSETS, Optional.of("old"), "young")))
+        assertThat(value(young.internalTopicWriter().becomeLeader(OFFSETS, Optional.of("old"), "young")))
                 .isEqualTo(1);
 
         assertThat(error(append(old, "old", "b"))).isEqualTo(KafkaError.FENCED_LEADER_EPOCH);
@@ -53,9 +53,9 @@ class InternalTopicWriterTest {
 
     @Test
     void onlyOneOfTwoServersBecomesLeader() {
-        value(env.process().internalTopicWriter().lead(OFFSETS, Optional.empty(), "first"));
+        value(env.process().internalTopicWriter().becomeLeader(OFFSETS, Optional.empty(), "first"));
 
-        assertThat(error(env.process().internalTopicWriter().lead(OFFSETS, Optional.empty(), "second")))
+        assertThat(error(env.process().internalTopicWriter().becomeLeader(OFFSETS, Optional.empty(), "second")))
                 .isEqualTo(KafkaError.FENCED_LEADER_EPOCH);
         assertThat(env.process().internalTopicWriter().leaders(topic)).containsExactly(Optional.of("first"));
     }
@@ -63,7 +63,7 @@ class InternalTopicWriterTest {
     @Test
     void internalTopicAcceptsTransactionalBatchesWithoutSequenceNumbers() {
         Tidemark process = env.process();
-        value(process.internalTopicWriter().lead(OFFSETS, Optional.empty(), "leader"));
+        value(process.internalTopicWriter().becomeLeader(OFFSETS, Optional.empty(), "leader"));
         for (long transaction = 0; transaction < 2; transaction++) {
             ProducerEpoch producer =
                     value(process.initProducer(InitProducerRequest.begin(Optional.of(ID), Duration.ofMinutes(1))));
@@ -88,7 +88,7 @@ class InternalTopicWriterTest {
             other.create(OFFSETS.topic(), 1);
             FaultInjector gate = new FaultInjector();
             Tidemark process = other.process(gate);
-            value(process.internalTopicWriter().lead(OFFSETS, Optional.empty(), "leader"));
+            value(process.internalTopicWriter().becomeLeader(OFFSETS, Optional.empty(), "leader"));
             ProducerEpoch producer =
                     value(process.initProducer(InitProducerRequest.begin(Optional.of(ID), Duration.ofMinutes(1))));
             ProducerTransaction joined =

@@ -80,10 +80,10 @@ final class StartWithManyOffsetCommitsIT {
 
     /** Writes {@link #COMMITS} offset commits of one group, each with its own append. */
     private static void fill(Tidemark process) {
-        String lead = "0/none/0";
+        String leaderToken = "0/none/0";
         assertThat(process.topics().createInternal(new NewTopic(OFFSETS.topic().value(), Optional.of(1), Map.of())))
                 .isInstanceOf(ResultOrError.Success.class);
-        assertThat(process.internalTopicWriter().lead(OFFSETS, Optional.empty(), lead))
+        assertThat(process.internalTopicWriter().becomeLeader(OFFSETS, Optional.empty(), leaderToken))
                 .isInstanceOf(ResultOrError.Success.class);
         GroupCoordinatorRecordSerde serde = new GroupCoordinatorRecordSerde();
         for (int i = 0; i < COMMITS; i++) {
@@ -105,7 +105,7 @@ final class StartWithManyOffsetCommitsIT {
                                     new PartitionBatch(OFFSETS, Bytes.copyOf(batch.buffer())),
                                     Optional.empty(),
                                     false,
-                                    new ProduceRequest.Leader(lead, Optional.empty())))
+                                    new ProduceRequest.Leader(leaderToken, Optional.empty())))
                     .isInstanceOf(ResultOrError.Success.class);
         }
     }

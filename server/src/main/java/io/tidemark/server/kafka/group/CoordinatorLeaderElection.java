@@ -43,7 +43,7 @@ final class CoordinatorLeaderElection {
     /** The partitions that this server leads, or is loading because it was chosen as their leader. */
     private final Set<Integer> elected = ConcurrentHashMap.newKeySet();
 
-    private volatile List<Optional<Lead>> leaders = List.of();
+    private volatile List<Optional<LeaderToken>> leaders = List.of();
     private volatile Optional<GroupCoordinator> coordinator = Optional.empty();
     private volatile Optional<CoordinatorMetadataUpdater> topicUpdater = Optional.empty();
 
@@ -53,10 +53,10 @@ final class CoordinatorLeaderElection {
      * @param start id of the server process; changes with each restart
      * @param election election number, unique within the server process
      */
-    private record Lead(int nodeId, String start, int election) {
-        static Lead parse(String value) {
+    private record LeaderToken(int nodeId, String start, int election) {
+        static LeaderToken parse(String value) {
             String[] parts = value.split("/", 3);
-            return new Lead(Integer.parseInt(parts[0]), parts[1], Integer.parseInt(parts[2]));
+            return new LeaderToken(Integer.parseInt(parts[0]), parts[1], Integer.parseInt(parts[2]));
         }
 
         @Override
@@ -102,12 +102,12 @@ final class CoordinatorLeaderElection {
         if (elected.contains(partition)) {
             return partition(partition).isLoaded() ? Optional.of(servers.self()) : Optional.empty();
         }
-        List<Optional<Lead>> current = leaders;
+        List<Optional<LeaderToken>> current = leaders;
         return partition < current.size()
                 ? current.get(partition)
-                        .filter(lead -> servers.isLive(lead.start()))
-                        .flatMap(lead -> servers.all().stream()
-                                .filter(server -> server.id() == lead.nodeId())
+                        .filter(token -> servers.isLive(token.start()))
+                        .flatMap(token -> servers.all().stream()
+                                .filter(server -> server.id() == token.nodeId())
                                 .findFirst())
                 : Optional.empty();
     }
@@ -121,7 +121,7 @@ final class CoordinatorLeaderElection {
             leaders = leaders(topic);
         }
         for (int partition = 0; partition < topic.partitionCount(); partition++) {
-            Optional<Lead> other = servers.hasOthers() ? liveOther(leaders.get(partition)) : Optional.empty();
+            Optional<LeaderToken> other = servers.hasOthers() ? liveOther(leaders.get(partition)) : Optional.empty();
             boolean isChosen = servers.leader(topic.id(), partition).equals(servers.self());
             if (other.isPresent() && elected.contains(partition)) {
                 resign(partition(partition));
@@ -131,14 +131,14 @@ final class CoordinatorLeaderElection {
         }
     }
 
-    private List<Optional<Lead>> leaders(Topic topic) {
+    private List<Optional<LeaderToken>> leaders(Topic topic) {
         return tidemark.internalTopicWriter().leaders(topic).stream()
-                .map(lead -> lead.map(Lead::parse))
+                .map(token -> token.map(LeaderToken::parse))
                 .toList();
     }
 
-    private Optional<Lead> liveOther(Optional<Lead> lead) {
-        return lead.filter(leader -> !leader.start().equals(servers.start()) && servers.isLive(leader.start()));
+    private Optional<LeaderToken> liveOther(Optional<LeaderToken> token) {
+        return token.filter(leader -> !leader.start().equals(servers.start()) && servers.isLive(leader.start()));
     }
 
     private void elect(int partition) {
@@ -173,14 +173,14 @@ final class CoordinatorLeaderElection {
      *
      * @return the new fencing token
      */
-    String lead(TopicPartition partition) {
+    String becomeLeader(TopicPartition partition) {
         Topic topic = value(tidemark.topics().describe(partition.topic()));
-        Optional<Lead> before = leaders(topic).get(partition.partition());
+        Optional<LeaderToken> before = leaders(topic).get(partition.partition());
         if (liveOther(before).isPresent()) {
             throw new NotLeaderOrFollowerException("another server leads the partition: " + before);
         }
-        String next = new Lead(servers.self().id(), servers.start(), epochs.incrementAndGet()).toString();
-        value(tidemark.internalTopicWriter().lead(partition, before.map(Lead::toString), next));
+        String next = new LeaderToken(servers.self().id(), servers.start(), epochs.incrementAndGet()).toString();
+        value(tidemark.internalTopicWriter().becomeLeader(partition, before.map(LeaderToken::toString), next));
         return next;
     }
 

@@ -53,7 +53,7 @@ final class CoordinatorLogLoader implements CoordinatorLoader<CoordinatorRecord>
         long startMs = System.currentTimeMillis();
         try {
             partition.checkCurrent(number);
-            partition.led(number, leaderElection.lead(partition.name()));
+            partition.setLeaderToken(number, leaderElection.becomeLeader(partition.name()));
             CoordinatorLogReplay logReplay = new CoordinatorLogReplay(partition, coordinator);
             long end = log.read(partition.name(), 0, batches -> {
                 partition.checkCurrent(number);

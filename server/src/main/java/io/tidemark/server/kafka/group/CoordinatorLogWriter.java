@@ -108,7 +108,7 @@ final class CoordinatorLogWriter implements PartitionWriter {
                         new PartitionBatch(partition.name(), batch),
                         transaction.map(Transaction::transactionalId),
                         transaction.filter(Transaction::adds).isPresent(),
-                        new ProduceRequest.Leader(partition.lead(), transaction.map(Transaction::transaction)));
+                        new ProduceRequest.Leader(partition.leaderToken(), transaction.map(Transaction::transaction)));
     }
 
     private long refused(OffsetsTopicPartitionState partition, KafkaErrorDetails refusal, int count) {

@@ -89,7 +89,7 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
         this.writer = new CoordinatorLogWriter(tidemark, leaderElection);
         if (settings.hasGroups()) {
             servers.whenSilent(leaderElection::resignAll);
-            repeat(timer, ELECTION_INTERVAL, this::lead);
+            repeat(timer, ELECTION_INTERVAL, this::runElection);
             repeat(
                     timer,
                     TOPIC_REFRESH_INTERVAL,
@@ -121,14 +121,14 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
     /**
      * Takes over {@code __consumer_offsets} partitions that have no leader. A server that runs alone checks only once.
      */
-    private void lead() {
+    private void runElection() {
         if (!hasLooked || servers.hasOthers()) {
-            tidemark.topics().find(OffsetsTopicPartitionState.TOPIC, List.of()).map(this::lead);
+            tidemark.topics().find(OffsetsTopicPartitionState.TOPIC, List.of()).map(this::runElection);
             hasLooked = true;
         }
     }
 
-    private boolean lead(Topic topic) {
+    private boolean runElection(Topic topic) {
         RunningCoordinator unused = coordinator();
         leaderElection.balance(topic);
         hasTopic = true;
@@ -198,7 +198,7 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
         if (created instanceof ResultOrError.Failure<Topic> refused) {
             throw new CoordinatorNotAvailableException(refused.details().message());
         }
-        created.map(this::lead);
+        created.map(this::runElection);
     }
 
     /**

@@ -23,7 +23,7 @@ final class OffsetsTopicPartitionState {
     private final Set<Long> openTransactions = ConcurrentHashMap.newKeySet();
 
     private volatile Optional<Listener> listener = Optional.empty();
-    private volatile String lead = "";
+    private volatile String leaderToken = "";
     private volatile long coordinatorOffset;
 
     // The lock of this object guards the fields below.
@@ -51,8 +51,8 @@ final class OffsetsTopicPartitionState {
      * Returns the fencing token that this server has written into the head of the partition. The server's appends are
      * rejected if another server has replaced this value.
      */
-    String lead() {
-        return lead;
+    String leaderToken() {
+        return leaderToken;
     }
 
     void setListener(Optional<Listener> newListener) {
@@ -81,11 +81,11 @@ final class OffsetsTopicPartitionState {
      * Called when this server has become the leader of the partition, before it reads the records of the partition.
      *
      * @param load id of this load attempt, from {@link #markUnloaded}
-     * @param newLead the fencing token that this server wrote into the partition head
+     * @param newToken the fencing token that this server wrote into the partition head
      */
-    synchronized void led(int load, String newLead) {
+    synchronized void setLeaderToken(int load, String newToken) {
         checkCurrent(load);
-        lead = newLead;
+        leaderToken = newToken;
         openTransactions.clear();
     }
 

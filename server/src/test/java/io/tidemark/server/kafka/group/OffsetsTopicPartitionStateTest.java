@@ -14,15 +14,15 @@ final class OffsetsTopicPartitionStateTest {
     @Test
     void loadingAPartitionFailsIfANewerLoadHasStarted() {
         int first = partition.markUnloaded();
-        partition.led(first, "first");
+        partition.setLeaderToken(first, "first");
         int second = partition.markUnloaded();
-        partition.led(second, "second");
+        partition.setLeaderToken(second, "second");
 
-        assertThatThrownBy(() -> partition.led(first, "late")).hasMessageContaining("another load");
+        assertThatThrownBy(() -> partition.setLeaderToken(first, "late")).hasMessageContaining("another load");
         assertThatThrownBy(() -> partition.loaded(first, 9, 9, () -> reported.add("first")))
                 .hasMessageContaining("another load");
         assertThat(partition.isLoaded()).isFalse();
-        assertThat(partition.lead()).isEqualTo("second");
+        assertThat(partition.leaderToken()).isEqualTo("second");
 
         partition.loaded(second, 9, 9, () -> reported.add("second"));
         assertThat(partition.isLoaded()).isTrue();
