@@ -62,7 +62,7 @@ public final class InternalTopicWriter {
         Map<PartitionId, PartitionHead> read = heads.readAll(ids);
         return ids.stream()
                 .map(id -> Optional.ofNullable(read.get(id))
-                        .flatMap(head -> head.guards().leaderToken()))
+                        .flatMap(head -> head.fencing().leaderToken()))
                 .toList();
     }
 

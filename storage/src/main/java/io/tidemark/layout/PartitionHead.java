@@ -18,7 +18,7 @@ import java.util.Optional;
  *
  * @param tail references to the newest batches, in offset order and without gaps. The first of these batches begins at
  *     {@link Offsets#sealed}.
- * @param guards fencing values, which make outdated appends fail
+ * @param fencing fencing values, which make outdated appends fail
  * @param sizeBytes total size of all batches. Can be too high, because compaction does not reduce this value.
  * @param producers the state of each idempotent producer, by producer id
  */
@@ -26,7 +26,7 @@ public record PartitionHead(
         Offsets offsets,
         List<BatchReference> tail,
         SealedMax sealedMax,
-        Guards guards,
+        Fencing fencing,
         long sizeBytes,
         Map<Long, ProducerState> producers,
         OpenTransactions transactions) {
@@ -95,9 +95,9 @@ public record PartitionHead(
      * @param leaderToken token of the leader, the only server that may append. Each new leader writes a unique token. Empty
      *     for client topics, which have no leader.
      */
-    public record Guards(long objectCutoffMs, long fencingCounter, long offloadedBelow, Optional<String> leaderToken) {
+    public record Fencing(long objectCutoffMs, long fencingCounter, long offloadedBelow, Optional<String> leaderToken) {
         /** Creates the fencing values of a partition that has no leader. */
-        public Guards(long objectCutoffMs, long fencingCounter, long offloadedBelow) {
+        public Fencing(long objectCutoffMs, long fencingCounter, long offloadedBelow) {
             this(objectCutoffMs, fencingCounter, offloadedBelow, Optional.empty());
         }
     }
@@ -110,14 +110,14 @@ public record PartitionHead(
     /**
      * Returns the head of a new, empty partition.
      *
-     * @param objectCutoffMs cutoff time for batch objects; see {@link Guards#objectCutoffMs}
+     * @param objectCutoffMs cutoff time for batch objects; see {@link Fencing#objectCutoffMs}
      */
     public static PartitionHead empty(long objectCutoffMs) {
         return new PartitionHead(
                 new Offsets(0, 0, 0, 0, 0),
                 List.of(),
                 new SealedMax(-1, 1, 0),
-                new Guards(objectCutoffMs, 0, 0),
+                new Fencing(objectCutoffMs, 0, 0),
                 0,
                 Map.of(),
                 OpenTransactions.NONE);
@@ -151,7 +151,7 @@ public record PartitionHead(
     }
 
     public long objectCutoffMs() {
-        return guards.objectCutoffMs();
+        return fencing.objectCutoffMs();
     }
 
     public List<BatchReferenceAtOffset> placedTail() {
@@ -172,7 +172,7 @@ public record PartitionHead(
         OpenTransactions open = begun.map(transaction ->
                         transactions.with(transaction, state.newestOffset().orElseThrow()))
                 .orElse(transactions);
-        return new PartitionHead(offsets, tail, sealedMax, guards, sizeBytes, states, open);
+        return new PartitionHead(offsets, tail, sealedMax, fencing, sizeBytes, states, open);
     }
 
     /**
@@ -200,7 +200,7 @@ public record PartitionHead(
         List<ItemValue> references =
                 tail.stream().map(reference -> ItemValue.of(reference.packed())).toList();
         ItemBuilder item = new ItemBuilder();
-        guards.leaderToken().ifPresent(leaderToken -> item.set(LEADER_TOKEN, ItemValue.of(leaderToken)));
+        fencing.leaderToken().ifPresent(leaderToken -> item.set(LEADER_TOKEN, ItemValue.of(leaderToken)));
         return item.set(LOW, ItemValue.of(offsets.low()))
                 .set(HIGH, ItemValue.of(offsets.high()))
                 .set(SEALED, ItemValue.of(offsets.sealed()))
@@ -210,9 +210,9 @@ public record PartitionHead(
                 .set(MAX_TIMESTAMP, ItemValue.of(sealedMax.maxTimestampMs()))
                 .set(INDEX, ItemValue.of(sealedMax.indexVersion()))
                 .set(SINCE, ItemValue.of(sealedMax.since()))
-                .set(OBJECT_CUTOFF, ItemValue.of(guards.objectCutoffMs()))
-                .set(FENCING_COUNTER, ItemValue.of(guards.fencingCounter()))
-                .set(OFFLOADED_BELOW, ItemValue.of(guards.offloadedBelow()))
+                .set(OBJECT_CUTOFF, ItemValue.of(fencing.objectCutoffMs()))
+                .set(FENCING_COUNTER, ItemValue.of(fencing.fencingCounter()))
+                .set(OFFLOADED_BELOW, ItemValue.of(fencing.offloadedBelow()))
                 .set(SIZE, ItemValue.of(sizeBytes))
                 .set(ProducerStateCodec.STATES, ProducerStateCodec.encodeStates(producers))
                 .set(ProducerStateCodec.NEWEST_OFFSETS, ProducerStateCodec.encodeNewestOffsets(producers))
@@ -234,7 +234,7 @@ public record PartitionHead(
                         .map(element -> reference(attributes, element))
                         .toList(),
                 new SealedMax(attributes.number(MAX_TIMESTAMP), attributes.number(INDEX), attributes.number(SINCE)),
-                new Guards(
+                new Fencing(
                         attributes.number(OBJECT_CUTOFF),
                         attributes.number(FENCING_COUNTER),
                         attributes.number(OFFLOADED_BELOW),

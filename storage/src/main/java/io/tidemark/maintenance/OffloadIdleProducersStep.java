@@ -67,7 +67,7 @@ final class OffloadIdleProducersStep implements MaintenanceStep {
                     : new MaintenanceStepResult.Skipped("an idle producer has appended meanwhile");
         }
         PartitionHead head = job.head();
-        Optional<Instant> nextExpiration = head.guards().offloadedBelow() == 0 ? Optional.empty() : deleteExpired(job);
+        Optional<Instant> nextExpiration = head.fencing().offloadedBelow() == 0 ? Optional.empty() : deleteExpired(job);
         if (OffloadedProducerStore.mayBecomeIdle(head)) {
             return MaintenanceStepResult.idleUntil(job.now().plus(OffloadedProducerStore.IDLE_TIME));
         }

@@ -29,7 +29,7 @@ import java.util.concurrent.Executor;
  * Otherwise the head would grow with every client restart, and appends would cost more. Thread-safe.
  *
  * <p>When an offloaded producer appends again, its state is read from its item. A concurrent offload can make that read
- * stale; {@link PartitionHead.Guards#offloadedBelow} is used to detect this race.
+ * stale; {@link PartitionHead.Fencing#offloadedBelow} is used to detect this race.
  */
 public final class OffloadedProducerStore {
     /** Idle producers are moved out of the head when it holds more than this many producers. */
@@ -171,7 +171,7 @@ public final class OffloadedProducerStore {
             long newest = producer.state().newestOffset().orElse(head.offsets().high() - 1);
             offloadedBelow = Math.max(offloadedBelow, newest + 1);
         }
-        if (head.guards().offloadedBelow() < offloadedBelow) {
+        if (head.fencing().offloadedBelow() < offloadedBelow) {
             update.when(ItemCondition.atMost(PartitionHead.OFFLOADED_BELOW, offloadedBelow))
                     .set(PartitionHead.OFFLOADED_BELOW, ItemValue.of(offloadedBelow));
         }

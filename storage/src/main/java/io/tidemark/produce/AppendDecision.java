@@ -100,7 +100,7 @@ sealed interface AppendDecision {
      */
     static AppendDecision decide(CachedHead seen, PendingBatch batch) {
         boolean hasOtherLeader = batch.leaderToken().isPresent()
-                && !batch.leaderToken().equals(seen.head().guards().leaderToken());
+                && !batch.leaderToken().equals(seen.head().fencing().leaderToken());
         if (hasOtherLeader) {
             return seen.isNewerThan(batch.staleUntil()) ? new Reject(OTHER_LEADER) : Need.NEWER_HEAD;
         }

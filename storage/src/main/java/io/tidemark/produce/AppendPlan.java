@@ -150,7 +150,7 @@ final class AppendPlan {
             sizeBytes += batch.content().bytes().size();
         }
         return update.when(ItemCondition.atMost(
-                        PartitionHead.FENCING_COUNTER, seen.head().guards().fencingCounter()))
+                        PartitionHead.FENCING_COUNTER, seen.head().fencing().fencingCounter()))
                 .when(ItemCondition.atMost(PartitionHead.OBJECT_CUTOFF, oldestMs))
                 .when(ItemCondition.listShorterThan(
                         PartitionHead.TAIL, AppendDecision.MAX_TAIL_LENGTH + 1 - references.size()))

@@ -63,7 +63,7 @@ final class PendingBatch {
     /**
      * Cached state of a producer that was offloaded from the partition head.
      *
-     * @param validUpTo the state may be stale once {@link PartitionHead.Guards#offloadedBelow} exceeds this offset
+     * @param validUpTo the state may be stale once {@link PartitionHead.Fencing#offloadedBelow} exceeds this offset
      */
     private record OffloadedState(long validUpTo, Optional<ProducerState> state) {}
 
@@ -81,7 +81,7 @@ final class PendingBatch {
          * producer is offloaded from the head. So this method also returns true after a recent offload.
          */
         boolean mayHaveEnded(PartitionHead now) {
-            return now.guards().fencingCounter() != fencingCounter || now.guards().offloadedBelow() > highWatermark;
+            return now.fencing().fencingCounter() != fencingCounter || now.fencing().offloadedBelow() > highWatermark;
         }
     }
 
@@ -173,7 +173,7 @@ final class PendingBatch {
      * the head.
      */
     boolean knowsOffloadedState(PartitionHead head) {
-        return head.guards().offloadedBelow() <= offloaded.validUpTo();
+        return head.fencing().offloadedBelow() <= offloaded.validUpTo();
     }
 
     Optional<ProducerState> offloadedState() {
@@ -221,7 +221,7 @@ final class PendingBatch {
      */
     void transactionConfirmed(ProducerTransaction transaction, PartitionHead before, long moment) {
         confirmed = Optional.of(new ConfirmedTransaction(
-                transaction, before.guards().fencingCounter(), before.offsets().high()));
+                transaction, before.fencing().fencingCounter(), before.offsets().high()));
         staleUntil = moment;
     }
 

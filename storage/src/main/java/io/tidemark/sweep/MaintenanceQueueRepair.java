@@ -116,7 +116,7 @@ final class MaintenanceQueueRepair {
                 || (config.isCompacted() && offsets.cleaned() < offsets.merged())
                 || (hasRetention && offsets.low() < offsets.high())
                 || OffloadedProducerStore.mayBecomeIdle(head)
-                || head.guards().offloadedBelow() > 0;
+                || head.fencing().offloadedBelow() > 0;
     }
 
     /** Adds a maintenance queue entry for each transactional id that has none, or whose entry is scheduled too late. */

@@ -25,7 +25,7 @@ import java.util.Optional;
  * <ul>
  *   <li>Normally, the update that writes the marker also stores the producer's new epoch.
  *   <li>Clients before Kafka 4.0 keep their epoch. The update increments the fencing counter
- *       {@link PartitionHead.Guards#fencingCounter} instead, which fails all appends in flight.
+ *       {@link PartitionHead.Fencing#fencingCounter} instead, which fails all appends in flight.
  *   <li>If the transaction is not open in the partition, the update increments the counter and writes no marker.
  * </ul>
  *
@@ -52,7 +52,7 @@ record TransactionEndPlan(ProducerTransaction transaction, BatchReference.Marker
         record CloseAborted(AbortedTransaction aborted, ItemUpdate close) implements Step {}
 
         /**
-         * Increment {@link PartitionHead.Guards#fencingCounter}, so that delayed appends fail. No marker is
+         * Increment {@link PartitionHead.Fencing#fencingCounter}, so that delayed appends fail. No marker is
          * needed, because the transaction is not open in this partition.
          */
         record IncrementFencingCounter(ItemUpdate update) implements Step {}

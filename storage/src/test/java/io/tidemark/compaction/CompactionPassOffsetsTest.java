@@ -85,7 +85,7 @@ final class CompactionPassOffsetsTest {
                 new PartitionHead.Offsets(low, 400, 400, 400, cleaned),
                 List.of(),
                 new PartitionHead.SealedMax(-1, 1, 0),
-                new PartitionHead.Guards(0, 0, 0),
+                new PartitionHead.Fencing(0, 0, 0),
                 0,
                 Map.of(),
                 OpenTransactions.NONE);

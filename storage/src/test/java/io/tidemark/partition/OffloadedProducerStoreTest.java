@@ -90,7 +90,7 @@ final class OffloadedProducerStoreTest {
     }
 
     @Test
-    void concurrentOffloadsNeverLowerTheGuardOffsetInTheHead() {
+    void concurrentOffloadsNeverLowerTheFencingOffsetInTheHead() {
         append(0);
         ItemUpdate raise = ItemUpdate.builder()
                 .set(PartitionHead.OFFLOADED_BELOW, ItemValue.of(100))
@@ -100,7 +100,7 @@ final class OffloadedProducerStoreTest {
 
         offloadAll(slow);
 
-        assertThat(env.head(0).guards().offloadedBelow()).isEqualTo(100);
+        assertThat(env.head(0).fencing().offloadedBelow()).isEqualTo(100);
     }
 
     /**

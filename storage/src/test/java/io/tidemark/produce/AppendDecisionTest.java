@@ -122,7 +122,7 @@ final class AppendDecisionTest {
                 head.offsets(),
                 head.tail(),
                 head.sealedMax(),
-                new PartitionHead.Guards(0, 1, 0),
+                new PartitionHead.Fencing(0, 1, 0),
                 0,
                 Map.of(),
                 OpenTransactions.NONE);
@@ -244,7 +244,7 @@ final class AppendDecisionTest {
                 new PartitionHead.Offsets(0, 1_000, 1_000, 0, 0),
                 List.<BatchReference>of(),
                 new PartitionHead.SealedMax(5, 1, 0),
-                new PartitionHead.Guards(objectCutoffMs, 0, 0),
+                new PartitionHead.Fencing(objectCutoffMs, 0, 0),
                 900,
                 Map.of(),
                 OpenTransactions.NONE);
@@ -256,7 +256,7 @@ final class AppendDecisionTest {
                 new PartitionHead.Offsets(0, 1_000, 1_000, 0, 0),
                 List.of(),
                 new PartitionHead.SealedMax(5, 1, 0),
-                new PartitionHead.Guards(0, 0, offloadedBelow),
+                new PartitionHead.Fencing(0, 0, offloadedBelow),
                 900,
                 producers,
                 transactions);

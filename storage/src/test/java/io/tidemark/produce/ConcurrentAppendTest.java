@@ -37,7 +37,7 @@ final class ConcurrentAppendTest {
         // Increments the fencing counter of the head, so that the head update of an in-flight append fails.
         ItemUpdate fenceAppends = ItemUpdate.builder().add(PartitionHead.FENCING_COUNTER, 1).build();
         FaultInjector gate = new FaultInjector().beforeEach((call, number) -> {
-            if (call.isHeadUpdate() && env.head(0).guards().fencingCounter() < TIMES) {
+            if (call.isHeadUpdate() && env.head(0).fencing().fencingCounter() < TIMES) {
                 env.items().update(PartitionHead.key(env.topic().partition(0)), fenceAppends);
             }
         });
@@ -45,7 +45,7 @@ final class ConcurrentAppendTest {
         assertThat(value(produce(env.process(gate), 0, plain("slow", 1))).baseOffset())
                 .isZero();
 
-        assertThat(env.head(0).guards().fencingCounter()).isEqualTo(TIMES);
+        assertThat(env.head(0).fencing().fencingCounter()).isEqualTo(TIMES);
     }
 
     /**

@@ -57,7 +57,7 @@ final class HeadSizeTest {
                 new PartitionHead.Offsets(FAR, FAR, FAR, FAR, FAR),
                 Collections.nCopies(AppendDecision.MAX_TAIL_LENGTH, LONGEST),
                 new PartitionHead.SealedMax(FAR, FAR, FAR),
-                new PartitionHead.Guards(FAR, FAR, FAR),
+                new PartitionHead.Fencing(FAR, FAR, FAR),
                 FAR,
                 producers,
                 new OpenTransactions(open, open));

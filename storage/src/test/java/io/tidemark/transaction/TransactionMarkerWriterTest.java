@@ -126,7 +126,7 @@ final class TransactionMarkerWriterTest {
         process.commit(0, FIRST);
 
         assertThat(env.head(0).offsets().high()).isEqualTo(1);
-        assertThat(env.head(0).guards().fencingCounter()).isEqualTo(1);
+        assertThat(env.head(0).fencing().fencingCounter()).isEqualTo(1);
         assertThat(env.head(0).producers()).isEmpty();
     }
 
