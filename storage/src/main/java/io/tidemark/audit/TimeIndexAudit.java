@@ -12,7 +12,7 @@ import java.util.List;
 /**
  * Finds wrong entries in the time index of a partition. Not thread-safe.
  *
- * <p>An entry says: no batch from offset {@code since} up to {@code offset - 1} has a timestamp above
+ * <p>An entry says: no batch from offset {@code fromOffset} up to {@code offset - 1} has a timestamp above
  * {@code previousMaxMs}. The entry is wrong if there is such a batch.
  */
 final class TimeIndexAudit {
@@ -78,7 +78,7 @@ final class TimeIndexAudit {
     void check(long firstOffset, long lastOffset, long maxTimestampMs) {
         for (int i = firstAbove(lastOffset); i < byOffset.size() && lowestPreviousMax[i] < maxTimestampMs; i++) {
             TimeIndexEntry entry = byOffset.get(i);
-            if (entry.previousMaxMs() < maxTimestampMs && entry.since() <= firstOffset) {
+            if (entry.previousMaxMs() < maxTimestampMs && entry.fromOffset() <= firstOffset) {
                 findings.add(
                         AuditRule.INDEX_IS_CORRECT,
                         partition.name() + " offset " + firstOffset,

@@ -38,7 +38,7 @@ public record PartitionHead(
     public static final AttributePath TAIL = AttributePath.of("tail");
     public static final AttributePath MAX_TIMESTAMP = AttributePath.of("maxTs");
     public static final AttributePath INDEX = AttributePath.of("index");
-    public static final AttributePath SINCE = AttributePath.of("since");
+    public static final AttributePath MAX_TIMESTAMP_FROM_OFFSET = AttributePath.of("since");
     public static final AttributePath OBJECT_CUTOFF = AttributePath.of("floor");
     public static final AttributePath FENCING_COUNTER = AttributePath.of("turn");
     public static final AttributePath OFFLOADED_BELOW = AttributePath.of("parked");
@@ -75,12 +75,12 @@ public record PartitionHead(
     /**
      * The largest timestamp of the segments and pages, and the version of the time index.
      *
-     * @param maxTimestampMs the largest timestamp of all batches from {@code since} to the end of the pages; -1 if no
+     * @param maxTimestampMs the largest timestamp of all batches from {@code fromOffset} to the end of the pages; -1 if no
      *     record has a timestamp
      * @param indexVersion the version of the time-index entries that readers use; 0 if there is no time index
-     * @param since the first offset that {@code maxTimestampMs} covers
+     * @param fromOffset the first offset that {@code maxTimestampMs} covers
      */
-    public record SealedMax(long maxTimestampMs, long indexVersion, long since) {}
+    public record SealedMax(long maxTimestampMs, long indexVersion, long fromOffset) {}
 
     /**
      * Fencing values, which make stale appends fail. An append checks them in its conditional update of the head. The
@@ -209,7 +209,7 @@ public record PartitionHead(
                 .set(TAIL, new ItemValue.Sequence(references))
                 .set(MAX_TIMESTAMP, ItemValue.of(sealedMax.maxTimestampMs()))
                 .set(INDEX, ItemValue.of(sealedMax.indexVersion()))
-                .set(SINCE, ItemValue.of(sealedMax.since()))
+                .set(MAX_TIMESTAMP_FROM_OFFSET, ItemValue.of(sealedMax.fromOffset()))
                 .set(OBJECT_CUTOFF, ItemValue.of(fencing.objectCutoffMs()))
                 .set(FENCING_COUNTER, ItemValue.of(fencing.fencingCounter()))
                 .set(OFFLOADED_BELOW, ItemValue.of(fencing.offloadedBelow()))
@@ -233,7 +233,7 @@ public record PartitionHead(
                 attributes.list(TAIL.attribute()).stream()
                         .map(element -> reference(attributes, element))
                         .toList(),
-                new SealedMax(attributes.number(MAX_TIMESTAMP), attributes.number(INDEX), attributes.number(SINCE)),
+                new SealedMax(attributes.number(MAX_TIMESTAMP), attributes.number(INDEX), attributes.number(MAX_TIMESTAMP_FROM_OFFSET)),
                 new Fencing(
                         attributes.number(OBJECT_CUTOFF),
                         attributes.number(FENCING_COUNTER),

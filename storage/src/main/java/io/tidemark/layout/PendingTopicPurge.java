@@ -23,16 +23,16 @@ import java.util.Locale;
  * {@link Cause#CREATING}, it first waits one hour, so that the creation cannot still be in progress.
  *
  * @param name the topic's name, needed to read the topic item
- * @param since when this item was written, with millisecond precision
+ * @param writtenAt when this item was written, with millisecond precision
  */
-public record PendingTopicPurge(TopicId topic, TopicName name, int partitionCount, Cause cause, Instant since) {
+public record PendingTopicPurge(TopicId topic, TopicName name, int partitionCount, Cause cause, Instant writtenAt) {
     private static final String PARTITION_KEY = "N";
     private static final String SORT_PREFIX = "purge#";
     private static final String HIGHEST_SUFFIX = "~";
     private static final String NAME = "name";
     private static final String PARTITIONS = "partitions";
     private static final AttributePath CAUSE = AttributePath.of("cause");
-    private static final AttributePath SINCE = AttributePath.of("since");
+    private static final AttributePath WRITTEN_AT = AttributePath.of("since");
 
     /** Why the topic may have orphaned items. Stored as the constant's name in lower case. */
     public enum Cause {
@@ -44,7 +44,7 @@ public record PendingTopicPurge(TopicId topic, TopicName name, int partitionCoun
         /** The topic is being deleted. */
         DELETING,
         /**
-         * Maintenance has deleted all items of the topic id, at the time {@code since}. It repeats the cleanup later,
+         * Maintenance has deleted all items of the topic id, at the time {@code writtenAt}. It repeats the cleanup later,
          * because a very slow process may have written another item in the meantime.
          */
         PURGED;
@@ -76,7 +76,7 @@ public record PendingTopicPurge(TopicId topic, TopicName name, int partitionCoun
         return List.of(
                 ItemFormatVersion.currentCondition(),
                 ItemCondition.equal(CAUSE, ItemValue.of(cause.stored())),
-                ItemCondition.equal(SINCE, ItemValue.of(since.toEpochMilli())));
+                ItemCondition.equal(WRITTEN_AT, ItemValue.of(writtenAt.toEpochMilli())));
     }
 
     public Item encode() {
@@ -84,7 +84,7 @@ public record PendingTopicPurge(TopicId topic, TopicName name, int partitionCoun
                 .set(NAME, ItemValue.of(name.value()))
                 .set(PARTITIONS, ItemValue.of(partitionCount))
                 .set(CAUSE, ItemValue.of(cause.stored()))
-                .set(SINCE, ItemValue.of(since.toEpochMilli()))
+                .set(WRITTEN_AT, ItemValue.of(writtenAt.toEpochMilli()))
                 .build();
     }
 
@@ -100,6 +100,6 @@ public record PendingTopicPurge(TopicId topic, TopicName name, int partitionCoun
                 new TopicName(attributes.text(NAME)),
                 Math.toIntExact(attributes.number(PARTITIONS)),
                 cause,
-                Instant.ofEpochMilli(attributes.number(SINCE)));
+                Instant.ofEpochMilli(attributes.number(WRITTEN_AT)));
     }
 }

@@ -13,23 +13,23 @@ import java.util.List;
  * An entry of the time index: a hint that tells a timestamp search where to start reading records. The item has the
  * sort key {@code I<index version>#<timestamp>}.
  *
- * <p>The entry guarantees: <b>no batch in {@code [since, offset)} has a timestamp above {@code previousMaxMs}.</b> This
+ * <p>The entry guarantees: <b>no batch in {@code [fromOffset, offset)} has a timestamp above {@code previousMaxMs}.</b> This
  * stays true for ever. So searches stay correct even if an entry is missing, or if a slow process writes it again much
  * later.
  *
  * @param timestampMs the largest timestamp of the page or segment that contains {@code offset}; 0 or above
  * @param offset the base offset of the first batch with a timestamp above {@code previousMaxMs}
  * @param previousMaxMs the largest timestamp of the batches before this page or segment
- * @param since the first offset for which the guarantee is valid
+ * @param fromOffset the first offset for which the guarantee is valid
  */
-public record TimeIndexEntry(long timestampMs, long offset, long previousMaxMs, long since) {
+public record TimeIndexEntry(long timestampMs, long offset, long previousMaxMs, long fromOffset) {
     private static final String PREFIX = "I";
     private static final char SEPARATOR = '#';
     private static final char AFTER_SEPARATOR = SEPARATOR + 1;
     private static final char AFTER_DIGITS = '9' + 1;
     private static final String OFFSET = "offset";
     private static final String PREVIOUS_MAX = "prev";
-    private static final String SINCE = "since";
+    private static final String FROM_OFFSET = "since";
 
     public static ItemKey key(PartitionId partition, long indexVersion, long timestampMs) {
         return new ItemKey(PartitionItemKeys.partitionKey(partition), sortKey(indexVersion, timestampMs));
@@ -93,14 +93,14 @@ public record TimeIndexEntry(long timestampMs, long offset, long previousMaxMs, 
      * record may match, so the search must start at the log start.
      */
     public boolean allowsSearchFromOffset(long timestampMs, long logStartOffset) {
-        return previousMaxMs < timestampMs && since <= logStartOffset;
+        return previousMaxMs < timestampMs && fromOffset <= logStartOffset;
     }
 
     public Item encode() {
         return new ItemBuilder()
                 .set(OFFSET, ItemValue.of(offset))
                 .set(PREVIOUS_MAX, ItemValue.of(previousMaxMs))
-                .set(SINCE, ItemValue.of(since))
+                .set(FROM_OFFSET, ItemValue.of(fromOffset))
                 .build();
     }
 
@@ -109,7 +109,7 @@ public record TimeIndexEntry(long timestampMs, long offset, long previousMaxMs, 
                 ItemFormatVersion.read("index entry " + key.sortKey() + " of " + key.partitionKey(), item);
         long timestampMs = Long.parseLong(key.sortKey().substring(key.sortKey().indexOf(SEPARATOR) + 1));
         return new TimeIndexEntry(
-                timestampMs, attributes.number(OFFSET), attributes.number(PREVIOUS_MAX), attributes.number(SINCE));
+                timestampMs, attributes.number(OFFSET), attributes.number(PREVIOUS_MAX), attributes.number(FROM_OFFSET));
     }
 
     private static String sortKey(long indexVersion, long timestampMs) {

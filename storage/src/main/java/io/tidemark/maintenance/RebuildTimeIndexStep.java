@@ -108,7 +108,7 @@ final class RebuildTimeIndexStep implements MaintenanceStep {
         if (max.indexVersion() == 0) {
             return true;
         }
-        return max.since() < job.head().offsets().low()
+        return max.fromOffset() < job.head().offsets().low()
                 && max.maxTimestampMs() > SegmentOrPage.NO_TIMESTAMP
                 && maxTimestampBelowLogStart(job) >= max.maxTimestampMs();
     }
@@ -144,7 +144,7 @@ final class RebuildTimeIndexStep implements MaintenanceStep {
         while (stored.hasNext()) {
             ItemQueryResult.Entry entry = stored.next();
             SegmentOrPage part = decoder.apply(entry.key(), entry.item());
-            if (head.sealedMax().since() <= part.lastOffset()
+            if (head.sealedMax().fromOffset() <= part.lastOffset()
                     && part.lastOffset() < head.offsets().low()) {
                 max = Math.max(max, part.maxTimestampMs());
             }

@@ -26,7 +26,7 @@ final class TimeIndexBuilder {
     private final long newVersion;
 
     /** The first offset that the new time index covers. This is the log start at the beginning of the build. */
-    private final long since;
+    private final long fromOffset;
 
     /** The first offset that the new time index does not contain yet. */
     private long builtTo;
@@ -40,8 +40,8 @@ final class TimeIndexBuilder {
         this.oldVersion = head.sealedMax().indexVersion();
         this.newVersion = oldVersion + 1;
         Optional<TimeIndexEntry> highest = highestEntry(head);
-        this.since = highest.map(TimeIndexEntry::since).orElse(head.offsets().low());
-        this.builtTo = highest.map(TimeIndexEntry::offset).orElse(since);
+        this.fromOffset = highest.map(TimeIndexEntry::fromOffset).orElse(head.offsets().low());
+        this.builtTo = highest.map(TimeIndexEntry::offset).orElse(fromOffset);
         this.maxTimestampMs = highest.map(TimeIndexEntry::timestampMs).orElse(SegmentOrPage.NO_TIMESTAMP);
     }
 
@@ -81,7 +81,7 @@ final class TimeIndexBuilder {
 
     private void writeEntry(SegmentOrPage part) {
         long offset = part.firstOffsetAbove(maxTimestampMs).orElseThrow();
-        TimeIndexEntry entry = new TimeIndexEntry(part.maxTimestampMs(), offset, maxTimestampMs, since);
+        TimeIndexEntry entry = new TimeIndexEntry(part.maxTimestampMs(), offset, maxTimestampMs, fromOffset);
         items.put(TimeIndexEntry.key(partition, newVersion, entry.timestampMs()), entry.encode(), List.of());
         maxTimestampMs = part.maxTimestampMs();
     }
@@ -93,7 +93,7 @@ final class TimeIndexBuilder {
     ItemUpdate switchToNewVersion(PartitionHead head) {
         long sealed = head.offsets().sealed();
         // There is nothing to index if all segments and pages are below the log start.
-        long indexedTo = since >= sealed ? sealed : builtTo;
+        long indexedTo = fromOffset >= sealed ? sealed : builtTo;
         return ItemUpdate.builder()
                 .when(ItemFormatVersion.currentCondition())
                 .when(ItemCondition.equal(PartitionHead.SEALED, ItemValue.of(indexedTo)))
@@ -102,10 +102,10 @@ final class TimeIndexBuilder {
                         PartitionHead.MAX_TIMESTAMP,
                         ItemValue.of(head.sealedMax().maxTimestampMs())))
                 .when(ItemCondition.equal(
-                        PartitionHead.SINCE, ItemValue.of(head.sealedMax().since())))
+                        PartitionHead.MAX_TIMESTAMP_FROM_OFFSET, ItemValue.of(head.sealedMax().fromOffset())))
                 .set(PartitionHead.INDEX, ItemValue.of(newVersion))
                 .set(PartitionHead.MAX_TIMESTAMP, ItemValue.of(maxTimestampMs))
-                .set(PartitionHead.SINCE, ItemValue.of(since))
+                .set(PartitionHead.MAX_TIMESTAMP_FROM_OFFSET, ItemValue.of(fromOffset))
                 .build();
     }
 
@@ -115,7 +115,7 @@ final class TimeIndexBuilder {
      */
     boolean canContinueWith(PartitionHead head) {
         return head.sealedMax().indexVersion() == oldVersion
-                && head.sealedMax().since() <= since
+                && head.sealedMax().fromOffset() <= fromOffset
                 && head.offsets().sealed() >= builtTo;
     }
 

@@ -37,7 +37,7 @@ final class TimeIndexEntryMerger {
         TimeIndexEntry lowest = entries.get(0);
         TimeIndexEntry highest = entries.get(entries.size() - 1);
         TimeIndexEntry replacement =
-                new TimeIndexEntry(highest.timestampMs(), lowest.offset(), lowest.previousMaxMs(), lowest.since());
+                new TimeIndexEntry(highest.timestampMs(), lowest.offset(), lowest.previousMaxMs(), lowest.fromOffset());
         if (items.put(key(partition, version, highest), replacement.encode(), List.of(highest.unchangedCondition()))
                 instanceof ConditionalWriteResult.ConditionFailed) {
             // another process has changed the time-index entry, so the merge failed: keep all old entries

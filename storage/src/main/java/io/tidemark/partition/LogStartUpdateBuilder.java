@@ -34,6 +34,6 @@ public final class LogStartUpdateBuilder {
         }
         return update.when(ItemCondition.equal(PartitionHead.SEALED, ItemValue.of(offsets.sealed())))
                 .set(PartitionHead.MAX_TIMESTAMP, ItemValue.of(SegmentOrPage.NO_TIMESTAMP))
-                .set(PartitionHead.SINCE, ItemValue.of(low));
+                .set(PartitionHead.MAX_TIMESTAMP_FROM_OFFSET, ItemValue.of(low));
     }
 }

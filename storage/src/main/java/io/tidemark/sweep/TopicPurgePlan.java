@@ -31,7 +31,7 @@ enum TopicPurgePlan {
      * @param topic the current topic with the entry's name, if any; may be a newer topic with another id
      */
     static TopicPurgePlan of(PendingTopicPurge entry, Optional<Topic> topic, Instant now) {
-        boolean settled = !now.isBefore(entry.since().plus(SETTLE_TIME));
+        boolean settled = !now.isBefore(entry.writtenAt().plus(SETTLE_TIME));
         Optional<Topic> same = topic.filter(found -> found.id().equals(entry.topic()));
         if (same.isPresent() && !same.get().deleting()) {
             // Keep a recent purge entry, because a DeleteTopics request may still be running. That request writes the

@@ -61,7 +61,7 @@ enum MaintenanceStepConflict {
                         env.head().offsets().high());
                 env.append(ConcurrentChangeEnvironment.CONTESTED, ConcurrentChangeEnvironment.PAGE, 3);
             },
-            head -> head.sealedMax().since() > 0),
+            head -> head.sealedMax().fromOffset() > 0),
     /** A compaction rewrites the segment that maintenance is about to delete. */
     REMOVE(
             MaintenanceStepName.REMOVE,

@@ -67,12 +67,12 @@ final class RebuildTimeIndexStepTest {
         return new RebuildTimeIndexStep(log.items(), clock).run(job);
     }
 
-    private static List<TimeIndexEntry> expected(int from, int parts, long since) {
+    private static List<TimeIndexEntry> expected(int from, int parts, long fromOffset) {
         List<TimeIndexEntry> entries = new ArrayList<>();
         for (int part = from; part < parts; part++) {
             long before = part == from ? -1 : LogWithStoreCallCounter.timestampMs(part - 1);
             entries.add(new TimeIndexEntry(
-                    LogWithStoreCallCounter.timestampMs(part), LogWithStoreCallCounter.begin(part), before, since));
+                    LogWithStoreCallCounter.timestampMs(part), LogWithStoreCallCounter.begin(part), before, fromOffset));
         }
         return entries;
     }

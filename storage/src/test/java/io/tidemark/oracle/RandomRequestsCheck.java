@@ -188,7 +188,7 @@ final class RandomRequestsCheck {
     private void checkThatNoEntryIsFalse(RandomTimeIndexLoss index) {
         for (int partition = 0; partition < calls.partitions(); partition++) {
             for (TimeIndexEntry entry : index.of(partition)) {
-                assertThat(model.maxTimestampMs(topic, partition, entry.since(), entry.offset()))
+                assertThat(model.maxTimestampMs(topic, partition, entry.fromOffset(), entry.offset()))
                         .as("below %s of partition %d, %s", entry, partition, this)
                         .isLessThanOrEqualTo(entry.previousMaxMs());
             }

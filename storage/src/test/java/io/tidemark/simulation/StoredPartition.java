@@ -60,7 +60,7 @@ public record StoredPartition(PartitionHead head, List<BatchReferenceAtOffset> b
     public void assertTrue(TimeIndexEntry entry) {
         assertThat(batches)
                 .as("%s is true", entry)
-                .noneMatch(batch -> batch.baseOffset() >= entry.since()
+                .noneMatch(batch -> batch.baseOffset() >= entry.fromOffset()
                         && batch.baseOffset() < entry.offset()
                         && batch.maxTimestampMs() > entry.previousMaxMs());
     }

@@ -17,7 +17,7 @@ final class TopicPurgePlanTest {
     private static final TopicName NAME = new TopicName("orders");
     private static final TopicId ID = TopicId.parse("0f8fad5b-d9cb-469f-a165-70867728950e");
     private static final TopicId OTHER = TopicId.parse("7c9e6679-7425-40de-944b-e07fc1f90ae7");
-    private static final Instant SINCE = Instant.parse("2026-03-04T05:06:07.089Z");
+    private static final Instant WRITTEN_AT = Instant.parse("2026-03-04T05:06:07.089Z");
 
     /** In the second column, {@code other} means that a new topic has the same name as the purged topic. */
     @ParameterizedTest
@@ -41,9 +41,9 @@ final class TopicPurgePlanTest {
         "PURGED,   live,     3600000, DELETE_ENTRY",
     })
     void purgeActionDependsOnTopicStateAndAgeOfRequest(Cause cause, String topic, long ageMs, TopicPurgePlan expected) {
-        PendingTopicPurge entry = new PendingTopicPurge(ID, NAME, 3, cause, SINCE);
+        PendingTopicPurge entry = new PendingTopicPurge(ID, NAME, 3, cause, WRITTEN_AT);
 
-        assertThat(TopicPurgePlan.of(entry, topic(topic), SINCE.plusMillis(ageMs)))
+        assertThat(TopicPurgePlan.of(entry, topic(topic), WRITTEN_AT.plusMillis(ageMs)))
                 .isEqualTo(expected);
     }
 
@@ -51,6 +51,6 @@ final class TopicPurgePlanTest {
         TopicId id = state.equals("other") ? OTHER : ID;
         return state.equals("none")
                 ? Optional.empty()
-                : Optional.of(new Topic(NAME, id, 3, TopicConfig.DEFAULTS, SINCE, state.equals("deleting")));
+                : Optional.of(new Topic(NAME, id, 3, TopicConfig.DEFAULTS, WRITTEN_AT, state.equals("deleting")));
     }
 }

@@ -137,7 +137,7 @@ final class PartitionSimulationModel {
     void assertTrue(TimeIndexEntry entry) {
         assertThat(batches)
                 .as("%s is true", entry)
-                .noneMatch(batch -> batch.baseOffset() >= entry.since()
+                .noneMatch(batch -> batch.baseOffset() >= entry.fromOffset()
                         && batch.baseOffset() < entry.offset()
                         && batch.maxTimestampMs() > entry.previousMaxMs());
     }
