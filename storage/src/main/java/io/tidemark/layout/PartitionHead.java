@@ -46,18 +46,18 @@ public record PartitionHead(
     public static final AttributePath SIZE = AttributePath.of("bytes");
 
     /**
-     * Flag attribute, set to {@link #PUSHED} when the partition gets its first subscription. The DynamoDB Streams
+     * Flag attribute, set to {@link #SUBSCRIBED} when the partition gets its first subscription. The DynamoDB Streams
      * filter ignores heads without this flag.
      */
-    public static final AttributePath PUSH = AttributePath.of("push");
+    public static final AttributePath SUBSCRIBED_FLAG = AttributePath.of("push");
 
     /**
      * Attribute with a random number, used to start a delivery without an append. Writing a new number causes a
      * DynamoDB Streams event, which starts the delivery.
      */
-    public static final AttributePath WOKEN = AttributePath.of("woken");
+    public static final AttributePath DELIVERY_TRIGGER = AttributePath.of("woken");
 
-    public static final ItemValue PUSHED = ItemValue.of("1");
+    public static final ItemValue SUBSCRIBED = ItemValue.of("1");
 
     private static final String SORT_KEY = "H";
 

@@ -33,8 +33,8 @@ public final class ChangeNotifyingItemStore extends ForwardingItemStore {
         if (outcome instanceof ConditionalWriteResult.Applied<Item> applied) {
             Optional<PartitionId> partition = PartitionHead.partitionOf(key)
                     .filter(found -> applied.item()
-                            .attribute(PartitionHead.PUSH.attribute())
-                            .filter(PartitionHead.PUSHED::equals)
+                            .attribute(PartitionHead.SUBSCRIBED_FLAG.attribute())
+                            .filter(PartitionHead.SUBSCRIBED::equals)
                             .isPresent());
             partition.ifPresent(listener);
         }
