@@ -27,7 +27,7 @@ public final class PartitionHeadStore {
 
     private final ItemStore items;
     private final LruCache<PartitionId, CachedHead> cache = new LruCache<>(MAX_CACHED);
-    private final AtomicLong moments = new AtomicLong();
+    private final AtomicLong logicalClock = new AtomicLong();
     private final AtomicLong highestObjectCutoffMs = new AtomicLong();
 
     public PartitionHeadStore(ItemStore items) {
@@ -37,13 +37,13 @@ public final class PartitionHeadStore {
     /**
      * A partition head in the cache.
      *
-     * @param requestedAt value of the counter {@link PartitionHeadStore#nextMoment} when the head was requested from
+     * @param requestedAt value of the counter {@link PartitionHeadStore#nextLogicalTime} when the head was requested from
      *     the store
      */
     public record CachedHead(PartitionHead head, long requestedAt) {
-        /** Returns whether this head was requested after {@code moment}, and so reflects all earlier writes. */
-        public boolean isNewerThan(long moment) {
-            return requestedAt > moment;
+        /** Returns whether this head was requested after {@code logicalTime}, and so reflects all earlier writes. */
+        public boolean isNewerThan(long logicalTime) {
+            return requestedAt > logicalTime;
         }
     }
 
@@ -53,8 +53,8 @@ public final class PartitionHeadStore {
     }
 
     /** Increments and returns the logical clock, a counter that orders events in this process. */
-    public long nextMoment() {
-        return moments.incrementAndGet();
+    public long nextLogicalTime() {
+        return logicalClock.incrementAndGet();
     }
 
     /**
@@ -82,8 +82,8 @@ public final class PartitionHeadStore {
 
     private Optional<CachedHead> readAndCache(PartitionId partition) {
         ItemKey key = PartitionHead.key(partition);
-        long moment = nextMoment();
-        Optional<CachedHead> read = items.get(key).map(item -> new CachedHead(PartitionHead.decode(key, item), moment));
+        long logicalTime = nextLogicalTime();
+        Optional<CachedHead> read = items.get(key).map(item -> new CachedHead(PartitionHead.decode(key, item), logicalTime));
         cache(partition, read);
         return read;
     }
@@ -96,14 +96,14 @@ public final class PartitionHeadStore {
         Map<PartitionId, PartitionHead> heads = new HashMap<>();
         for (int from = 0; from < partitions.size(); from += ItemStore.MAX_KEYS) {
             List<PartitionId> some = partitions.subList(from, Math.min(from + ItemStore.MAX_KEYS, partitions.size()));
-            long moment = nextMoment();
+            long logicalTime = nextLogicalTime();
             Map<ItemKey, Item> found =
                     items.getAll(some.stream().map(PartitionHead::key).collect(Collectors.toUnmodifiableSet()));
             for (PartitionId partition : some) {
                 ItemKey key = PartitionHead.key(partition);
                 Optional<PartitionHead> head =
                         Optional.ofNullable(found.get(key)).flatMap(item -> decode(key, item));
-                cache(partition, head.map(seen -> new CachedHead(seen, moment)));
+                cache(partition, head.map(seen -> new CachedHead(seen, logicalTime)));
                 head.ifPresent(seen -> heads.put(partition, seen));
             }
         }
@@ -127,13 +127,13 @@ public final class PartitionHeadStore {
      */
     public ConditionalWriteResult<PartitionHead> update(PartitionId partition, ItemUpdate update) {
         ItemKey key = PartitionHead.key(partition);
-        long moment = nextMoment();
+        long logicalTime = nextLogicalTime();
         ConditionalWriteResult<PartitionHead> outcome =
                 items.update(key, update).map(item -> PartitionHead.decode(key, item));
         Optional<PartitionHead> head = outcome instanceof ConditionalWriteResult.Applied<PartitionHead> applied
                 ? Optional.of(applied.item())
                 : ((ConditionalWriteResult.ConditionFailed<PartitionHead>) outcome).current();
-        cache(partition, head.map(seen -> new CachedHead(seen, moment)));
+        cache(partition, head.map(seen -> new CachedHead(seen, logicalTime)));
         return outcome;
     }
 

@@ -208,10 +208,10 @@ final class AppendStages {
                                 partitions.get(0).producer(),
                                 found,
                                 first.addsPartitions()));
-        long moment = heads.nextMoment();
+        long logicalTime = heads.nextLogicalTime();
         for (BegunTransaction begun : partitions) {
             if (answer instanceof ResultOrError.Success<ProducerTransaction> success) {
-                begun.batch().transactionConfirmed(success.value(), begun.head(), moment);
+                begun.batch().transactionConfirmed(success.value(), begun.head(), logicalTime);
             } else {
                 KafkaErrorDetails refusal = ((ResultOrError.Failure<ProducerTransaction>) answer).details();
                 begun.batch().answer(ResultOrError.failure(refusal));

@@ -132,7 +132,7 @@ public final class BatchProduceService {
             List<ResultOrError<PendingBatch>> validated, Optional<Object> source) {
         List<PendingBatch> valid = new ArrayList<>();
         validated.forEach(batch -> batch.map(valid::add));
-        order.enter(valid, source, tails.heads().nextMoment());
+        order.enter(valid, source, tails.heads().nextLogicalTime());
         return () -> {
             try {
                 stages.run(valid);

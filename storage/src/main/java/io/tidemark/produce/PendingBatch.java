@@ -145,8 +145,8 @@ final class PendingBatch {
         return staleUntil;
     }
 
-    void arrived(long moment, Optional<ProducerBatchOrderEnforcer.Place> newPlace) {
-        staleUntil = moment;
+    void arrived(long logicalTime, Optional<ProducerBatchOrderEnforcer.Place> newPlace) {
+        staleUntil = logicalTime;
         place = newPlace;
     }
 
@@ -217,12 +217,12 @@ final class PendingBatch {
      * Records that the transaction coordinator confirmed the transaction as open for this partition.
      *
      * @param before the partition head, read before the coordinator call
-     * @param moment the logical time after that call, from {@code PartitionHeadStore.nextMoment}
+     * @param logicalTime the logical time after that call, from {@code PartitionHeadStore.nextLogicalTime}
      */
-    void transactionConfirmed(ProducerTransaction transaction, PartitionHead before, long moment) {
+    void transactionConfirmed(ProducerTransaction transaction, PartitionHead before, long logicalTime) {
         confirmed = Optional.of(new ConfirmedTransaction(
                 transaction, before.fencing().fencingCounter(), before.offsets().high()));
-        staleUntil = moment;
+        staleUntil = logicalTime;
     }
 
     /** Returns whether this batch is the client's retry after the error {@link AppendDecision#USED_SEQUENCE}. */

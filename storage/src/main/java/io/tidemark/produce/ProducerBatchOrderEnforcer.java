@@ -30,14 +30,14 @@ final class ProducerBatchOrderEnforcer {
      * @param source where the request came from, such as a connection. Batches without a producer id are ordered per
      *     source. If the source is empty, they are not ordered.
      */
-    synchronized void enter(List<PendingBatch> batches, Optional<Object> source, long moment) {
+    synchronized void enter(List<PendingBatch> batches, Optional<Object> source, long logicalTime) {
         for (PendingBatch batch : batches) {
             Optional<Place> place = batch.content()
                     .producer()
                     .<Object>map(stamp -> stamp.producerId())
                     .or(() -> source)
                     .map(id -> addLast(new Sender(batch.partition(), id)));
-            batch.arrived(moment, place);
+            batch.arrived(logicalTime, place);
         }
     }
 

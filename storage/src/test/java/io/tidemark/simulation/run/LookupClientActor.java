@@ -42,19 +42,19 @@ record LookupClientActor(
      * @param mark start of the lookup, from {@link PartitionSimulationModel#mark}
      */
     static void claim(PartitionSimulationModel model, int mark, long timestamp, FoundOffset answer) {
-        model.claimScan("lookup of " + timestamp, mark, answer, moment -> scan(model, moment, timestamp));
+        model.claimScan("lookup of " + timestamp, mark, answer, state -> scan(model, state, timestamp));
     }
 
     private static FoundOffset scan(
-            PartitionSimulationModel model, PartitionSimulationModel.Moment moment, long timestamp) {
+            PartitionSimulationModel model, PartitionSimulationModel.LogState state, long timestamp) {
         if (timestamp == LATEST) {
-            return at(moment.high(), Optional.empty());
+            return at(state.high(), Optional.empty());
         }
         if (timestamp == EARLIEST) {
-            return at(moment.low(), Optional.empty());
+            return at(state.low(), Optional.empty());
         }
         Optional<StoredRecord> found =
-                timestamp == MAX_TIMESTAMP ? model.scanMaximum(moment) : model.scan(moment, timestamp);
+                timestamp == MAX_TIMESTAMP ? model.scanMaximum(state) : model.scan(state, timestamp);
         return found.map(match -> at(match.offset(), Optional.of(match.timestampMs())))
                 .orElse(FoundOffset.NO_MATCH);
     }

@@ -52,7 +52,7 @@ record MaintenanceActor(
     }
 
     private void deleteRecords() {
-        PartitionSimulationModel.Moment now = model.now();
+        PartitionSimulationModel.LogState now = model.now();
         long before = now.low() + random.nextLong(now.high() - now.low() + 1);
         Optional<ResultOrError<Long>> answer = process.ask(log -> log.deleteRecords(new DeleteRecordsRequest(
                         TopicEnvironment.TOPIC,

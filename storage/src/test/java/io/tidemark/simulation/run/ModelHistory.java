@@ -8,21 +8,21 @@ import java.util.List;
  * any state that existed during the request.
  */
 public final class ModelHistory<M> {
-    private final List<M> moments = new ArrayList<>();
+    private final List<M> states = new ArrayList<>();
 
     public ModelHistory(M first) {
-        moments.add(first);
+        states.add(first);
     }
 
     /** Adds the new state, unless it equals the current state. */
     public void add(M next) {
         if (!next.equals(now())) {
-            moments.add(next);
+            states.add(next);
         }
     }
 
     public M now() {
-        return moments.get(moments.size() - 1);
+        return states.get(states.size() - 1);
     }
 
     /**
@@ -30,11 +30,11 @@ public final class ModelHistory<M> {
      * afterwards.
      */
     public int mark() {
-        return moments.size() - 1;
+        return states.size() - 1;
     }
 
     /** Returns all states that the model has had since {@link #mark} returned this index. */
     public List<M> during(int mark) {
-        return List.copyOf(moments.subList(mark, moments.size()));
+        return List.copyOf(states.subList(mark, states.size()));
     }
 }

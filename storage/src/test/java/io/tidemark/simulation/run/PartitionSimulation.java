@@ -85,7 +85,7 @@ final class PartitionSimulation {
      * compares the results with the model.
      */
     private void checkAtRest() {
-        PartitionSimulationModel.Moment now = model.now();
+        PartitionSimulationModel.LogState now = model.now();
         List<StoredRecord> records = TopicEnvironment.readFrom(env.process(), 0, now.low());
         assertThat(records).hasSize((int) (now.high() - now.low()));
         records.forEach(found -> assertThat(found).isEqualTo(model.recordAt(found.offset())));

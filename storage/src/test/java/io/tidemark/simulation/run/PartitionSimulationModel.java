@@ -23,13 +23,13 @@ import java.util.function.Function;
  */
 final class PartitionSimulationModel {
     private final TopicEnvironment env;
-    private final ModelHistory<Moment> moments = new ModelHistory<>(new Moment(0, 0));
+    private final ModelHistory<LogState> states = new ModelHistory<>(new LogState(0, 0));
     private final List<BatchReferenceAtOffset> batches = new ArrayList<>();
     private final Map<Long, StoredRecord> records = new HashMap<>();
     private final List<Runnable> claims = new ArrayList<>();
 
     /** State of the log at one moment: its log start ({@code low}) and its high watermark ({@code high}). */
-    record Moment(long low, long high) {}
+    record LogState(long low, long high) {}
 
     PartitionSimulationModel(TopicEnvironment env) {
         this.env = env;
@@ -41,8 +41,8 @@ final class PartitionSimulationModel {
      */
     void observe() {
         PartitionHead head = env.head(0);
-        Moment last = now();
-        Moment next = new Moment(head.offsets().low(), head.offsets().high());
+        LogState last = now();
+        LogState next = new LogState(head.offsets().low(), head.offsets().high());
         assertThat(next.low()).as("log start").isBetween(last.low(), next.high());
         assertThat(next.high()).as("high watermark").isGreaterThanOrEqualTo(last.high());
         assertThat(head.offsets().sealed())
@@ -51,19 +51,19 @@ final class PartitionSimulationModel {
         head.placedTail().stream()
                 .filter(batch -> batch.baseOffset() >= last.high())
                 .forEach(this::addBatch);
-        moments.add(next);
+        states.add(next);
     }
 
-    Moment now() {
-        return moments.now();
+    LogState now() {
+        return states.now();
     }
 
     int mark() {
-        return moments.mark();
+        return states.mark();
     }
 
-    List<Moment> during(int mark) {
-        return moments.during(mark);
+    List<LogState> during(int mark) {
+        return states.during(mark);
     }
 
     /** Adds a check that runs at the end of the simulation, when all records are known. */
@@ -92,10 +92,10 @@ final class PartitionSimulationModel {
      *
      * @param mark start of the lookup, from {@link #mark}
      * @param answer the actual result
-     * @param scan computes the expected result for a given moment
+     * @param scan computes the expected result for a given log state
      */
-    void claimScan(String question, int mark, Object answer, Function<Moment, Object> scan) {
-        List<Moment> during = during(mark);
+    void claimScan(String question, int mark, Object answer, Function<LogState, Object> scan) {
+        List<LogState> during = during(mark);
         claim(() -> assertThat(during.stream().map(scan))
                 .as("%s at %s", question, during)
                 .contains(answer));
@@ -105,8 +105,8 @@ final class PartitionSimulationModel {
      * Returns the first record whose timestamp is at least {@code timestampMs}. Scans all records that the log had at
      * this moment.
      */
-    Optional<StoredRecord> scan(Moment moment, long timestampMs) {
-        for (long offset = moment.low(); offset < moment.high(); offset++) {
+    Optional<StoredRecord> scan(LogState state, long timestampMs) {
+        for (long offset = state.low(); offset < state.high(); offset++) {
             if (recordAt(offset).timestampMs() >= timestampMs) {
                 return Optional.of(recordAt(offset));
             }
@@ -115,9 +115,9 @@ final class PartitionSimulationModel {
     }
 
     /** Returns the first record with the largest timestamp. Scans all records that the log had at this moment. */
-    Optional<StoredRecord> scanMaximum(Moment moment) {
+    Optional<StoredRecord> scanMaximum(LogState state) {
         Optional<StoredRecord> best = Optional.empty();
-        for (long offset = moment.low(); offset < moment.high(); offset++) {
+        for (long offset = state.low(); offset < state.high(); offset++) {
             StoredRecord found = recordAt(offset);
             if (best.isEmpty() || found.timestampMs() > best.get().timestampMs()) {
                 best = Optional.of(found);

@@ -26,7 +26,7 @@ final class ExpectedPartitionRecords {
     private final TopicEnvironment env;
     private final PartitionId partition;
     private final CoordinatorItemCheck coordinator;
-    private final ModelHistory<Moment> moments = new ModelHistory<>(new Moment(0, 0, 0));
+    private final ModelHistory<LogState> states = new ModelHistory<>(new LogState(0, 0, 0));
     private final List<Entry> entries = new ArrayList<>();
     private final Map<String, Long> offsets = new HashMap<>();
     private final Map<String, Integer> newestOfSender = new HashMap<>();
@@ -37,7 +37,7 @@ final class ExpectedPartitionRecords {
      * State of the log at one moment: log start ({@code low}), high watermark ({@code high}) and last stable offset
      * ({@code stable}).
      */
-    record Moment(long low, long high, long stable) {}
+    record LogState(long low, long high, long stable) {}
 
     /**
      * One batch or marker of the partition.
@@ -60,8 +60,8 @@ final class ExpectedPartitionRecords {
      * @return whether READ_COMMITTED consumers may now get more records
      */
     boolean observe(PartitionHead head) {
-        Moment last = now();
-        Moment next = new Moment(head.offsets().low(), head.offsets().high(), head.lastStableOffset());
+        LogState last = now();
+        LogState next = new LogState(head.offsets().low(), head.offsets().high(), head.lastStableOffset());
         assertThat(next.low()).as("log start").isBetween(last.low(), next.high());
         assertThat(next.high()).as("high watermark").isGreaterThanOrEqualTo(last.high());
         assertThat(next.stable()).as("last stable offset").isBetween(Math.max(last.stable(), next.low()), next.high());
@@ -76,7 +76,7 @@ final class ExpectedPartitionRecords {
         assertThat(open.keySet())
                 .as("the coordinator knows every open transaction")
                 .allMatch(this::isWatched);
-        moments.add(next);
+        states.add(next);
         return !ended.isEmpty() || next.stable() != last.stable();
     }
 
@@ -171,16 +171,16 @@ final class ExpectedPartitionRecords {
         }
     }
 
-    Moment now() {
-        return moments.now();
+    LogState now() {
+        return states.now();
     }
 
     int mark() {
-        return moments.mark();
+        return states.mark();
     }
 
-    List<Moment> during(int mark) {
-        return moments.during(mark);
+    List<LogState> during(int mark) {
+        return states.during(mark);
     }
 
     /**

@@ -71,7 +71,7 @@ final class IsolationLevelConsumerActor implements Runnable {
 
     private void read(FetchedBatches fetched, int mark) {
         assertThat(partition.during(mark))
-                .contains(new ExpectedPartitionRecords.Moment(
+                .contains(new ExpectedPartitionRecords.LogState(
                         fetched.logStartOffset(), fetched.highWatermark(), fetched.lastStableOffset()));
         long end = committed() ? fetched.lastStableOffset() : fetched.highWatermark();
         long next = reading.next();
@@ -109,7 +109,7 @@ final class IsolationLevelConsumerActor implements Runnable {
                                 TopicEnvironment.partition(number), LATEST, Optional.empty()))))
                 .get(0));
         if (answer.isPresent() && answer.get() instanceof ResultOrError.Success<FoundOffset> success) {
-            assertThat(partition.during(mark).stream().map(moment -> committed() ? moment.stable() : moment.high()))
+            assertThat(partition.during(mark).stream().map(state -> committed() ? state.stable() : state.high()))
                     .contains(success.value().offset().orElseThrow());
             return;
         }

@@ -117,7 +117,7 @@ final class MaintenanceAndClockActor implements Runnable {
 
     private void deleteRecords() {
         int partition = random.nextInt(model.partitionCount());
-        ExpectedPartitionRecords.Moment now = model.partition(partition).now();
+        ExpectedPartitionRecords.LogState now = model.partition(partition).now();
         long before = now.low() + random.nextLong((now.high() - now.low()) / 2 + 1);
         Optional<ResultOrError<Long>> answer = process.ask(log -> log.deleteRecords(new DeleteRecordsRequest(
                         TopicEnvironment.TOPIC,

@@ -210,7 +210,7 @@ final class TransactionSimulation {
         assertThat(model.coordinator().unended()).isEmpty();
         for (int i = 0; i < model.partitionCount(); i++) {
             assertThat(env.head(i).transactions()).isEqualTo(OpenTransactions.NONE);
-            ExpectedPartitionRecords.Moment now = model.partition(i).now();
+            ExpectedPartitionRecords.LogState now = model.partition(i).now();
             assertThat(now.stable()).isEqualTo(now.high());
             model.readCommitted(i);
         }

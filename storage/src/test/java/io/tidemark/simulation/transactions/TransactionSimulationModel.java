@@ -95,7 +95,7 @@ final class TransactionSimulationModel {
      * exactly the records that the model expects.
      */
     void readCommitted(int partition) {
-        ExpectedPartitionRecords.Moment now = partitions.get(partition).now();
+        ExpectedPartitionRecords.LogState now = partitions.get(partition).now();
         long from = now.low() + random.nextLong(now.stable() - now.low() + 1);
         assertThat(readCommitted(partition, from, now.stable()))
                 .as("committed records of %d from %d at %s", partition, from, now)
