@@ -30,7 +30,7 @@ record PartitionAudit(
         BatchAudit batches = new BatchAudit(objects, partition, index, transactions, findings);
         checkSegments(new SegmentAudit(objects, partition, index, transactions, findings));
         checkPages(batches);
-        partition.head().placedTail().forEach(batches::check);
+        partition.head().tailWithOffsets().forEach(batches::check);
         transactions.checkUnfinished();
         checkSegmentsAhead();
         checkPagesAhead();
@@ -96,7 +96,7 @@ record PartitionAudit(
             Optional<BatchReferencePage> page = decodePage(entries.next());
             if (page.isPresent()) {
                 next = checkNext(next, page.get().baseOffset(), page.get().lastOffset(), "page");
-                page.get().placed().forEach(batches::check);
+                page.get().referencesWithOffsets().forEach(batches::check);
             }
         }
         checkEnd(next, end, "pages");

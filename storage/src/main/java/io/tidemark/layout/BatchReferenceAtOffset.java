@@ -18,14 +18,14 @@ public record BatchReferenceAtOffset(long baseOffset, BatchReference reference) 
      * Computes the base offset of each referenced batch. The first batch begins at {@code baseOffset}, and there are no
      * gaps between the batches.
      */
-    static List<BatchReferenceAtOffset> placeAll(long baseOffset, List<BatchReference> references) {
-        List<BatchReferenceAtOffset> placed = new ArrayList<>(references.size());
+    static List<BatchReferenceAtOffset> assignOffsets(long baseOffset, List<BatchReference> references) {
+        List<BatchReferenceAtOffset> withOffsets = new ArrayList<>(references.size());
         long next = baseOffset;
         for (BatchReference reference : references) {
             BatchReferenceAtOffset here = new BatchReferenceAtOffset(next, reference);
-            placed.add(here);
+            withOffsets.add(here);
             next = here.lastOffset() + 1;
         }
-        return placed;
+        return withOffsets;
     }
 }

@@ -58,8 +58,8 @@ public record BatchReferencePage(long baseOffset, List<BatchReference> reference
                 PartitionItemKeys.partitionKey(partition), sortKey(0), sortKey(before - 1), limit);
     }
 
-    public List<BatchReferenceAtOffset> placed() {
-        return BatchReferenceAtOffset.placeAll(baseOffset, references);
+    public List<BatchReferenceAtOffset> referencesWithOffsets() {
+        return BatchReferenceAtOffset.assignOffsets(baseOffset, references);
     }
 
     @Override
@@ -82,7 +82,7 @@ public record BatchReferencePage(long baseOffset, List<BatchReference> reference
 
     @Override
     public Optional<Long> firstOffsetAbove(long timestampMs) {
-        return placed().stream()
+        return referencesWithOffsets().stream()
                 .filter(batch -> batch.maxTimestampMs() > timestampMs)
                 .map(BatchReferenceAtOffset::baseOffset)
                 .findFirst();

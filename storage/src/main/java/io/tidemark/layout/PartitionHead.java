@@ -154,8 +154,8 @@ public record PartitionHead(
         return fencing.objectCutoffMs();
     }
 
-    public List<BatchReferenceAtOffset> placedTail() {
-        return BatchReferenceAtOffset.placeAll(offsets.sealed(), tail);
+    public List<BatchReferenceAtOffset> tailWithOffsets() {
+        return BatchReferenceAtOffset.assignOffsets(offsets.sealed(), tail);
     }
 
     public Optional<ProducerState> knownProducer(long producerId) {

@@ -66,7 +66,7 @@ public record AbortedTransactionList(List<AbortedTransaction> transactions, long
     private static void checkTail(PartitionHead head, List<AbortedTransaction> found, long from, long to) {
         Set<Long> known = found.stream().map(AbortedTransaction::markerOffset).collect(Collectors.toSet());
         known.addAll(head.transactions().aborting().values());
-        for (BatchReferenceAtOffset batch : head.placedTail()) {
+        for (BatchReferenceAtOffset batch : head.tailWithOffsets()) {
             long offset = batch.baseOffset();
             boolean isAbort = batch.reference() instanceof BatchReference.Marker marker
                     && marker.result() == TransactionResult.ABORT;

@@ -53,7 +53,7 @@ public record BatchRange(Source source, int sizeBytes, long baseOffset, long las
 
     private static List<BatchRange> of(BatchReferencePage page) {
         List<BatchRange> ranges = new ArrayList<>(page.references().size());
-        for (BatchReferenceAtOffset batch : page.placed()) {
+        for (BatchReferenceAtOffset batch : page.referencesWithOffsets()) {
             ranges.add(of(batch));
         }
         return ranges;

@@ -70,7 +70,7 @@ public final class LogIterator<T extends SegmentOrPage> implements Iterator<T> {
     public static LogIterator<SegmentOrPage> of(ItemStore items, PartitionId partition, PartitionHead head, long from) {
         PartitionHead.Offsets offsets = head.offsets();
         Bounds bounds = new Bounds(from, offsets.merged(), offsets.sealed(), offsets.high());
-        List<BatchReferenceAtOffset> tail = head.placedTail().stream()
+        List<BatchReferenceAtOffset> tail = head.tailWithOffsets().stream()
                 .filter(batch -> batch.lastOffset() >= from)
                 .toList();
         return new LogIterator<>(items, partition, SegmentOrPage.class, bounds, tail);

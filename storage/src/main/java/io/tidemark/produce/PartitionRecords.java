@@ -15,9 +15,9 @@ import java.util.Map;
 final class PartitionRecords {
     private final int partition;
     private final Map<Integer, ResultOrError<RecordAppendResult>> rejected = new HashMap<>();
-    private List<Placed> placed = new ArrayList<>();
+    private List<IndexedRecord> indexedRecords = new ArrayList<>();
 
-    private record Placed(int place, NewRecord newRecord) {}
+    private record IndexedRecord(int requestIndex, NewRecord newRecord) {}
 
     PartitionRecords(int partition) {
         this.partition = partition;
@@ -27,13 +27,13 @@ final class PartitionRecords {
         return partition;
     }
 
-    void add(int place, NewRecord newRecord) {
-        placed.add(new Placed(place, newRecord));
+    void add(int requestIndex, NewRecord newRecord) {
+        indexedRecords.add(new IndexedRecord(requestIndex, newRecord));
     }
 
     /** Returns the records that were not rejected. */
     List<NewRecord> records() {
-        return placed.stream().map(Placed::newRecord).toList();
+        return indexedRecords.stream().map(IndexedRecord::newRecord).toList();
     }
 
     /**
@@ -43,19 +43,19 @@ final class PartitionRecords {
      */
     boolean rejectInvalid(KafkaErrorDetails refusal) {
         Map<Integer, RecordError> errors = errors(refusal);
-        if (errors.isEmpty() || errors.size() == placed.size()) {
+        if (errors.isEmpty() || errors.size() == indexedRecords.size()) {
             return false;
         }
-        List<Placed> left = new ArrayList<>();
-        for (int i = 0; i < placed.size(); i++) {
+        List<IndexedRecord> left = new ArrayList<>();
+        for (int i = 0; i < indexedRecords.size(); i++) {
             RecordError error = errors.get(i);
             if (error == null) {
-                left.add(placed.get(i));
+                left.add(indexedRecords.get(i));
             } else {
-                rejected.put(placed.get(i).place(), ResultOrError.failure(error.error(), error.message()));
+                rejected.put(indexedRecords.get(i).requestIndex(), ResultOrError.failure(error.error(), error.message()));
             }
         }
-        placed = left;
+        indexedRecords = left;
         return true;
     }
 
@@ -70,8 +70,8 @@ final class PartitionRecords {
         Map<Integer, RecordError> errors = produced instanceof ResultOrError.Failure<BatchAppendResult> refused
                 ? errors(refused.details())
                 : Map.of();
-        for (int i = 0; i < placed.size(); i++) {
-            answers.put(placed.get(i).place(), answer(produced, errors, i, storedTimestamps));
+        for (int i = 0; i < indexedRecords.size(); i++) {
+            answers.put(indexedRecords.get(i).requestIndex(), answer(produced, errors, i, storedTimestamps));
         }
         return answers;
     }
@@ -91,7 +91,7 @@ final class PartitionRecords {
         return produced.then(batch -> storedTimestamps.map(stored -> {
             long offset = batch.baseOffset() + index;
             long sentMs =
-                    batch.logAppendTimeMs().orElse(placed.get(index).newRecord().timestampMs());
+                    batch.logAppendTimeMs().orElse(indexedRecords.get(index).newRecord().timestampMs());
             return new RecordAppendResult(partition, offset, stored.getOrDefault(offset, sentMs));
         }));
     }

@@ -73,7 +73,7 @@ final class UncertainAppendResolver {
             return new Result.NotAppended();
         }
         PartitionHead head = applied.item();
-        Optional<Result> inTail = find(head.placedTail(), reference, head);
+        Optional<Result> inTail = find(head.tailWithOffsets(), reference, head);
         if (inTail.isPresent()) {
             return inTail.get();
         }
@@ -114,7 +114,7 @@ final class UncertainAppendResolver {
             if (page.lastOffset() + 1 != searchedTo) {
                 return new Result.Unclear();
             }
-            Optional<Result> found = find(page.placed(), reference, head);
+            Optional<Result> found = find(page.referencesWithOffsets(), reference, head);
             if (found.isPresent()) {
                 return found.get();
             }
@@ -126,8 +126,8 @@ final class UncertainAppendResolver {
     private static Optional<Result> find(
             List<BatchReferenceAtOffset> batches, BatchReference reference, PartitionHead head) {
         return batches.stream()
-                .filter(placed -> placed.reference().equals(reference))
+                .filter(candidate -> candidate.reference().equals(reference))
                 .findFirst()
-                .map(placed -> new Result.Found(placed.baseOffset(), head));
+                .map(candidate -> new Result.Found(candidate.baseOffset(), head));
     }
 }

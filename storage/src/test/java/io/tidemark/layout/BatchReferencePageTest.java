@@ -32,12 +32,12 @@ final class BatchReferencePageTest {
 
     @Test
     void batchesInAPageHaveContiguousOffsets() {
-        assertThat(PAGE.placed())
+        assertThat(PAGE.referencesWithOffsets())
                 .containsExactly(
                         new BatchReferenceAtOffset(42, SMALL),
                         new BatchReferenceAtOffset(43, LARGE),
                         new BatchReferenceAtOffset(1_043, TIMELESS));
-        assertThat(PAGE.placed().stream().map(BatchReferenceAtOffset::lastOffset))
+        assertThat(PAGE.referencesWithOffsets().stream().map(BatchReferenceAtOffset::lastOffset))
                 .containsExactly(42L, 1_042L, 1_045L);
         assertThat(PAGE.lastOffset()).isEqualTo(1_045);
     }

@@ -55,7 +55,7 @@ final class PartitionHeadTest {
 
     @Test
     void batchesInTheHeadGetConsecutiveOffsets() {
-        assertThat(HEAD.placedTail())
+        assertThat(HEAD.tailWithOffsets())
                 .containsExactly(
                         new BatchReferenceAtOffset(42, SMALL),
                         new BatchReferenceAtOffset(43, LARGE),

@@ -151,7 +151,7 @@ class ListOffsetsMatchesKafkaIT {
         assertThat(both.listOffset(topic, 201)).isEqualTo(Listed.NO_MATCH);
         assertThat(both.listOffset(topic, MAX_TIMESTAMP)).isEqualTo(Listed.of(1, 200));
         assertThat(both.fetch(topic, 0, 0, 1_000).batches())
-                .containsExactly(RawBatch.placedAt(RawBatch.of(100, 200).bytes(), 0));
+                .containsExactly(RawBatch.withBaseOffset(RawBatch.of(100, 200).bytes(), 0));
     }
 
     @Tag("D16")

@@ -130,7 +130,7 @@ final class ModelLog implements ComparedLog {
             }
             long baseOffset = highWatermark;
             times.forEach(time -> records.add(new TimedRecord(highWatermark++, time)));
-            batches.add(RawBatch.placedAt(stored, baseOffset));
+            batches.add(RawBatch.withBaseOffset(stored, baseOffset));
             baseOffsets.add(baseOffset);
             producers.remember(sent, times.size(), baseOffset);
             return new Appended(Errors.NONE, baseOffset, stamps ? nowMs : -1, logStartOffset, List.of());

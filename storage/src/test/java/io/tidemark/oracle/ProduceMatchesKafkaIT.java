@@ -66,8 +66,8 @@ class ProduceMatchesKafkaIT {
         accepts(topic, Bytes.concat(List.of(RawBatch.of(2).bytes(), Bytes.utf8("junk!"))), 1);
         assertThat(both.fetch(topic, 0, 0, 1_000).batches())
                 .containsExactly(
-                        RawBatch.placedAt(sent, 0),
-                        RawBatch.placedAt(RawBatch.of(2).bytes(), 1));
+                        RawBatch.withBaseOffset(sent, 0),
+                        RawBatch.withBaseOffset(RawBatch.of(2).bytes(), 1));
     }
 
     @Test

@@ -145,10 +145,10 @@ record RawBatch(
     }
 
     /** Returns a copy of the batch with this base offset and leader epoch 0, as a broker stores it. */
-    static Bytes placedAt(Bytes batch, long baseOffset) {
-        byte[] placed = batch.toByteArray();
-        ByteBuffer.wrap(placed).putLong(BASE_OFFSET, baseOffset).putInt(LEADER_EPOCH, 0);
-        return Bytes.wrap(placed);
+    static Bytes withBaseOffset(Bytes batch, long baseOffset) {
+        byte[] copy = batch.toByteArray();
+        ByteBuffer.wrap(copy).putLong(BASE_OFFSET, baseOffset).putInt(LEADER_EPOCH, 0);
+        return Bytes.wrap(copy);
     }
 
     /** Returns the timestamp of each record in the batch, as a consumer sees it. */

@@ -73,7 +73,7 @@ record TestStores(ObjectStore objects, ItemStore items, Function<Tidemark, Compa
      * {@code damaged}.
      */
     void overwrite(Bytes batch, Bytes damaged) {
-        Bytes stored = RawBatch.placedAt(batch, 0);
+        Bytes stored = RawBatch.withBaseOffset(batch, 0);
         String key = objects.list("data/", "", MAX_LISTED).stream()
                 .map(StoredObject::key)
                 .filter(candidate -> objects.get(candidate, 0, Integer.MAX_VALUE)
@@ -82,7 +82,7 @@ record TestStores(ObjectStore objects, ItemStore items, Function<Tidemark, Compa
                 .findFirst()
                 .orElseThrow();
         objects.delete(List.of(key));
-        objects.putIfAbsent(key, RawBatch.placedAt(damaged, 0));
+        objects.putIfAbsent(key, RawBatch.withBaseOffset(damaged, 0));
     }
 
     /** Returns a new Tidemark instance on these stores. Its caches are empty, as after the start of a process. */

@@ -33,14 +33,14 @@ public record StoredPartition(PartitionHead head, List<BatchReferenceAtOffset> b
             BatchReferencePage page = BatchReferencePage.decode(found.key(), found.item());
             if (page.baseOffset() < head.offsets().sealed()) {
                 assertThat(page.baseOffset()).as("pages have no gap").isEqualTo(next);
-                batches.addAll(page.placed());
+                batches.addAll(page.referencesWithOffsets());
                 next = page.lastOffset() + 1;
             }
         }
         assertThat(next)
                 .as("the tail begins after the last page")
                 .isEqualTo(head.offsets().sealed());
-        batches.addAll(head.placedTail());
+        batches.addAll(head.tailWithOffsets());
         List<TimeIndexEntry> entries = all(
                         items,
                         new ItemRangeQuery(

@@ -48,7 +48,7 @@ final class PartitionSimulationModel {
         assertThat(head.offsets().sealed())
                 .as("new batches are in the tail")
                 .isLessThanOrEqualTo(next.high() > last.high() ? last.high() : next.high());
-        head.placedTail().stream()
+        head.tailWithOffsets().stream()
                 .filter(batch -> batch.baseOffset() >= last.high())
                 .forEach(this::addBatch);
         states.add(next);

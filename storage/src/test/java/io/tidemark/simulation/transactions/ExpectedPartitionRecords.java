@@ -65,7 +65,7 @@ final class ExpectedPartitionRecords {
         assertThat(next.low()).as("log start").isBetween(last.low(), next.high());
         assertThat(next.high()).as("high watermark").isGreaterThanOrEqualTo(last.high());
         assertThat(next.stable()).as("last stable offset").isBetween(Math.max(last.stable(), next.low()), next.high());
-        head.placedTail().stream()
+        head.tailWithOffsets().stream()
                 .filter(batch -> batch.baseOffset() >= last.high())
                 .forEach(batch -> take(batch, head));
         Map<ProducerTransaction, Long> ended = new HashMap<>(open);
