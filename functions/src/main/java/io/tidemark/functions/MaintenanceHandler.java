@@ -156,8 +156,8 @@ public final class MaintenanceHandler implements RequestHandler<Map<String, Obje
                 "bytes_deleted", swept.bytesDeleted(),
                 "due_restored", swept.dueRestored(),
                 "begun_at", swept.cursor().begunAt().toString(),
-                "from_slice", swept.cursor().fromSlice(),
-                "to_slice", swept.cursor().toSlice(),
+                "from_slice", swept.cursor().fromPrefix(),
+                "to_slice", swept.cursor().toPrefix(),
                 "listed_to", swept.cursor().after());
     }
 

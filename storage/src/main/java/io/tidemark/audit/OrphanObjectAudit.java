@@ -37,7 +37,7 @@ final class OrphanObjectAudit {
     private final ItemStore items;
     private final long oldestAllowedMs;
     private final ReferencedObjectIds referenced =
-            new ReferencedObjectIds(ReferencedObjectIds.MAX_IDS, 0, ObjectId.SLICES);
+            new ReferencedObjectIds(ReferencedObjectIds.MAX_IDS, 0, ObjectId.PREFIX_COUNT);
 
     OrphanObjectAudit(ObjectStore objects, ItemStore items, Instant now, Duration maxAge) {
         this.objects = objects;

@@ -21,10 +21,9 @@ public record ObjectId(Bytes bytes) {
     static final int TIME_SIZE_BYTES = 6;
 
     /**
-     * Number of slices. A slice is the group of all batch objects whose ids have the same last byte. The keys of these
-     * objects have the same prefix, {@code data/<hex>}.
+     * Number of key prefixes. Batch objects whose ids have the same last byte share a prefix, {@code data/<hex>}.
      */
-    public static final int SLICES = 256;
+    public static final int PREFIX_COUNT = 256;
 
     /** The prefix of the keys of all batch objects. */
     public static final String KEY_PREFIX = "data/";
@@ -116,17 +115,17 @@ public record ObjectId(Bytes bytes) {
      * number of requests for each prefix.
      */
     public String objectKey() {
-        return slicePrefix(slice()) + "/" + ulid();
+        return keyPrefix(prefixNumber()) + "/" + ulid();
     }
 
     /** Returns the last byte of this id (0 to 255), which determines the prefix of the object's key. */
-    public int slice() {
+    public int prefixNumber() {
         return Byte.toUnsignedInt(bytes.at(SIZE_BYTES - 1));
     }
 
-    /** Returns the key prefix {@code data/<hex>} for a number from {@link #slice}. The prefix has no trailing slash. */
-    public static String slicePrefix(int slice) {
-        return KEY_PREFIX + HexFormat.of().toHexDigits((byte) slice);
+    /** Returns the key prefix {@code data/<hex>} for a number from {@link #prefixNumber}. The prefix has no trailing slash. */
+    public static String keyPrefix(int prefixNumber) {
+        return KEY_PREFIX + HexFormat.of().toHexDigits((byte) prefixNumber);
     }
 
     /** Returns the id as 26 characters in Crockford's base 32. These texts sort in the same order as the ids. */

@@ -13,17 +13,17 @@ import java.util.List;
  * the sort key {@code sweep}.
  *
  * <p>The sweep keeps the ids of referenced objects in memory. If they do not all fit, it checks one range of key
- * prefixes at a time. The key prefixes are numbered from 0, and are called {@linkplain ObjectId#SLICES slices}.
+ * prefixes at a time. The key prefixes are numbered from 0; see {@link ObjectId#prefixNumber}.
  *
  * <p>A lost or stale cursor is harmless: maintenance always reloads the referenced ids before it deletes anything.
  *
  * @param begunAt when this sweep began, with millisecond precision
- * @param fromSlice start of the current range of key prefixes, inclusive
- * @param toSlice end of the current range of key prefixes, exclusive
+ * @param fromPrefix start of the current range of key prefixes, inclusive
+ * @param toPrefix end of the current range of key prefixes, exclusive
  * @param after the last listed object key; empty if nothing in the current range was listed yet
  * @param done whether the sweep has finished
  */
-public record OrphanSweepCursor(Instant begunAt, int fromSlice, int toSlice, String after, boolean done) {
+public record OrphanSweepCursor(Instant begunAt, int fromPrefix, int toPrefix, String after, boolean done) {
     private static final ItemKey KEY = new ItemKey("N", "sweep");
     private static final AttributePath BEGUN = AttributePath.of("begun");
     private static final AttributePath FROM = AttributePath.of("from");
@@ -32,37 +32,37 @@ public record OrphanSweepCursor(Instant begunAt, int fromSlice, int toSlice, Str
     private static final AttributePath DONE = AttributePath.of("done");
 
     public OrphanSweepCursor {
-        if (fromSlice < 0 || fromSlice >= toSlice || toSlice > ObjectId.SLICES) {
-            throw new IllegalArgumentException("invalid range of slices: " + fromSlice + " to " + toSlice);
+        if (fromPrefix < 0 || fromPrefix >= toPrefix || toPrefix > ObjectId.PREFIX_COUNT) {
+            throw new IllegalArgumentException("invalid range of key prefixes: " + fromPrefix + " to " + toPrefix);
         }
     }
 
     /** Returns the cursor for the beginning of a new sweep. */
     public static OrphanSweepCursor begin(Instant now) {
-        return new OrphanSweepCursor(now, 0, ObjectId.SLICES, "", false);
+        return new OrphanSweepCursor(now, 0, ObjectId.PREFIX_COUNT, "", false);
     }
 
     public boolean isAtBeginning() {
-        return fromSlice == 0 && after.isEmpty() && !done;
+        return fromPrefix == 0 && after.isEmpty() && !done;
     }
 
     /**
-     * Returns a cursor for a shorter range of key prefixes, which ends before prefix number {@code slice}. Use it if
+     * Returns a cursor for a shorter range of key prefixes, which ends before prefix number {@code prefixNumber}. Use it if
      * the ids of the referenced objects do not fit into memory.
      */
-    public OrphanSweepCursor narrowedTo(int slice) {
-        return new OrphanSweepCursor(begunAt, fromSlice, slice, after, done);
+    public OrphanSweepCursor narrowedTo(int prefixNumber) {
+        return new OrphanSweepCursor(begunAt, fromPrefix, prefixNumber, after, done);
     }
 
     public OrphanSweepCursor listedTo(String key) {
-        return new OrphanSweepCursor(begunAt, fromSlice, toSlice, key, done);
+        return new OrphanSweepCursor(begunAt, fromPrefix, toPrefix, key, done);
     }
 
     /** Returns the cursor for the remaining key prefixes, or a finished cursor if none remain. */
     public OrphanSweepCursor afterGroup() {
-        return toSlice == ObjectId.SLICES
-                ? new OrphanSweepCursor(begunAt, fromSlice, toSlice, after, true)
-                : new OrphanSweepCursor(begunAt, toSlice, ObjectId.SLICES, "", false);
+        return toPrefix == ObjectId.PREFIX_COUNT
+                ? new OrphanSweepCursor(begunAt, fromPrefix, toPrefix, after, true)
+                : new OrphanSweepCursor(begunAt, toPrefix, ObjectId.PREFIX_COUNT, "", false);
     }
 
     public static ItemKey key() {
@@ -74,7 +74,7 @@ public record OrphanSweepCursor(Instant begunAt, int fromSlice, int toSlice, Str
         return List.of(
                 ItemFormatVersion.currentCondition(),
                 ItemCondition.equal(BEGUN, ItemValue.of(begunAt.toEpochMilli())),
-                ItemCondition.equal(FROM, ItemValue.of(fromSlice)),
+                ItemCondition.equal(FROM, ItemValue.of(fromPrefix)),
                 ItemCondition.equal(AFTER, ItemValue.of(after)),
                 ItemCondition.equal(DONE, stored(done)));
     }
@@ -82,8 +82,8 @@ public record OrphanSweepCursor(Instant begunAt, int fromSlice, int toSlice, Str
     public Item encode() {
         return new ItemBuilder()
                 .set(BEGUN, ItemValue.of(begunAt.toEpochMilli()))
-                .set(FROM, ItemValue.of(fromSlice))
-                .set(TO, ItemValue.of(toSlice))
+                .set(FROM, ItemValue.of(fromPrefix))
+                .set(TO, ItemValue.of(toPrefix))
                 .set(AFTER, ItemValue.of(after))
                 .set(DONE, stored(done))
                 .build();
@@ -99,7 +99,7 @@ public record OrphanSweepCursor(Instant begunAt, int fromSlice, int toSlice, Str
                     attributes.text(AFTER.attribute()),
                     attributes.number(DONE) != 0);
         } catch (IllegalArgumentException | ArithmeticException e) {
-            throw attributes.damaged(FROM.attribute(), "the first slice of a range");
+            throw attributes.damaged(FROM.attribute(), "the first key prefix of a range");
         }
     }
 

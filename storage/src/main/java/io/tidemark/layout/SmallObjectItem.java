@@ -33,7 +33,7 @@ public final class SmallObjectItem {
     /** Converts an object key to an item key. Returns empty if the object is stored in S3, not in an item. */
     public static Optional<ItemKey> key(String objectKey) {
         return ObjectId.ofSmallKey(objectKey)
-                .map(id -> new ItemKey(PARTITION_KEY_PREFIX + id.slice() / SHARDS, sortKey(objectKey)));
+                .map(id -> new ItemKey(PARTITION_KEY_PREFIX + id.prefixNumber() / SHARDS, sortKey(objectKey)));
     }
 
     /** Converts an item key back to the object key. */

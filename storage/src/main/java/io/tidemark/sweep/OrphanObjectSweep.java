@@ -149,7 +149,7 @@ public final class OrphanObjectSweep {
         OrphanSweepResult sweep(OrphanSweepCursor begin) {
             OrphanSweepCursor cursor = begin;
             while (!cursor.done() && !isOver.getAsBoolean()) {
-                ReferencedObjectIds referenced = new ReferencedObjectIds(maxIds, cursor.fromSlice(), cursor.toSlice());
+                ReferencedObjectIds referenced = new ReferencedObjectIds(maxIds, cursor.fromPrefix(), cursor.toPrefix());
                 if (!finder.findAll(objectCutoffMs, referenced, onChecked(cursor), isOver)) {
                     // The next maintenance run must read all partitions again, because findAll saves no progress.
                     LOG.warn(
@@ -157,7 +157,7 @@ public final class OrphanObjectSweep {
                             partitionsRead);
                     break;
                 }
-                cursor = cursor.narrowedTo(referenced.toSlice());
+                cursor = cursor.narrowedTo(referenced.toPrefix());
                 Optional<OrphanSweepCursor> next = deleteOrphans(cursor, referenced);
                 if (next.isEmpty()) {
                     break;
@@ -213,18 +213,18 @@ public final class OrphanObjectSweep {
 
         /** Lists the next objects to check: first those under {@code data/}, then those under {@code segments/}. */
         private List<StoredObject> list(OrphanSweepCursor cursor) {
-            String after = cursor.after().isEmpty() ? ObjectId.slicePrefix(cursor.fromSlice()) : cursor.after();
+            String after = cursor.after().isEmpty() ? ObjectId.keyPrefix(cursor.fromPrefix()) : cursor.after();
             if (!after.startsWith(ObjectId.KEY_PREFIX)) {
                 return objects.list(LogSegment.KEY_PREFIX, after, MAX_LISTED);
             }
             List<StoredObject> batches = objects.list(ObjectId.KEY_PREFIX, after, MAX_LISTED).stream()
-                    .filter(object -> isBefore(object.key(), cursor.toSlice()))
+                    .filter(object -> isBefore(object.key(), cursor.toPrefix()))
                     .toList();
             return batches.isEmpty() ? objects.list(LogSegment.KEY_PREFIX, "", MAX_LISTED) : batches;
         }
 
-        private static boolean isBefore(String key, int toSlice) {
-            return toSlice == ObjectId.SLICES || key.compareTo(ObjectId.slicePrefix(toSlice)) < 0;
+        private static boolean isBefore(String key, int toPrefix) {
+            return toPrefix == ObjectId.PREFIX_COUNT || key.compareTo(ObjectId.keyPrefix(toPrefix)) < 0;
         }
 
         /**

@@ -9,7 +9,7 @@ import java.util.function.LongPredicate;
  *
  * <p>To save memory, only 64 random bits of each id are stored. A collision is harmless: an orphan is kept.
  *
- * <p>The set tracks only ids whose last byte ({@link ObjectId#slice}) is in a given range. When the set is full, it
+ * <p>The set tracks only ids whose last byte ({@link ObjectId#prefixNumber}) is in a given range. When the set is full, it
  * narrows the range and drops the ids outside it.
  */
 public final class ReferencedObjectIds {
@@ -19,8 +19,8 @@ public final class ReferencedObjectIds {
     private static final int FIRST_CAPACITY = 1_024;
 
     private final int maxIds;
-    private final int fromSlice;
-    private int toSlice;
+    private final int fromPrefix;
+    private int toPrefix;
     private long[] shortIds;
     private int count;
     private boolean sorted;
@@ -29,13 +29,13 @@ public final class ReferencedObjectIds {
      * Creates an empty set that tracks only the ids whose last byte is in the given range.
      *
      * @param maxIds maximum number of ids in the set
-     * @param fromSlice start of the range, inclusive
-     * @param toSlice end of the range, exclusive
+     * @param fromPrefix start of the range, inclusive
+     * @param toPrefix end of the range, exclusive
      */
-    public ReferencedObjectIds(int maxIds, int fromSlice, int toSlice) {
+    public ReferencedObjectIds(int maxIds, int fromPrefix, int toPrefix) {
         this.maxIds = maxIds;
-        this.fromSlice = fromSlice;
-        this.toSlice = toSlice;
+        this.fromPrefix = fromPrefix;
+        this.toPrefix = toPrefix;
         this.shortIds = new long[Math.min(FIRST_CAPACITY, maxIds)];
     }
 
@@ -67,12 +67,12 @@ public final class ReferencedObjectIds {
 
     /** Returns whether the last byte of the id is in the range that this set tracks. */
     public synchronized boolean covers(ObjectId id) {
-        return id.slice() >= fromSlice && id.slice() < toSlice;
+        return id.prefixNumber() >= fromPrefix && id.prefixNumber() < toPrefix;
     }
 
     /** Returns the exclusive upper limit for the last byte of tracked ids. The set lowers the limit when it is full. */
-    public synchronized int toSlice() {
-        return toSlice;
+    public synchronized int toPrefix() {
+        return toPrefix;
     }
 
     private void makeRoom() {
@@ -83,11 +83,11 @@ public final class ReferencedObjectIds {
         sort();
         // free at least a quarter of the space: otherwise, the set would soon be full again
         while (count > maxIds - Math.max(1, maxIds / 4)) {
-            if (toSlice - fromSlice == 1) {
-                throw new IllegalStateException("more than " + maxIds + " referenced objects in one slice");
+            if (toPrefix - fromPrefix == 1) {
+                throw new IllegalStateException("more than " + maxIds + " referenced objects with one key prefix");
             }
-            toSlice = fromSlice + (toSlice - fromSlice) / 2;
-            keep(shortId -> (int) (shortId & 0xff) < toSlice);
+            toPrefix = fromPrefix + (toPrefix - fromPrefix) / 2;
+            keep(shortId -> (int) (shortId & 0xff) < toPrefix);
         }
     }
 
@@ -122,7 +122,7 @@ public final class ReferencedObjectIds {
         sorted = true;
     }
 
-    /** Returns the last 8 bytes of the id. The lowest byte of the result is {@link ObjectId#slice}. */
+    /** Returns the last 8 bytes of the id. The lowest byte of the result is {@link ObjectId#prefixNumber}. */
     private static long shortId(ObjectId id) {
         return id.bytes().asByteBuffer().getLong(ObjectId.SIZE_BYTES - Long.BYTES);
     }

@@ -44,7 +44,7 @@ final class ObjectIdTest {
         assertThat(small.bytes()).isEqualTo(StoredItemExample.bytes("818bcfe569c8f6f7f8f9fafbfcfdfeff"));
         assertThat(small.isSmall()).isTrue();
         assertThat(small.timeMs()).isEqualTo(1_700_000_000_456L);
-        assertThat(small.slice()).isEqualTo(ID.slice());
+        assertThat(small.prefixNumber()).isEqualTo(ID.prefixNumber());
         assertThat(small.objectKey()).isEqualTo("data/ff/41hf7yate8yvvzhyftzfyfvzqz");
         assertThat(ObjectId.ofKey(small.objectKey())).contains(small);
         assertThat(ID.isSmall()).isFalse();
@@ -74,7 +74,7 @@ final class ObjectIdTest {
             ObjectId id = ObjectId.create(Instant.ofEpochMilli(random.nextLong() >>> 16), random);
             assertThat(ObjectId.parse(id.ulid())).contains(id);
             assertThat(ObjectId.ofKey(id.objectKey())).contains(id);
-            assertThat(id.objectKey()).startsWith(ObjectId.slicePrefix(id.slice()) + "/");
+            assertThat(id.objectKey()).startsWith(ObjectId.keyPrefix(id.prefixNumber()) + "/");
         }
         PartitionId partition = new PartitionId(TopicId.parse("0f8fad5b-d9cb-469f-a165-70867728950e"), 17);
         assertThat(LogSegment.objectOfKey(LogSegment.objectKey(partition, ID, 5)))

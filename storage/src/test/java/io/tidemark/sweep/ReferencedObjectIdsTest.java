@@ -17,60 +17,60 @@ final class ReferencedObjectIdsTest {
 
     @Test
     void onlyAddedIdsCountAsReferenced() {
-        ReferencedObjectIds marks = new ReferencedObjectIds(10_000, 0, ObjectId.SLICES);
+        ReferencedObjectIds marks = new ReferencedObjectIds(10_000, 0, ObjectId.PREFIX_COUNT);
         List<ObjectId> marked = ids(5_000);
         marked.forEach(marks::add);
 
         assertThat(marked).allMatch(marks::contains);
         assertThat(ids(5_000)).noneMatch(marks::contains);
-        assertThat(marks.toSlice()).isEqualTo(ObjectId.SLICES);
+        assertThat(marks.toPrefix()).isEqualTo(ObjectId.PREFIX_COUNT);
     }
 
     @Test
     void addingAnObjectIdAgainNeedsNoMemory() {
-        ReferencedObjectIds marks = new ReferencedObjectIds(4, 0, ObjectId.SLICES);
+        ReferencedObjectIds marks = new ReferencedObjectIds(4, 0, ObjectId.PREFIX_COUNT);
         List<ObjectId> three = ids(3);
         for (int i = 0; i < 100; i++) {
             three.forEach(marks::add);
         }
 
-        assertThat(marks.toSlice()).isEqualTo(ObjectId.SLICES);
+        assertThat(marks.toPrefix()).isEqualTo(ObjectId.PREFIX_COUNT);
         assertThat(three).allMatch(marks::contains);
     }
 
     @Test
     void fullSetNarrowsTheRangeOfIdsThatItTracks() {
-        ReferencedObjectIds marks = new ReferencedObjectIds(1_000, 0, ObjectId.SLICES);
+        ReferencedObjectIds marks = new ReferencedObjectIds(1_000, 0, ObjectId.PREFIX_COUNT);
         List<ObjectId> marked = ids(5_000);
         marked.forEach(marks::add);
 
-        assertThat(marks.toSlice()).isBetween(1, ObjectId.SLICES / 4);
-        assertThat(marked).allMatch(id -> marks.covers(id) == (id.slice() < marks.toSlice()));
+        assertThat(marks.toPrefix()).isBetween(1, ObjectId.PREFIX_COUNT / 4);
+        assertThat(marked).allMatch(id -> marks.covers(id) == (id.prefixNumber() < marks.toPrefix()));
         assertThat(marked.stream().filter(marks::covers)).isNotEmpty().allMatch(marks::contains);
     }
 
     @Test
     void idsOutsideTheTrackedRangeAreIgnored() {
         ReferencedObjectIds marks = new ReferencedObjectIds(10, 3, 5);
-        for (int slice = 2; slice <= 5; slice++) {
-            marks.add(inSlice(slice));
+        for (int prefixNumber = 2; prefixNumber <= 5; prefixNumber++) {
+            marks.add(withPrefix(prefixNumber));
         }
 
-        assertThat(marks.covers(inSlice(2))).isFalse();
-        assertThat(marks.covers(inSlice(3))).isTrue();
-        assertThat(marks.covers(inSlice(4))).isTrue();
-        assertThat(marks.covers(inSlice(5))).isFalse();
-        assertThat(marks.contains(inSlice(4))).isTrue();
+        assertThat(marks.covers(withPrefix(2))).isFalse();
+        assertThat(marks.covers(withPrefix(3))).isTrue();
+        assertThat(marks.covers(withPrefix(4))).isTrue();
+        assertThat(marks.covers(withPrefix(5))).isFalse();
+        assertThat(marks.contains(withPrefix(4))).isTrue();
     }
 
     @Test
     void addingToFullSetFailsIfTrackedRangeIsAlreadyMinimal() {
         ReferencedObjectIds marks = new ReferencedObjectIds(100, 7, 8);
         for (int i = 0; i < 100; i++) {
-            marks.add(inSlice(7, i));
+            marks.add(withPrefix(7, i));
         }
 
-        assertThatThrownBy(() -> marks.add(inSlice(7, 100)))
+        assertThatThrownBy(() -> marks.add(withPrefix(7, 100)))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("more than 100");
     }
@@ -83,12 +83,12 @@ final class ReferencedObjectIdsTest {
         return ids;
     }
 
-    private static ObjectId inSlice(int slice) {
-        return inSlice(slice, 0);
+    private static ObjectId withPrefix(int prefixNumber) {
+        return withPrefix(prefixNumber, 0);
     }
 
-    private static ObjectId inSlice(int slice, int number) {
-        ByteBuffer bytes = ByteBuffer.allocate(ObjectId.SIZE_BYTES).putLong(1).putLong((long) number << 8 | slice);
+    private static ObjectId withPrefix(int prefixNumber, int number) {
+        ByteBuffer bytes = ByteBuffer.allocate(ObjectId.SIZE_BYTES).putLong(1).putLong((long) number << 8 | prefixNumber);
         return new ObjectId(Bytes.copyOf(bytes.flip()));
     }
 }
