@@ -2,7 +2,7 @@ package io.tidemark;
 
 import static io.tidemark.simulation.RawBatchBuilder.idempotent;
 import static io.tidemark.simulation.RawBatchBuilder.plain;
-import static io.tidemark.simulation.RawBatchBuilder.stamp;
+import static io.tidemark.simulation.RawBatchBuilder.idAndSequence;
 import static io.tidemark.simulation.TopicEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -117,7 +117,7 @@ public abstract class ConcurrentProducersAndReadersContract {
         for (int i = 0; i < appendsPerProducer(); i++) {
             String name = producer + "-" + i;
             long timeMs = Clock.systemUTC().millis();
-            Bytes batch = idempotent ? idempotent(stamp(producer, 0, i), name, timeMs) : plain(name, timeMs);
+            Bytes batch = idempotent ? idempotent(idAndSequence(producer, 0, i), name, timeMs) : plain(name, timeMs);
             long offset = append(process, batch);
             acknowledged.put(offset, name + ".0");
             if (idempotent && i % DUPLICATE_INTERVAL == 0) {

@@ -2,7 +2,7 @@ package io.tidemark;
 
 import static io.tidemark.simulation.RawBatchBuilder.idempotent;
 import static io.tidemark.simulation.RawBatchBuilder.plain;
-import static io.tidemark.simulation.RawBatchBuilder.stamp;
+import static io.tidemark.simulation.RawBatchBuilder.idAndSequence;
 import static io.tidemark.simulation.TopicEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -125,7 +125,7 @@ final class RequestCostTest {
         int appendsBetweenStarts = 20;
         StoreUsage before = meter.reading();
         for (int id = 1; id <= 1_000; id++) {
-            value(TopicEnvironment.produce(process, 0, idempotent(stamp(id, 0, 0), "once", id)));
+            value(TopicEnvironment.produce(process, 0, idempotent(idAndSequence(id, 0, 0), "once", id)));
             for (int i = 0; i < appendsBetweenStarts; i++) {
                 append();
             }
@@ -246,7 +246,7 @@ final class RequestCostTest {
                 before = meter.reading();
             }
             for (int id = 0; id < producers; id++) {
-                Bytes batch = idempotent(stamp(id, 0, sequence), "i", sequence);
+                Bytes batch = idempotent(idAndSequence(id, 0, sequence), "i", sequence);
                 value(TestEnvironment.produce(process, new TopicPartition(topic, 0), batch));
             }
         }

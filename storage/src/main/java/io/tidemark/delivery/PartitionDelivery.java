@@ -86,7 +86,7 @@ final class PartitionDelivery {
         }
         Optional<Subscription> subscription = subscriptions
                 .find(id.partition().topic(), id.subscription())
-                .filter(found -> found.stamp() == cursor.get().subscription());
+                .filter(found -> found.incarnationId() == cursor.get().subscription());
         if (subscription.isEmpty()) {
             subscriptions.deleteCursor(id, cursor.get().subscription());
             return;
@@ -154,7 +154,7 @@ final class PartitionDelivery {
          */
         private Optional<SubscriptionCursor> step(SubscriptionCursor cursor) {
             Instant now = now();
-            if (cursor.subscription() != subscription.stamp() || cursor.isLeasedToOther(holder, now)) {
+            if (cursor.subscription() != subscription.incarnationId() || cursor.isLeasedToOther(holder, now)) {
                 return Optional.empty();
             }
             Instant notBefore = cursor.attempts().notBefore();
@@ -287,7 +287,7 @@ final class PartitionDelivery {
             }
             return replace(cursor, cursor.with(Optional.empty()))
                     .filter(current ->
-                            !current.equals(cursor.with(Optional.empty()).stamped(current.revision())));
+                            !current.equals(cursor.with(Optional.empty()).withRevision(current.revision())));
         }
 
         /**

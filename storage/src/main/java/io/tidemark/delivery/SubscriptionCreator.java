@@ -91,7 +91,7 @@ final class SubscriptionCreator {
                                 settings,
                                 letters,
                                 existing.filter(Subscription::paused).isPresent(),
-                                existing.map(Subscription::stamp)
+                                existing.map(Subscription::incarnationId)
                                         .orElseGet(() -> environment.random().nextLong())),
                         topic));
     }

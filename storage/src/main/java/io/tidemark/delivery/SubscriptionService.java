@@ -242,7 +242,7 @@ public final class SubscriptionService {
                             found,
                             partition -> store.deleteCursor(
                                     new SubscribedPartition(found.partition(partition), subscription.name()),
-                                    subscription.stamp()));
+                                    subscription.incarnationId()));
                     return subscription;
                 }));
     }
@@ -272,7 +272,7 @@ public final class SubscriptionService {
                 new Settings(own.function(), Settings.EARLIEST, own.batchSize(), own.tries()),
                 Optional.of(letters.name()),
                 false,
-                existing.map(Subscription::stamp)
+                existing.map(Subscription::incarnationId)
                         .orElseGet(() -> environment.random().nextLong()));
         long end = startFinder.find(letters, 0, Settings.LATEST);
         return creation.complete(existing, wanted, letters).map(redrive -> {

@@ -20,7 +20,7 @@ import java.util.Optional;
  * @param deadLetters the topic for records that the function cannot handle; empty if delivery must wait at such a
  *     record
  * @param paused whether delivery is paused; each cursor has a copy of this flag
- * @param stamp a random id, so that a recreated subscription ignores the cursors of the deleted subscription
+ * @param incarnationId a random id, so that a recreated subscription ignores the cursors of the deleted subscription
  */
 public record Subscription(
         TopicName topic,
@@ -29,12 +29,12 @@ public record Subscription(
         Settings settings,
         Optional<TopicName> deadLetters,
         boolean paused,
-        long stamp) {
+        long incarnationId) {
     private static final String PARTITION_KEY = "V";
     private static final String SEPARATOR = "#";
     private static final String LOWEST = "!";
     private static final String HIGHEST = "~";
-    private static final AttributePath STAMP = AttributePath.of("stamp");
+    private static final AttributePath INCARNATION_ID = AttributePath.of("stamp");
     private static final String TOPIC = "topic";
     private static final AttributePath FUNCTION = AttributePath.of("function");
     private static final String START = "start";
@@ -81,7 +81,7 @@ public record Subscription(
 
     /** Returns conditions that fail if the subscription was deleted, even if a new one has the same name. */
     public List<ItemCondition> sameSubscriptionConditions() {
-        return List.of(ItemFormatVersion.currentCondition(), ItemCondition.equal(STAMP, ItemValue.of(stamp)));
+        return List.of(ItemFormatVersion.currentCondition(), ItemCondition.equal(INCARNATION_ID, ItemValue.of(incarnationId)));
     }
 
     /** Returns the update that stores only the function, batch size, number of tries and dead-letter topic. */
@@ -112,7 +112,7 @@ public record Subscription(
                 .set(BATCH_SIZE, ItemValue.of(settings.batchSize()))
                 .set(TRIES, ItemValue.of(settings.tries()))
                 .set(PAUSED, ItemValue.of(paused ? 1 : 0))
-                .set(STAMP, ItemValue.of(stamp));
+                .set(INCARNATION_ID, ItemValue.of(incarnationId));
         deadLetters.ifPresent(name -> item.set(DEAD_LETTERS, ItemValue.of(name.value())));
         return item.build();
     }
@@ -132,6 +132,6 @@ public record Subscription(
                 item.attribute(DEAD_LETTERS.attribute())
                         .map(present -> new TopicName(attributes.text(DEAD_LETTERS.attribute()))),
                 attributes.number(PAUSED) != 0,
-                attributes.number(STAMP));
+                attributes.number(INCARNATION_ID));
     }
 }

@@ -20,7 +20,7 @@ import java.util.Optional;
  *
  * <p>The item has the same partition key as the {@link PartitionHead}, and the sort key {@code V#<name>}.
  *
- * @param subscription the {@link Subscription#stamp}, which distinguishes this subscription from a deleted one with the
+ * @param subscription the {@link Subscription#incarnationId}, which distinguishes this subscription from a deleted one with the
  *     same name
  * @param next the offset at which delivery continues
  * @param lease the lease of the worker that is delivering records now, if any
@@ -106,7 +106,7 @@ public record SubscriptionCursor(
      */
     public static SubscriptionCursor first(Subscription subscription, long next) {
         return new SubscriptionCursor(
-                subscription.stamp(),
+                subscription.incarnationId(),
                 next,
                 subscription.paused() ? State.PAUSED : State.ACTIVE,
                 Optional.empty(),
@@ -164,7 +164,7 @@ public record SubscriptionCursor(
                 subscription, next, state, lease, attempts, totals, Optional.of(offset), revision);
     }
 
-    public SubscriptionCursor stamped(long newRevision) {
+    public SubscriptionCursor withRevision(long newRevision) {
         return new SubscriptionCursor(subscription, next, state, lease, attempts, totals, until, newRevision);
     }
 

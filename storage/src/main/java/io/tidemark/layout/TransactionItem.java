@@ -49,7 +49,7 @@ public record TransactionItem(
     private static final String CHANGED = "changed";
 
     /**
-     * Returns a copy with a new state, and with a new producer id and epoch. Call {@link #stamped} before you store the
+     * Returns a copy with a new state, and with a new producer id and epoch. Call {@link #withRevision} before you store the
      * copy, to set its time and revision.
      */
     public TransactionItem with(ProducerEpoch epoch, TransactionState newState) {
@@ -61,7 +61,7 @@ public record TransactionItem(
         return new TransactionItem(id, next, number + 1, timeout, begun, changedAt, revision);
     }
 
-    public TransactionItem stamped(Instant time, long newRevision) {
+    public TransactionItem withRevision(Instant time, long newRevision) {
         return new TransactionItem(id, next, number, timeout, state, time, newRevision);
     }
 

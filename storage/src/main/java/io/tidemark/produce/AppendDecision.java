@@ -56,7 +56,7 @@ sealed interface AppendDecision {
      * @param begun the transaction, if this is its first batch in the partition
      */
     record ProducerChange(
-            ProducerIdAndSequence stamp,
+            ProducerIdAndSequence idAndSequence,
             Optional<ProducerState> before,
             SequenceRules.Verdict.Next next,
             Optional<ProducerTransaction> begun) {
@@ -71,7 +71,7 @@ sealed interface AppendDecision {
             List<ProducerState.Batch> batches = new ArrayList<>();
             batches.add(newest);
             batches.addAll(next.kept());
-            return new ProducerState(stamp.producerEpoch(), next.nextSequence(), minute, batches);
+            return new ProducerState(idAndSequence.producerEpoch(), next.nextSequence(), minute, batches);
         }
     }
 
@@ -104,17 +104,17 @@ sealed interface AppendDecision {
         if (hasOtherLeader) {
             return seen.isNewerThan(batch.staleUntil()) ? new Reject(OTHER_LEADER) : Need.NEWER_HEAD;
         }
-        Optional<ProducerIdAndSequence> stamp = batch.content().producer();
-        if (stamp.isEmpty()) {
+        Optional<ProducerIdAndSequence> idAndSequence = batch.content().producer();
+        if (idAndSequence.isEmpty()) {
             return appendUnlessTooOld(batch, seen.head(), Optional.empty());
         }
         PartitionHead head = seen.head();
-        Optional<ProducerState> inHead = head.knownProducer(stamp.get().producerId());
+        Optional<ProducerState> inHead = head.knownProducer(idAndSequence.get().producerId());
         if (inHead.isEmpty() && !batch.knowsOffloadedState(head)) {
             return Need.OFFLOADED_STATE;
         }
         Optional<ProducerState> known = inHead.isPresent() ? inHead : batch.offloadedState();
-        SequenceRules.Verdict verdict = judge(known, stamp.get(), batch, head);
+        SequenceRules.Verdict verdict = judge(known, idAndSequence.get(), batch, head);
         if (verdict instanceof SequenceRules.Verdict.Next next) {
             AppendDecision decision = append(next, inHead, seen, batch);
             return decision == Need.FEWER_PRODUCERS && !seen.isNewerThan(batch.staleUntil())
@@ -137,22 +137,22 @@ sealed interface AppendDecision {
     }
 
     private static SequenceRules.Verdict judge(
-            Optional<ProducerState> known, ProducerIdAndSequence stamp, PendingBatch batch, PartitionHead head) {
-        if (IdempotencyKey.isProducerId(stamp.producerId()) && known.isPresent()) {
+            Optional<ProducerState> known, ProducerIdAndSequence idAndSequence, PendingBatch batch, PartitionHead head) {
+        if (IdempotencyKey.isProducerId(idAndSequence.producerId()) && known.isPresent()) {
             // A request that reuses an idempotency key is a duplicate, even if its records differ.
             return new SequenceRules.Verdict.Duplicate(
                     known.get().newestOffset().orElseThrow());
         }
         boolean transactional = batch.content().transactional();
-        if (known.isEmpty() && transactional && batch.addsPartitions() && stamp.baseSequence() != 0) {
-            return SequenceRules.gap(stamp, 0);
+        if (known.isEmpty() && transactional && batch.addsPartitions() && idAndSequence.baseSequence() != 0) {
+            return SequenceRules.gap(idAndSequence, 0);
         }
         return TransactionalBatchRules.decide(
                 known,
-                batch.leaderToken().isPresent() ? SequenceRules.withNextSequence(known, stamp) : stamp,
+                batch.leaderToken().isPresent() ? SequenceRules.withNextSequence(known, idAndSequence) : idAndSequence,
                 batch.content().recordCount(),
                 transactional,
-                head.transactions().openOf(stamp.producerId()).map(ProducerTransaction::producer));
+                head.transactions().openOf(idAndSequence.producerId()).map(ProducerTransaction::producer));
     }
 
     /**
@@ -164,12 +164,12 @@ sealed interface AppendDecision {
         if (!batch.content().transactional() || batch.addsPartitions()) {
             return Optional.empty();
         }
-        ProducerIdAndSequence stamp = batch.content().producer().orElseThrow();
+        ProducerIdAndSequence idAndSequence = batch.content().producer().orElseThrow();
         long start = head.transactions()
-                .openOf(stamp.producerId())
+                .openOf(idAndSequence.producerId())
                 .flatMap(head.transactions()::firstOffset)
                 .orElse(Long.MAX_VALUE);
-        return SequenceRules.reuse(known, stamp, batch.content().recordCount(), start);
+        return SequenceRules.reuse(known, idAndSequence, batch.content().recordCount(), start);
     }
 
     /**
@@ -187,12 +187,12 @@ sealed interface AppendDecision {
     private static AppendDecision append(
             SequenceRules.Verdict.Next next, Optional<ProducerState> inHead, CachedHead seen, PendingBatch batch) {
         PartitionHead head = seen.head();
-        ProducerIdAndSequence stamp = batch.content().producer().orElseThrow();
+        ProducerIdAndSequence idAndSequence = batch.content().producer().orElseThrow();
         Optional<ProducerTransaction> begun = Optional.empty();
         if (batch.content().transactional()) {
             // ignore a transaction that has an abort marker: it has ended, although the head still lists it
             Optional<ProducerTransaction> open = head.transactions()
-                    .openOf(stamp.producerId())
+                    .openOf(idAndSequence.producerId())
                     .filter(each -> head.transactions().abortMarker(each).isEmpty());
             begun = open.isPresent() ? Optional.empty() : batch.confirmedTransaction(head);
             Optional<ProducerTransaction> joined = open.or(() -> batch.confirmedTransaction(head));
@@ -207,7 +207,7 @@ sealed interface AppendDecision {
         if (inHead.isEmpty() && head.producers().size() >= MAX_PRODUCERS) {
             return Need.FEWER_PRODUCERS;
         }
-        return appendUnlessTooOld(batch, head, Optional.of(new ProducerChange(stamp, inHead, next, begun)));
+        return appendUnlessTooOld(batch, head, Optional.of(new ProducerChange(idAndSequence, inHead, next, begun)));
     }
 
     private static AppendDecision appendUnlessTooOld(

@@ -47,7 +47,7 @@ final class AppendPlan {
     private record ProducerEntry(
             int count, ProducerChange change, long offsetsBefore, ProducerState after, PartitionHead head) {
         PartitionHead headAfter() {
-            return head.withProducer(change.stamp().producerId(), after, change.begun());
+            return head.withProducer(change.idAndSequence().producerId(), after, change.begun());
         }
     }
 
@@ -96,11 +96,11 @@ final class AppendPlan {
     }
 
     private Optional<ProducerEntry> newestOf(PendingBatch batch) {
-        return batch.content().producer().map(stamp -> producers.get(stamp.producerId()));
+        return batch.content().producer().map(idAndSequence -> producers.get(idAndSequence.producerId()));
     }
 
     private void add(ProducerChange change, PendingBatch batch, Optional<ProducerEntry> previous, PartitionHead head) {
-        long producerId = change.stamp().producerId();
+        long producerId = change.idAndSequence().producerId();
         if (previous.isPresent()) {
             needsExactOffsets = true;
         } else {

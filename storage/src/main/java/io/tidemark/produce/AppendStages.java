@@ -69,7 +69,7 @@ final class AppendStages {
     /** Batches that were rejected for reusing a sequence number. Used to detect when a client resends one. */
     private final LruCache<UsedSequence, Boolean> usedSequences = new LruCache<>(MAX_USED_SEQUENCES);
 
-    private record UsedSequence(PartitionId partition, Optional<ProducerIdAndSequence> stamp) {
+    private record UsedSequence(PartitionId partition, Optional<ProducerIdAndSequence> idAndSequence) {
         static UsedSequence of(PendingBatch batch) {
             return new UsedSequence(batch.partition(), batch.content().producer());
         }

@@ -111,7 +111,7 @@ public final class BatchProduceService {
                     "The batch is transactional, but the request has no transactional id. Add it to the request.");
         }
         boolean reserved = batch.producer()
-                .filter(stamp -> IdempotencyKey.isProducerId(stamp.producerId()))
+                .filter(idAndSequence -> IdempotencyKey.isProducerId(idAndSequence.producerId()))
                 .isPresent();
         if (reserved && !hasIdempotencyKey) {
             return ResultOrError.failure(

@@ -34,7 +34,7 @@ final class ProducerBatchOrderEnforcer {
         for (PendingBatch batch : batches) {
             Optional<Place> place = batch.content()
                     .producer()
-                    .<Object>map(stamp -> stamp.producerId())
+                    .<Object>map(idAndSequence -> idAndSequence.producerId())
                     .or(() -> source)
                     .map(id -> addLast(new Sender(batch.partition(), id)));
             batch.arrived(logicalTime, place);

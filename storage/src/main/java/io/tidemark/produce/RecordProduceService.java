@@ -148,7 +148,7 @@ public final class RecordProduceService {
             return 0;
         }
         return request.idempotencyKey()
-                .map(key -> Math.floorMod(IdempotencyKey.stamp(topic.id(), key).producerId(), topic.partitionCount()))
+                .map(key -> Math.floorMod(IdempotencyKey.idAndSequence(topic.id(), key).producerId(), topic.partitionCount()))
                 .orElseGet(() -> environment.random().nextInt(topic.partitionCount()));
     }
 
@@ -173,7 +173,7 @@ public final class RecordProduceService {
         // Build the batch again without the rejected records. Repeat this until all remaining records are valid,
         // because one error lists only a limited number of invalid records.
         while (prepared instanceof ResultOrError.Failure<ValidatedBatch> refused
-                && stamp(request, topic).isEmpty()
+                && idAndSequence(request, topic).isEmpty()
                 && group.rejectInvalid(refused.details())) {
             prepared = write(request, topic, group);
         }
@@ -190,15 +190,15 @@ public final class RecordProduceService {
         return validator
                 .prepare(
                         BatchWriter.write(
-                                group.records(), CompressionCodec.UNCOMPRESSED, stamp(request, topic), transactional),
+                                group.records(), CompressionCodec.UNCOMPRESSED, idAndSequence(request, topic), transactional),
                         topic.config().batchRules(),
                         environment.clock().instant())
                 .then(batch -> BatchProduceService.checkProducer(
                         request.transactionalId(), request.idempotencyKey().isPresent(), batch));
     }
 
-    private static Optional<ProducerIdAndSequence> stamp(ProduceRecordsRequest request, Topic topic) {
-        return request.producer().or(() -> request.idempotencyKey().map(key -> IdempotencyKey.stamp(topic.id(), key)));
+    private static Optional<ProducerIdAndSequence> idAndSequence(ProduceRecordsRequest request, Topic topic) {
+        return request.producer().or(() -> request.idempotencyKey().map(key -> IdempotencyKey.idAndSequence(topic.id(), key)));
     }
 
     private static List<RecordError> tooLarge(List<NewRecord> records) {

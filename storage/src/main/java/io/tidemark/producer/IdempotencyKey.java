@@ -23,7 +23,7 @@ public final class IdempotencyKey {
     private IdempotencyKey() {}
 
     /** Returns the producer id, epoch and sequence number for the records of a request with this key. */
-    public static ProducerIdAndSequence stamp(TopicId topic, String key) {
+    public static ProducerIdAndSequence idAndSequence(TopicId topic, String key) {
         long hash = ByteBuffer.wrap(sha256(topic + "/" + key)).getLong();
         return new ProducerIdAndSequence(LOWEST_PRODUCER_ID | (hash & (LOWEST_PRODUCER_ID - 1)), (short) 0, 0);
     }

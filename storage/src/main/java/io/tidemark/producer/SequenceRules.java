@@ -36,42 +36,42 @@ public final class SequenceRules {
      * Decides whether to append the batch, treat it as a duplicate, or reject it.
      *
      * @param known the state of the producer in the partition; empty if the partition does not know the producer
-     * @param stamp the producer id, epoch and first sequence number of the batch
+     * @param idAndSequence the producer id, epoch and first sequence number of the batch
      */
-    public static Verdict decide(Optional<ProducerState> known, ProducerIdAndSequence stamp, int recordCount) {
-        int next = SequenceNumbers.after(stamp.baseSequence(), recordCount);
+    public static Verdict decide(Optional<ProducerState> known, ProducerIdAndSequence idAndSequence, int recordCount) {
+        int next = SequenceNumbers.after(idAndSequence.baseSequence(), recordCount);
         if (known.isEmpty()) {
             return new Verdict.Next(List.of(), next);
         }
         ProducerState state = known.get();
-        if (stamp.producerEpoch() < state.epoch()) {
+        if (idAndSequence.producerEpoch() < state.epoch()) {
             return refused(
                     KafkaError.INVALID_PRODUCER_EPOCH,
-                    "Producer " + stamp.producerId() + " sent epoch " + stamp.producerEpoch()
+                    "Producer " + idAndSequence.producerId() + " sent epoch " + idAndSequence.producerEpoch()
                             + ", but the partition already has batches of epoch " + state.epoch()
                             + ". A newer instance of this producer is active.");
         }
-        if (stamp.producerEpoch() > state.epoch()) {
-            return stamp.baseSequence() == 0 ? new Verdict.Next(List.of(), next) : gap(stamp, 0);
+        if (idAndSequence.producerEpoch() > state.epoch()) {
+            return idAndSequence.baseSequence() == 0 ? new Verdict.Next(List.of(), next) : gap(idAndSequence, 0);
         }
-        Optional<Long> appendedAt = state.offsetOf(stamp.baseSequence(), recordCount);
+        Optional<Long> appendedAt = state.offsetOf(idAndSequence.baseSequence(), recordCount);
         if (appendedAt.isPresent()) {
             return new Verdict.Duplicate(appendedAt.get());
         }
-        return stamp.baseSequence() == state.nextSequence()
+        return idAndSequence.baseSequence() == state.nextSequence()
                 ? new Verdict.Next(state.keptBehindNext(), next)
-                : gap(stamp, state.nextSequence());
+                : gap(idAndSequence, state.nextSequence());
     }
 
     /**
      * Replaces the sequence number of a batch by the one that the partition expects next. This is needed for
      * transactional batches of Kafka's group coordinator, because their sequence number is always 0.
      */
-    public static ProducerIdAndSequence withNextSequence(Optional<ProducerState> known, ProducerIdAndSequence stamp) {
-        int next = known.filter(state -> state.epoch() == stamp.producerEpoch())
+    public static ProducerIdAndSequence withNextSequence(Optional<ProducerState> known, ProducerIdAndSequence idAndSequence) {
+        int next = known.filter(state -> state.epoch() == idAndSequence.producerEpoch())
                 .map(ProducerState::nextSequence)
                 .orElse(0);
-        return new ProducerIdAndSequence(stamp.producerId(), stamp.producerEpoch(), next);
+        return new ProducerIdAndSequence(idAndSequence.producerId(), idAndSequence.producerEpoch(), next);
     }
 
     /**
@@ -82,22 +82,22 @@ public final class SequenceRules {
      * @return the verdict to append the batch; empty if it reuses no such sequence number
      */
     public static Optional<Verdict.Next> reuse(
-            ProducerState known, ProducerIdAndSequence stamp, int recordCount, long transactionStart) {
-        List<ProducerState.Batch> used = known.downFrom(stamp.baseSequence());
-        if (stamp.producerEpoch() != known.epoch()
+            ProducerState known, ProducerIdAndSequence idAndSequence, int recordCount, long transactionStart) {
+        List<ProducerState.Batch> used = known.downFrom(idAndSequence.baseSequence());
+        if (idAndSequence.producerEpoch() != known.epoch()
                 || used.isEmpty()
                 || used.get(0).baseOffset() >= transactionStart) {
             return Optional.empty();
         }
-        int next = SequenceNumbers.after(stamp.baseSequence(), recordCount);
+        int next = SequenceNumbers.after(idAndSequence.baseSequence(), recordCount);
         return Optional.of(new Verdict.Next(used.subList(1, used.size()), next));
     }
 
     /** Rejects a batch that does not begin with the expected sequence number. */
-    public static Verdict gap(ProducerIdAndSequence stamp, int expected) {
+    public static Verdict gap(ProducerIdAndSequence idAndSequence, int expected) {
         return refused(
                 KafkaError.OUT_OF_ORDER_SEQUENCE_NUMBER,
-                "Producer " + stamp.producerId() + " sent a batch with sequence number " + stamp.baseSequence()
+                "Producer " + idAndSequence.producerId() + " sent a batch with sequence number " + idAndSequence.baseSequence()
                         + ". Expected is " + expected + ", or a repetition of one of its last "
                         + ProducerState.MAX_BATCHES
                         + " batches.");

@@ -22,31 +22,31 @@ public final class TransactionalBatchRules {
      */
     public static SequenceRules.Verdict decide(
             Optional<ProducerState> known,
-            ProducerIdAndSequence stamp,
+            ProducerIdAndSequence idAndSequence,
             int recordCount,
             boolean transactional,
             Optional<ProducerEpoch> open) {
-        SequenceRules.Verdict verdict = SequenceRules.decide(known, stamp, recordCount);
+        SequenceRules.Verdict verdict = SequenceRules.decide(known, idAndSequence, recordCount);
         if (!(verdict instanceof SequenceRules.Verdict.Next) || open.isEmpty()) {
             return verdict;
         }
         if (!transactional) {
             return refused(
                     KafkaError.INVALID_TXN_STATE,
-                    "Producer " + stamp.producerId() + " has an open transaction in this partition. Until it ends,"
+                    "Producer " + idAndSequence.producerId() + " has an open transaction in this partition. Until it ends,"
                             + " all batches of this producer must belong to it.");
         }
-        return open.get().equals(producerEpoch(stamp))
+        return open.get().equals(producerEpoch(idAndSequence))
                 ? verdict
                 : refused(
                         KafkaError.CONCURRENT_TRANSACTIONS,
-                        "The transaction of epoch " + open.get().epoch() + " of producer " + stamp.producerId()
+                        "The transaction of epoch " + open.get().epoch() + " of producer " + idAndSequence.producerId()
                                 + " has not ended in this partition yet. Send the batch again.");
     }
 
     /** Returns the producer id and epoch of a batch, without its sequence number. */
-    public static ProducerEpoch producerEpoch(ProducerIdAndSequence stamp) {
-        return new ProducerEpoch(stamp.producerId(), stamp.producerEpoch());
+    public static ProducerEpoch producerEpoch(ProducerIdAndSequence idAndSequence) {
+        return new ProducerEpoch(idAndSequence.producerId(), idAndSequence.producerEpoch());
     }
 
     private static SequenceRules.Verdict refused(KafkaError error, String message) {

@@ -32,7 +32,7 @@ public final class BatchWriter {
             throw new IllegalArgumentException("a batch needs at least one record");
         }
         ProducerFields fields = producer.map(
-                        stamp -> new ProducerFields(stamp.producerId(), stamp.producerEpoch(), stamp.baseSequence()))
+                        idAndSequence -> new ProducerFields(idAndSequence.producerId(), idAndSequence.producerEpoch(), idAndSequence.baseSequence()))
                 .orElse(NO_PRODUCER);
         MemoryRecords batch = MemoryRecords.withRecords(
                 RecordBatch.CURRENT_MAGIC_VALUE,

@@ -153,7 +153,7 @@ public final class SubscriptionStore {
     }
 
     private static boolean isOf(Subscription subscription, Optional<SubscriptionCursor> cursor) {
-        return cursor.filter(found -> found.subscription() == subscription.stamp())
+        return cursor.filter(found -> found.subscription() == subscription.incarnationId())
                 .isPresent();
     }
 
@@ -195,12 +195,12 @@ public final class SubscriptionStore {
      */
     public ConditionalWriteResult<SubscriptionCursor> replace(
             SubscribedPartition id, Optional<SubscriptionCursor> expected, SubscriptionCursor cursor) {
-        SubscriptionCursor stamped = cursor.stamped(environment.random().nextLong());
+        SubscriptionCursor revised = cursor.withRevision(environment.random().nextLong());
         List<ItemCondition> conditions = expected.map(SubscriptionCursor::unchangedConditions)
                 .orElseGet(() -> List.of(ItemFormatVersion.absentCondition()));
         for (int sends = 1; ; sends++) {
             try {
-                return put(id, stamped, conditions);
+                return put(id, revised, conditions);
             } catch (StoreUnavailableException e) {
                 if (sends == MAX_SENDS) {
                     throw e;

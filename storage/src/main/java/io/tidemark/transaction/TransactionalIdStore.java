@@ -112,14 +112,14 @@ final class TransactionalIdStore {
      * @throws StoreUnavailableException if the store does not answer; the change may have been applied
      */
     ConditionalWriteResult<TransactionItem> replace(Optional<TransactionItem> expected, TransactionItem item) {
-        TransactionItem stamped = item.stamped(
+        TransactionItem revised = item.withRevision(
                 environment.clock().instant().truncatedTo(ChronoUnit.MILLIS),
                 environment.random().nextLong());
         List<ItemCondition> conditions = expected.map(TransactionItem::unchangedConditions)
                 .orElseGet(() -> List.of(ItemFormatVersion.absentCondition()));
         for (int tries = 1; ; tries++) {
             try {
-                return put(stamped, conditions);
+                return put(revised, conditions);
             } catch (StoreUnavailableException e) {
                 if (tries == MAX_TRIES) {
                     throw e;

@@ -2,7 +2,7 @@ package io.tidemark.log;
 
 import static io.tidemark.simulation.RawBatchBuilder.idempotent;
 import static io.tidemark.simulation.RawBatchBuilder.plain;
-import static io.tidemark.simulation.RawBatchBuilder.stamp;
+import static io.tidemark.simulation.RawBatchBuilder.idAndSequence;
 import static io.tidemark.simulation.RawBatchBuilder.transactional;
 import static io.tidemark.simulation.TopicEnvironment.partition;
 import static io.tidemark.simulation.TopicEnvironment.produce;
@@ -50,11 +50,11 @@ final class PartitionStatusReaderTest {
 
     @Test
     void producersAreListedWithTheirSequenceAndOpenTransaction() {
-        value(produce(process, 0, idempotent(stamp(900, 3, 0), "r", 1, 2)));
+        value(produce(process, 0, idempotent(idAndSequence(900, 3, 0), "r", 1, 2)));
         ProducerEpoch transaction =
                 value(process.initProducer(InitProducerRequest.begin(Optional.of("payments"), Duration.ofMinutes(1))));
         PartitionBatch batch = new PartitionBatch(
-                partition(0), transactional(stamp(transaction.producerId(), transaction.epoch(), 0), "r", 3));
+                partition(0), transactional(idAndSequence(transaction.producerId(), transaction.epoch(), 0), "r", 3));
         value(process.produce(new ProduceRequest(Optional.of("payments"), List.of(batch)))
                 .get(0));
 

@@ -125,9 +125,9 @@ final class CompactedTopicEnvironment extends SweepEnvironment {
     /** Appends a batch as part of this transaction. The first batch starts the transaction. */
     void appendIn(ProducerEpoch transaction, String... records) {
         List<Long> offsets = open.computeIfAbsent(transaction, begun -> new ArrayList<>());
-        ProducerIdAndSequence stamp =
+        ProducerIdAndSequence idAndSequence =
                 new ProducerIdAndSequence(transaction.producerId(), transaction.epoch(), offsets.size());
-        Bytes batch = BatchWriter.write(records(records), CompressionCodec.UNCOMPRESSED, Optional.of(stamp), true);
+        Bytes batch = BatchWriter.write(records(records), CompressionCodec.UNCOMPRESSED, Optional.of(idAndSequence), true);
         long base = nextOffset;
         BatchProduceService append = new BatchProduceService(
                 objects(),

@@ -97,8 +97,8 @@ final class KafkaToolReadsSegmentTest {
             List<Bytes> batches = new ArrayList<>();
             for (int partition = 0; partition < 2; partition++) {
                 int count = 1 + (request + partition) % 5;
-                ProducerIdAndSequence stamp = new ProducerIdAndSequence(9, (short) 0, sequences[partition]);
-                batches.add(batch(request, count, stamp, false));
+                ProducerIdAndSequence idAndSequence = new ProducerIdAndSequence(9, (short) 0, sequences[partition]);
+                batches.add(batch(request, count, idAndSequence, false));
                 sequences[partition] += count;
             }
             produce(Optional.empty(), batches);
@@ -110,9 +110,9 @@ final class KafkaToolReadsSegmentTest {
         ProducerEpoch producer = SweepEnvironment.value(
                 env.process().initProducer(InitProducerRequest.begin(Optional.of(id), Duration.ofMinutes(1))));
         for (int request = 0; request < 2; request++) {
-            ProducerIdAndSequence stamp =
+            ProducerIdAndSequence idAndSequence =
                     new ProducerIdAndSequence(producer.producerId(), producer.epoch(), 3 * request);
-            Bytes batch = batch(request, 3, stamp, true);
+            Bytes batch = batch(request, 3, idAndSequence, true);
             produce(Optional.of(id), List.of(batch, batch));
         }
         SweepEnvironment.value(env.process()
@@ -144,7 +144,7 @@ final class KafkaToolReadsSegmentTest {
         return before.isEmpty() ? 0 : before.get(before.size() - 1).lastOffset() + 1;
     }
 
-    private Bytes batch(int request, int count, ProducerIdAndSequence stamp, boolean transactional) {
+    private Bytes batch(int request, int count, ProducerIdAndSequence idAndSequence, boolean transactional) {
         List<NewRecord> records = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             records.add(new NewRecord(
@@ -155,7 +155,7 @@ final class KafkaToolReadsSegmentTest {
         }
         List<CompressionCodec> codecs = List.of(CompressionCodec.values());
         CompressionCodec codec = codecs.get(request % codecs.size());
-        return BatchWriter.write(records, codec, Optional.of(stamp), transactional);
+        return BatchWriter.write(records, codec, Optional.of(idAndSequence), transactional);
     }
 
     /**

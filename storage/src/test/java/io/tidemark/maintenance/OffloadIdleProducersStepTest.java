@@ -1,7 +1,7 @@
 package io.tidemark.maintenance;
 
 import static io.tidemark.simulation.RawBatchBuilder.idempotent;
-import static io.tidemark.simulation.RawBatchBuilder.stamp;
+import static io.tidemark.simulation.RawBatchBuilder.idAndSequence;
 import static io.tidemark.simulation.RawBatchBuilder.transactional;
 import static io.tidemark.simulation.TestEnvironment.produce;
 import static io.tidemark.simulation.TestEnvironment.value;
@@ -97,7 +97,7 @@ final class OffloadIdleProducersStepTest {
     @Test
     void producerDerivedFromIdempotencyKeyIsOffloadedEvenIfNotIdle() {
         long producerId =
-                IdempotencyKey.stamp(heads.partition.topic(), "payment 9").producerId();
+                IdempotencyKey.idAndSequence(heads.partition.topic(), "payment 9").producerId();
         setProducer(producerId, heads.now());
         setProducer(5, heads.now());
 
@@ -137,7 +137,7 @@ final class OffloadIdleProducersStepTest {
 
     @Test
     void offloadedProducerStateIsDeletedAfterOneDay() {
-        offloadAll(idempotent(stamp(5, 0, 0), "a", 1));
+        offloadAll(idempotent(idAndSequence(5, 0, 0), "a", 1));
         Instant offloadedAt = heads.now();
         heads.passes(OffloadIdleProducersStep.EXPIRATION.minusHours(2));
         assertThat(heads.runAll(step))
@@ -152,10 +152,10 @@ final class OffloadIdleProducersStepTest {
 
     @Test
     void expiredProducerStateIsNotDeletedIfUpdatedConcurrently() {
-        offloadAll(idempotent(stamp(5, 0, 0), "a", 1));
+        offloadAll(idempotent(idAndSequence(5, 0, 0), "a", 1));
         heads.passes(OffloadIdleProducersStep.EXPIRATION);
         FaultInjector deletion = new FaultInjector()
-                .beforeFirst(call -> call.kind() == Kind.DELETE, () -> offloadAll(idempotent(stamp(5, 0, 1), "b", 2)));
+                .beforeFirst(call -> call.kind() == Kind.DELETE, () -> offloadAll(idempotent(idAndSequence(5, 0, 1), "b", 2)));
 
         heads.runAll(step(heads.items(deletion)));
 
@@ -165,17 +165,17 @@ final class OffloadIdleProducersStepTest {
 
     @Test
     void producerContinuesItsSequenceAfterOffloadFromTheHead() {
-        Bytes first = idempotent(stamp(5, 0, 0), "a", 1, 2);
+        Bytes first = idempotent(idAndSequence(5, 0, 0), "a", 1, 2);
         offloadAll(first);
 
         assertThat(value(produce(heads.process(), partition, first)).baseOffset())
                 .isZero();
-        assertThat(produce(heads.process(), partition, idempotent(stamp(5, 0, 7), "gap", 3)))
+        assertThat(produce(heads.process(), partition, idempotent(idAndSequence(5, 0, 7), "gap", 3)))
                 .isInstanceOfSatisfying(
                         ResultOrError.Failure.class,
                         refused -> assertThat(refused.details().error())
                                 .isEqualTo(KafkaError.OUT_OF_ORDER_SEQUENCE_NUMBER));
-        assertThat(value(produce(heads.process(), partition, idempotent(stamp(5, 0, 2), "b", 3)))
+        assertThat(value(produce(heads.process(), partition, idempotent(idAndSequence(5, 0, 2), "b", 3)))
                         .baseOffset())
                 .isEqualTo(2);
         assertThat(heads.head().producers()).containsOnlyKeys(5L);
@@ -183,10 +183,10 @@ final class OffloadIdleProducersStepTest {
 
     @Test
     void producerKeepsItsLatestSequenceAfterTwoOffloads() {
-        offloadAll(idempotent(stamp(5, 0, 0), "a", 1));
-        offloadAll(idempotent(stamp(5, 0, 1), "b", 2));
+        offloadAll(idempotent(idAndSequence(5, 0, 0), "a", 1));
+        offloadAll(idempotent(idAndSequence(5, 0, 1), "b", 2));
 
-        assertThat(value(produce(heads.process(), partition, idempotent(stamp(5, 0, 2), "c", 3)))
+        assertThat(value(produce(heads.process(), partition, idempotent(idAndSequence(5, 0, 2), "c", 3)))
                         .baseOffset())
                 .isEqualTo(2);
     }
@@ -195,7 +195,7 @@ final class OffloadIdleProducersStepTest {
     @Test
     void delayedDuplicateIsRejectedAfterItsProducerWasOffloaded() {
         AppendLosingItemStore losing = new AppendLosingItemStore(heads.items());
-        assertThat(append(losing, idempotent(stamp(5, 3, 0), "a", 7))).isInstanceOf(ResultOrError.Success.class);
+        assertThat(append(losing, idempotent(idAndSequence(5, 3, 0), "a", 7))).isInstanceOf(ResultOrError.Success.class);
         offloadAll();
 
         assertLateUpdatesAreRejected(losing, 1);
@@ -206,7 +206,7 @@ final class OffloadIdleProducersStepTest {
     void delayedAppendIsRejectedAfterItsTransactionHasEnded() {
         AppendLosingItemStore losing = new AppendLosingItemStore(heads.items());
         losing.loseAllAppends();
-        assertThat(append(losing, transactional(stamp(5, 3, 0), "a", 7))).isInstanceOf(ResultOrError.Failure.class);
+        assertThat(append(losing, transactional(idAndSequence(5, 3, 0), "a", 7))).isInstanceOf(ResultOrError.Failure.class);
         new TransactionMarkerWriter(
                         new TopicCache(heads.items(), heads.environment().clock()),
                         new TailWriter(new PartitionHeadStore(heads.items()), heads.environment()),

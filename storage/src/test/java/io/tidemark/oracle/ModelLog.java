@@ -26,10 +26,10 @@ final class ModelLog implements ComparedLog {
 
     @Override
     public Errors createTopic(String topic, int partitions, Map<String, String> configs) {
-        boolean stamps = "LogAppendTime".equals(configs.get("message.timestamp.type"));
+        boolean usesLogAppendTime = "LogAppendTime".equals(configs.get("message.timestamp.type"));
         List<ModelPartition> created = new ArrayList<>();
         for (int partition = 0; partition < partitions; partition++) {
-            created.add(new ModelPartition(stamps));
+            created.add(new ModelPartition(usesLogAppendTime));
         }
         topics.put(topic, created);
         return Errors.NONE;
@@ -109,7 +109,7 @@ final class ModelLog implements ComparedLog {
     }
 
     private static final class ModelPartition {
-        private final boolean stamps;
+        private final boolean usesLogAppendTime;
         private final List<Bytes> batches = new ArrayList<>();
         private final List<Long> baseOffsets = new ArrayList<>();
         private final List<TimedRecord> records = new ArrayList<>();
@@ -117,12 +117,12 @@ final class ModelLog implements ComparedLog {
         private long logStartOffset;
         private long highWatermark;
 
-        ModelPartition(boolean stamps) {
-            this.stamps = stamps;
+        ModelPartition(boolean usesLogAppendTime) {
+            this.usesLogAppendTime = usesLogAppendTime;
         }
 
         Appended append(Bytes sent, long nowMs) {
-            Bytes stored = stamps ? RawBatch.appendedAt(sent, nowMs) : sent;
+            Bytes stored = usesLogAppendTime ? RawBatch.appendedAt(sent, nowMs) : sent;
             List<Long> times = RawBatch.timestampsOf(stored);
             Optional<Appended> decided = producers.decide(sent, times.size(), logStartOffset);
             if (decided.isPresent()) {
@@ -133,7 +133,7 @@ final class ModelLog implements ComparedLog {
             batches.add(RawBatch.withBaseOffset(stored, baseOffset));
             baseOffsets.add(baseOffset);
             producers.remember(sent, times.size(), baseOffset);
-            return new Appended(Errors.NONE, baseOffset, stamps ? nowMs : -1, logStartOffset, List.of());
+            return new Appended(Errors.NONE, baseOffset, usesLogAppendTime ? nowMs : -1, logStartOffset, List.of());
         }
 
         Listed list(long timestamp) {

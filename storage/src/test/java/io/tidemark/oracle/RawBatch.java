@@ -82,8 +82,8 @@ record RawBatch(
     }
 
     RawBatch by(long producerId, int producerEpoch, int baseSequence) {
-        ProducerIdAndSequence stamp = new ProducerIdAndSequence(producerId, (short) producerEpoch, baseSequence);
-        return new RawBatch(timestampsMs, keys, offsetDeltas, codec, Optional.of(stamp), value);
+        ProducerIdAndSequence idAndSequence = new ProducerIdAndSequence(producerId, (short) producerEpoch, baseSequence);
+        return new RawBatch(timestampsMs, keys, offsetDeltas, codec, Optional.of(idAndSequence), value);
     }
 
     /** Returns a copy of this batch with other keys, one for each record. Null means that the record has no key. */

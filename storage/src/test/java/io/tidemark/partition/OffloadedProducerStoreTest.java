@@ -1,7 +1,7 @@
 package io.tidemark.partition;
 
 import static io.tidemark.simulation.RawBatchBuilder.idempotent;
-import static io.tidemark.simulation.RawBatchBuilder.stamp;
+import static io.tidemark.simulation.RawBatchBuilder.idAndSequence;
 import static io.tidemark.simulation.RawBatchBuilder.transactional;
 import static io.tidemark.simulation.TopicEnvironment.produce;
 import static io.tidemark.simulation.TopicEnvironment.value;
@@ -49,7 +49,7 @@ final class OffloadedProducerStoreTest {
     void manyIdleProducersAreMovedOutOfTheHeadInSeveralUpdates() {
         int count = OffloadedProducerStore.MAX_AT_ONCE * 2 + 1;
         for (int id = 0; id < count; id++) {
-            value(produce(env.process(), 0, idempotent(stamp(id, 0, 0), "a", 1)));
+            value(produce(env.process(), 0, idempotent(idAndSequence(id, 0, 0), "a", 1)));
         }
         assertThat(env.head(0).producers()).hasSize(count);
 
@@ -109,7 +109,7 @@ final class OffloadedProducerStoreTest {
      */
     @Test
     void duplicateIsDetectedAfterItsProducerWasOffloaded() {
-        Bytes batch = idempotent(stamp(5, 0, 0), "a", 1);
+        Bytes batch = idempotent(idAndSequence(5, 0, 0), "a", 1);
         FaultInjector slow = new FaultInjector().beforeFirst(StoreCall::isHeadUpdate, () -> {
             value(produce(env.process(), 0, batch));
             offloadAll(StoreInterceptor.NONE);
@@ -133,7 +133,7 @@ final class OffloadedProducerStoreTest {
                 Optional.of("t"),
                 List.of(new PartitionBatch(
                         TopicEnvironment.partition(0),
-                        transactional(stamp(producer.producerId(), producer.epoch(), 0), "a", 1))));
+                        transactional(idAndSequence(producer.producerId(), producer.epoch(), 0), "a", 1))));
         FaultInjector slow = new FaultInjector().beforeFirst(StoreCall::isHeadUpdate, () -> {
             Tidemark other = env.process();
             value(other.produce(request).get(0));
@@ -162,7 +162,7 @@ final class OffloadedProducerStoreTest {
 
     /** Appends a batch with this sequence number, and returns its offset. */
     private long append(int sequence) {
-        return value(produce(env.process(), 0, idempotent(stamp(5, 0, sequence), "b" + sequence, 1)))
+        return value(produce(env.process(), 0, idempotent(idAndSequence(5, 0, sequence), "b" + sequence, 1)))
                 .baseOffset();
     }
 

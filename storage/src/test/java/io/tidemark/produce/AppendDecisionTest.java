@@ -181,11 +181,11 @@ final class AppendDecisionTest {
 
     @Test
     void batchWithKnownIdempotencyKeyIsADuplicate() {
-        ProducerIdAndSequence stamp =
-                IdempotencyKey.stamp(TopicId.parse("0f8fad5b-d9cb-469f-a165-70867728950e"), "payment 9");
+        ProducerIdAndSequence idAndSequence =
+                IdempotencyKey.idAndSequence(TopicId.parse("0f8fad5b-d9cb-469f-a165-70867728950e"), "payment 9");
         ProducerState written = new ProducerState((short) 0, 5, 0, List.of(new Batch(5, 700)));
 
-        assertThat(decide(head(Map.of(stamp.producerId(), written)), pending(stamp, false)))
+        assertThat(decide(head(Map.of(idAndSequence.producerId(), written)), pending(idAndSequence, false)))
                 .isEqualTo(new AppendDecision.Duplicate(700));
     }
 
@@ -217,19 +217,19 @@ final class AppendDecisionTest {
         return pending(new ProducerIdAndSequence(PRODUCER, (short) epoch, baseSequence), true);
     }
 
-    private static PendingBatch pending(ProducerIdAndSequence stamp, boolean transactional) {
-        return pending(Optional.of(stamp), transactional);
+    private static PendingBatch pending(ProducerIdAndSequence idAndSequence, boolean transactional) {
+        return pending(Optional.of(idAndSequence), transactional);
     }
 
     /** Returns a batch with 3 records. */
-    private static PendingBatch pending(Optional<ProducerIdAndSequence> stamp, boolean transactional) {
+    private static PendingBatch pending(Optional<ProducerIdAndSequence> idAndSequence, boolean transactional) {
         TopicName name = new TopicName("orders");
         TopicId id = TopicId.parse("0f8fad5b-d9cb-469f-a165-70867728950e");
         Topic topic = new Topic(name, id, 1, TopicConfig.DEFAULTS, Instant.EPOCH, false);
         PendingBatch batch = new PendingBatch(
                 new TopicPartition(name, 0),
                 new Found(topic, topic.partition(0)),
-                new ValidatedBatch(Bytes.utf8("content"), 3, 5, Optional.empty(), stamp, transactional),
+                new ValidatedBatch(Bytes.utf8("content"), 3, 5, Optional.empty(), idAndSequence, transactional),
                 new PendingBatch.Client(Optional.empty(), true, WriteStartDeadline.NONE, Optional.empty()));
         batch.arrived(ARRIVED, Optional.empty());
         return batch;

@@ -1,6 +1,6 @@
 package io.tidemark.produce;
 
-import static io.tidemark.simulation.RawBatchBuilder.stamp;
+import static io.tidemark.simulation.RawBatchBuilder.idAndSequence;
 import static io.tidemark.simulation.TopicEnvironment.START_MS;
 import static io.tidemark.simulation.TopicEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -117,7 +117,7 @@ final class AppendRecordsTest {
                 new NewRecord(Long.MAX_VALUE, Optional.of(Bytes.utf8("k")), Optional.empty(), List.of()));
 
         for (Optional<ProducerIdAndSequence> producer :
-                List.of(Optional.<ProducerIdAndSequence>empty(), Optional.of(stamp(7, 0, 0)))) {
+                List.of(Optional.<ProducerIdAndSequence>empty(), Optional.of(idAndSequence(7, 0, 0)))) {
             List<ResultOrError<RecordAppendResult>> answers = process.produceRecords(new ProduceRecordsRequest(
                     new TopicName("compacted"), List.of(to(0, "keyless", START_MS), late), producer, Optional.empty()));
 
@@ -153,7 +153,7 @@ final class AppendRecordsTest {
         ProduceRecordsRequest request = new ProduceRecordsRequest(
                 new TopicName("compacted"),
                 List.of(keyed("x"), anywhere("keyless"), keyed("y")),
-                Optional.of(stamp(7, 0, 0)),
+                Optional.of(idAndSequence(7, 0, 0)),
                 Optional.empty());
 
         process.produceRecords(request).forEach(answer -> assertRefused(answer, KafkaError.INVALID_RECORD));
@@ -163,7 +163,7 @@ final class AppendRecordsTest {
     @Test
     void repeatedIdempotentRequestReturnsTheOriginalOffsets() {
         produce(to(2, "before", 1));
-        ProduceRecordsRequest request = idempotent(stamp(7, 0, 0), to(2, "a", 10), to(2, "b", 20));
+        ProduceRecordsRequest request = idempotent(idAndSequence(7, 0, 0), to(2, "a", 10), to(2, "b", 20));
         List<ResultOrError<RecordAppendResult>> first = process.produceRecords(request);
 
         assertThat(first)
@@ -177,7 +177,7 @@ final class AppendRecordsTest {
     @Test
     void idempotentRequestForTwoPartitionsIsRejected() {
         List<ResultOrError<RecordAppendResult>> answers =
-                process.produceRecords(idempotent(stamp(7, 0, 0), to(2, "a", 10), to(1, "b", 20)));
+                process.produceRecords(idempotent(idAndSequence(7, 0, 0), to(2, "a", 10), to(1, "b", 20)));
 
         assertThat(answers).hasSize(2);
         answers.forEach(answer -> assertRefused(answer, KafkaError.INVALID_REQUEST));
@@ -262,9 +262,9 @@ final class AppendRecordsTest {
     }
 
     private static ProduceRecordsRequest idempotent(
-            ProducerIdAndSequence stamp, ProduceRecordsRequest.Entry... entries) {
+            ProducerIdAndSequence idAndSequence, ProduceRecordsRequest.Entry... entries) {
         return new ProduceRecordsRequest(
-                TopicEnvironment.TOPIC, List.of(entries), Optional.of(stamp), Optional.empty());
+                TopicEnvironment.TOPIC, List.of(entries), Optional.of(idAndSequence), Optional.empty());
     }
 
     private static ProduceRecordsRequest.Entry to(int partition, String value, long timestampMs) {

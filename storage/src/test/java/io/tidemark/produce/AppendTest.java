@@ -107,7 +107,7 @@ final class AppendTest {
 
     @Test
     void batchWithReservedProducerIdIsRejected() {
-        ProducerIdAndSequence reserved = IdempotencyKey.stamp(env.topic().id(), "order 9");
+        ProducerIdAndSequence reserved = IdempotencyKey.idAndSequence(env.topic().id(), "order 9");
 
         assertRefused(produce(env.process(), 0, idempotent(reserved, "a", 10)), KafkaError.INVALID_RECORD);
     }

@@ -2,7 +2,7 @@ package io.tidemark.produce;
 
 import static io.tidemark.simulation.RawBatchBuilder.idempotent;
 import static io.tidemark.simulation.RawBatchBuilder.plain;
-import static io.tidemark.simulation.RawBatchBuilder.stamp;
+import static io.tidemark.simulation.RawBatchBuilder.idAndSequence;
 import static io.tidemark.simulation.RawBatchBuilder.transactional;
 import static io.tidemark.simulation.TopicEnvironment.produce;
 import static io.tidemark.simulation.TopicEnvironment.value;
@@ -81,8 +81,8 @@ final class BatchGroupAppenderTest {
                 server,
                 plain("a", 1),
                 plain("b", 2, 3),
-                idempotent(stamp(7, 0, 0), "c", 4),
-                idempotent(stamp(7, 0, 1), "d", 5, 6));
+                idempotent(idAndSequence(7, 0, 0), "c", 4),
+                idempotent(idAndSequence(7, 0, 1), "d", 5, 6));
         local.applyLateCalls();
 
         assertThat(offsets).containsExactly(0L, 1L, 3L, 4L);
@@ -111,7 +111,7 @@ final class BatchGroupAppenderTest {
 
     @Test
     void duplicateGetsOriginalOffsetAfterCombinedAppend() throws InterruptedException {
-        Bytes batch = idempotent(stamp(7, 0, 0), "c", 5);
+        Bytes batch = idempotent(idAndSequence(7, 0, 0), "c", 5);
 
         assertThat(append(plain("a", 1), plain("b", 2, 3, 4), batch)).containsExactly(0L, 1L, 4L);
 
@@ -168,7 +168,7 @@ final class BatchGroupAppenderTest {
         List<Optional<KafkaError>> errors = new ArrayList<>();
         List<Runnable> requests = new ArrayList<>();
         for (int sequence : List.of(0, 7, 8)) {
-            requests.add(() -> errors.add(error(produce(process, 0, idempotent(stamp(7, 0, sequence), "x", 1)))));
+            requests.add(() -> errors.add(error(produce(process, 0, idempotent(idAndSequence(7, 0, sequence), "x", 1)))));
         }
 
         time.run(requests);
@@ -190,7 +190,7 @@ final class BatchGroupAppenderTest {
     /** Returns batches with one record each. They come from one idempotent producer. */
     private static Bytes[] numberedBatches(int count) {
         return IntStream.range(0, count)
-                .mapToObj(sequence -> idempotent(stamp(7, 0, sequence), "b" + sequence, sequence))
+                .mapToObj(sequence -> idempotent(idAndSequence(7, 0, sequence), "b" + sequence, sequence))
                 .toArray(Bytes[]::new);
     }
 
@@ -208,8 +208,8 @@ final class BatchGroupAppenderTest {
     void transactionStartsAtItsFirstBatchWhenAppendedWithNonTransactionalBatches() throws InterruptedException {
         ProducerEpoch producer =
                 value(process.initProducer(InitProducerRequest.begin(Optional.of("t"), Duration.ofMinutes(1))));
-        Bytes first = transactional(stamp(producer.producerId(), producer.epoch(), 0), "c", 5);
-        Bytes second = transactional(stamp(producer.producerId(), producer.epoch(), 1), "d", 6);
+        Bytes first = transactional(idAndSequence(producer.producerId(), producer.epoch(), 0), "c", 5);
+        Bytes second = transactional(idAndSequence(producer.producerId(), producer.epoch(), 1), "d", 6);
 
         assertThat(append(plain("a", 1), plain("b", 2, 3, 4), first, second)).containsExactly(0L, 1L, 4L, 5L);
 

@@ -2,7 +2,7 @@ package io.tidemark.produce;
 
 import static io.tidemark.simulation.RawBatchBuilder.idempotent;
 import static io.tidemark.simulation.RawBatchBuilder.plain;
-import static io.tidemark.simulation.RawBatchBuilder.stamp;
+import static io.tidemark.simulation.RawBatchBuilder.idAndSequence;
 import static io.tidemark.simulation.TopicEnvironment.produce;
 import static io.tidemark.simulation.TopicEnvironment.value;
 import static io.tidemark.simulation.TransactionWritingProcess.numbered;
@@ -45,8 +45,8 @@ final class IdempotentAppendTest {
     @Test
     void duplicateBatchAfterAProcessRestartReturnsItsOriginalOffset() {
         value(produce(env.process(), 0, plain("before", 1, 2)));
-        Bytes first = idempotent(stamp(7, 0, 0), "first", 10, 11, 12);
-        Bytes second = idempotent(stamp(7, 0, 3), "second", 13);
+        Bytes first = idempotent(idAndSequence(7, 0, 0), "first", 10, 11, 12);
+        Bytes second = idempotent(idAndSequence(7, 0, 3), "second", 13);
         value(produce(env.process(), 0, first));
         value(produce(env.process(), 0, second));
         FaultInjector gate = new FaultInjector();
@@ -65,7 +65,7 @@ final class IdempotentAppendTest {
         Tidemark process = env.process();
         List<Bytes> batches = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
-            batches.add(idempotent(stamp(7, 0, 2 * i), "b" + i, i, i));
+            batches.add(idempotent(idAndSequence(7, 0, 2 * i), "b" + i, i, i));
             value(produce(process, 0, batches.get(i)));
             value(produce(process, 0, plain("other" + i, i)));
         }
@@ -81,24 +81,24 @@ final class IdempotentAppendTest {
     void processWithAStaleCacheAcceptsTheNextSequence() {
         Tidemark one = env.process();
         Tidemark other = env.process();
-        value(produce(one, 0, idempotent(stamp(7, 0, 0), "a", 10)));
-        value(produce(other, 0, idempotent(stamp(7, 0, 1), "b", 11)));
+        value(produce(one, 0, idempotent(idAndSequence(7, 0, 0), "a", 10)));
+        value(produce(other, 0, idempotent(idAndSequence(7, 0, 1), "b", 11)));
 
-        assertThat(value(produce(one, 0, idempotent(stamp(7, 0, 2), "c", 12))).baseOffset())
+        assertThat(value(produce(one, 0, idempotent(idAndSequence(7, 0, 2), "c", 12))).baseOffset())
                 .isEqualTo(2);
-        assertThat(value(produce(other, 0, idempotent(stamp(7, 0, 3), "d", 13))).baseOffset())
+        assertThat(value(produce(other, 0, idempotent(idAndSequence(7, 0, 3), "d", 13))).baseOffset())
                 .isEqualTo(3);
-        assertThat(value(produce(one, 0, idempotent(stamp(7, 0, 3), "d", 13))).baseOffset())
+        assertThat(value(produce(one, 0, idempotent(idAndSequence(7, 0, 3), "d", 13))).baseOffset())
                 .isEqualTo(3);
-        assertRefused(produce(other, 0, idempotent(stamp(7, 0, 5), "f", 15)), KafkaError.OUT_OF_ORDER_SEQUENCE_NUMBER);
+        assertRefused(produce(other, 0, idempotent(idAndSequence(7, 0, 5), "f", 15)), KafkaError.OUT_OF_ORDER_SEQUENCE_NUMBER);
         assertThat(values(0)).containsExactly("a.0", "b.0", "c.0", "d.0");
     }
 
     @Test
     void batchThatAnotherProcessHasAppendedIsNotAppendedAgain() {
         Tidemark one = env.process();
-        value(produce(one, 0, idempotent(stamp(7, 0, 0), "a", 10)));
-        Bytes next = idempotent(stamp(7, 0, 1), "b", 11);
+        value(produce(one, 0, idempotent(idAndSequence(7, 0, 0), "a", 10)));
+        Bytes next = idempotent(idAndSequence(7, 0, 1), "b", 11);
         value(produce(env.process(), 0, next));
         value(produce(env.process(), 0, plain("other", 1)));
 
@@ -123,8 +123,8 @@ final class IdempotentAppendTest {
             List<ResultOrError<BatchAppendResult>> answers = cold.produce(new ProduceRequest(
                     Optional.empty(),
                     List.of(
-                            new PartitionBatch(TopicEnvironment.partition(0), idempotent(stamp(7, 0, 0), "a", 10)),
-                            new PartitionBatch(TopicEnvironment.partition(1), idempotent(stamp(7, 0, 0), "b", 11)))));
+                            new PartitionBatch(TopicEnvironment.partition(0), idempotent(idAndSequence(7, 0, 0), "a", 10)),
+                            new PartitionBatch(TopicEnvironment.partition(1), idempotent(idAndSequence(7, 0, 0), "b", 11)))));
 
             answers.forEach(answer -> assertThat(value(answer).baseOffset()).isZero());
         } finally {
@@ -134,14 +134,14 @@ final class IdempotentAppendTest {
 
     @Test
     void appendReportsUnknownOutcomeIfResponseIsLostAndRetriesFail() {
-        value(produce(env.process(), 0, idempotent(stamp(7, 0, 0), "first", 1)));
+        value(produce(env.process(), 0, idempotent(idAndSequence(7, 0, 0), "first", 1)));
         FaultInjector lost = new FaultInjector().lose(StoreCall::isHeadUpdate, 1, Loss.LOST_REPLY);
         AtomicInteger updates = new AtomicInteger();
         StoreInterceptor outage =
                 new FaultInjector().fail(call -> call.isHeadUpdate() && updates.incrementAndGet() > 1);
         Tidemark process = env.process(outage.before(lost));
 
-        ResultOrError<BatchAppendResult> answer = produce(process, 0, idempotent(stamp(7, 0, 1), "next", 2));
+        ResultOrError<BatchAppendResult> answer = produce(process, 0, idempotent(idAndSequence(7, 0, 1), "next", 2));
 
         assertThat(answer)
                 .isInstanceOfSatisfying(
@@ -153,10 +153,10 @@ final class IdempotentAppendTest {
     @Test
     void newProducerEpochFencesTheOldEpochInEachProcess() {
         Tidemark old = env.process();
-        value(produce(old, 0, idempotent(stamp(7, 0, 0), "a", 10)));
-        value(produce(env.process(), 0, idempotent(stamp(7, 1, 0), "b", 11)));
+        value(produce(old, 0, idempotent(idAndSequence(7, 0, 0), "a", 10)));
+        value(produce(env.process(), 0, idempotent(idAndSequence(7, 1, 0), "b", 11)));
 
-        assertRefused(produce(old, 0, idempotent(stamp(7, 0, 1), "c", 12)), KafkaError.INVALID_PRODUCER_EPOCH);
+        assertRefused(produce(old, 0, idempotent(idAndSequence(7, 0, 1), "c", 12)), KafkaError.INVALID_PRODUCER_EPOCH);
         assertThat(values(0)).containsExactly("a.0", "b.0");
     }
 
@@ -164,15 +164,15 @@ final class IdempotentAppendTest {
     void twoThousandProducersCanAppendToOnePartition() {
         Tidemark process = env.process();
         for (int id = 0; id < 2_000; id++) {
-            value(produce(process, 0, idempotent(stamp(id, 0, 0), "a", id)));
+            value(produce(process, 0, idempotent(idAndSequence(id, 0, 0), "a", id)));
         }
 
         assertThat(env.head(0).producers()).hasSizeLessThan(100);
         for (int id = 0; id < 2_000; id += 101) {
-            assertThat(value(produce(process, 0, idempotent(stamp(id, 0, 0), "a", id)))
+            assertThat(value(produce(process, 0, idempotent(idAndSequence(id, 0, 0), "a", id)))
                             .baseOffset())
                     .isEqualTo(id);
-            value(produce(process, 0, idempotent(stamp(id, 0, 1), "b", id)));
+            value(produce(process, 0, idempotent(idAndSequence(id, 0, 1), "b", id)));
         }
     }
 
@@ -186,7 +186,7 @@ final class IdempotentAppendTest {
             env.items().update(head, update);
         }
 
-        assertThat(value(produce(env.process(), 0, idempotent(stamp(5_000, 0, 0), "x", 1)))
+        assertThat(value(produce(env.process(), 0, idempotent(idAndSequence(5_000, 0, 0), "x", 1)))
                         .baseOffset())
                 .isZero();
     }
@@ -203,7 +203,7 @@ final class IdempotentAppendTest {
         }
         FaultInjector faults = new FaultInjector();
         Tidemark process = env.process(faults);
-        Bytes first = idempotent(stamp(5_000, 0, 0), "x", 1);
+        Bytes first = idempotent(idAndSequence(5_000, 0, 0), "x", 1);
 
         assertRefused(produce(process, 0, first), KafkaError.THROTTLING_QUOTA_EXCEEDED);
         assertThat(faults.calls()).isNotEmpty().noneMatch(StoreCall::isWrite);

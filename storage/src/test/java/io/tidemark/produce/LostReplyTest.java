@@ -2,7 +2,7 @@ package io.tidemark.produce;
 
 import static io.tidemark.simulation.RawBatchBuilder.idempotent;
 import static io.tidemark.simulation.RawBatchBuilder.plain;
-import static io.tidemark.simulation.RawBatchBuilder.stamp;
+import static io.tidemark.simulation.RawBatchBuilder.idAndSequence;
 import static io.tidemark.simulation.TopicEnvironment.produce;
 import static io.tidemark.simulation.TopicEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 final class LostReplyTest {
     private static final int MAX_CALLS = 30;
     private static final Bytes PLAIN = plain("own", 700);
-    private static final Bytes IDEMPOTENT = idempotent(stamp(7, 0, 1), "own", 700);
+    private static final Bytes IDEMPOTENT = idempotent(idAndSequence(7, 0, 1), "own", 700);
 
     /** Number of batches before the tested append. After 15 or 31 batches, that append also writes a page. */
     private static final List<Integer> BATCHES_BEFORE = List.of(1, 15, 31, 40);
@@ -158,7 +158,7 @@ final class LostReplyTest {
         Trial(int before, boolean warm) {
             this.before = before;
             Tidemark other = env.process();
-            value(produce(other, 0, idempotent(stamp(7, 0, 0), "first", 500)));
+            value(produce(other, 0, idempotent(idAndSequence(7, 0, 0), "first", 500)));
             for (int i = 1; i < before - 1; i++) {
                 value(produce(other, 0, plain("before" + i, 500 + i)));
             }

@@ -2,7 +2,7 @@ package io.tidemark.produce;
 
 import static io.tidemark.simulation.RawBatchBuilder.idempotent;
 import static io.tidemark.simulation.RawBatchBuilder.plain;
-import static io.tidemark.simulation.RawBatchBuilder.stamp;
+import static io.tidemark.simulation.RawBatchBuilder.idAndSequence;
 import static io.tidemark.simulation.TopicEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -58,7 +58,7 @@ final class PipelinedProducerTest {
         Tidemark process = process(new ReorderedPuts());
         List<CompletableFuture<List<ResultOrError<BatchAppendResult>>>> answers = new ArrayList<>();
         for (int i = 0; i < BATCHES; i++) {
-            answers.add(produce(process, request(idempotent(stamp(7, 0, i), "b" + i, i)), "any"));
+            answers.add(produce(process, request(idempotent(idAndSequence(7, 0, i), "b" + i, i)), "any"));
         }
 
         for (int i = 0; i < BATCHES; i++) {
@@ -87,9 +87,9 @@ final class PipelinedProducerTest {
             throw new StoreUnavailableException(Effect.NONE, "the first object cannot be written");
         });
         Tidemark process = process(faults);
-        var first = produce(process, request(idempotent(stamp(7, 0, 0), LARGE, 1)), "any");
+        var first = produce(process, request(idempotent(idAndSequence(7, 0, 0), LARGE, 1)), "any");
         ConditionWaiter.holds("the first object is being written", faults::triggered);
-        var second = produce(process, request(idempotent(stamp(7, 0, 1), LARGE, 2)), "any");
+        var second = produce(process, request(idempotent(idAndSequence(7, 0, 1), LARGE, 2)), "any");
         bothSent.countDown();
 
         assertThat(error(first)).isEqualTo(KafkaError.KAFKA_STORAGE_ERROR);
@@ -111,12 +111,12 @@ final class PipelinedProducerTest {
             }
         });
         Tidemark process = process(faults);
-        var first = produce(process, request(idempotent(stamp(7, 0, 0), LARGE, 1)), "any");
+        var first = produce(process, request(idempotent(idAndSequence(7, 0, 0), LARGE, 1)), "any");
         ConditionWaiter.holds("the first object is being written", () -> puts.get() == 1);
-        var second = produce(process, request(idempotent(stamp(7, 0, 1), LARGE, 2)), "any");
+        var second = produce(process, request(idempotent(idAndSequence(7, 0, 1), LARGE, 2)), "any");
 
         assertThat(error(second)).isEqualTo(KafkaError.KAFKA_STORAGE_ERROR);
-        var third = produce(process, request(idempotent(stamp(7, 0, 2), LARGE, 3)), "any");
+        var third = produce(process, request(idempotent(idAndSequence(7, 0, 2), LARGE, 3)), "any");
         assertThat(error(third)).isEqualTo(KafkaError.KAFKA_STORAGE_ERROR);
         othersFailed.countDown();
         assertThat(value(first.join().get(0)).baseOffset()).isZero();
@@ -147,7 +147,7 @@ final class PipelinedProducerTest {
     /** Submits one produce request per sequence number, all at once. Returns their base offsets. */
     private static List<Long> produceTogether(Tidemark process, int... sequences) {
         List<ProduceRequest> requests = Arrays.stream(sequences)
-                .mapToObj(sequence -> request(idempotent(stamp(7, 0, sequence), "b", sequence)))
+                .mapToObj(sequence -> request(idempotent(idAndSequence(7, 0, sequence), "b", sequence)))
                 .toList();
         return process.beginProduce(requests, "any").get().stream()
                 .map(answers -> value(answers.get(0)).baseOffset())

@@ -2,7 +2,7 @@ package io.tidemark.produce;
 
 import static io.tidemark.simulation.RawBatchBuilder.idempotent;
 import static io.tidemark.simulation.RawBatchBuilder.plain;
-import static io.tidemark.simulation.RawBatchBuilder.stamp;
+import static io.tidemark.simulation.RawBatchBuilder.idAndSequence;
 import static io.tidemark.simulation.TopicEnvironment.produce;
 import static io.tidemark.simulation.TopicEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -108,7 +108,7 @@ final class ProduceDeadlineTest {
 
     @Test
     void idempotentProducerCanRetryAfterUnknownOutcome() {
-        Bytes batch = idempotent(stamp(7, 0, 0), "own", 700);
+        Bytes batch = idempotent(idAndSequence(7, 0, 0), "own", 700);
         FaultInjector lost = new FaultInjector().lose(StoreCall::isHeadUpdate, 1, Loss.LOST_REPLY);
         StoreInterceptor slow = passingTheDeadlineAt(StoreCall::isHeadUpdate);
 

@@ -58,14 +58,14 @@ final class KafkaSequenceRulesTest {
         long high = 0;
         for (int i = 0; i < BATCHES; i++) {
             Sent next = next(random, ours, sent);
-            Verdict verdict = SequenceRules.decide(ours, next.stamp(), next.count());
+            Verdict verdict = SequenceRules.decide(ours, next.idAndSequence(), next.count());
 
             assertThat(summary(verdict))
                     .as("seed %d, batch %d: %s", seed, i, next)
                     .isEqualTo(judged(kafka, next, high));
             if (verdict instanceof Verdict.Next appended) {
                 ours = Optional.of(
-                        new ProducerState(next.stamp().producerEpoch(), appended.nextSequence(), 1, appended.kept())
+                        new ProducerState(next.idAndSequence().producerEpoch(), appended.nextSequence(), 1, appended.kept())
                                 .withNewest(new Batch(next.count(), high)));
                 sent.add(next);
                 high += next.count();
@@ -74,7 +74,7 @@ final class KafkaSequenceRulesTest {
         assertThat(high).as("seed %d appends something", seed).isPositive();
     }
 
-    private record Sent(ProducerIdAndSequence stamp, int count) {}
+    private record Sent(ProducerIdAndSequence idAndSequence, int count) {}
 
     /**
      * Returns a random batch: the next in sequence, a duplicate, or one out of order. Sequences start near
@@ -84,23 +84,23 @@ final class KafkaSequenceRulesTest {
         int choice = random.nextInt(100);
         int count = 1 + random.nextInt(choice % 2 == 0 ? 3 : Integer.MAX_VALUE / 4);
         if (known.isEmpty()) {
-            return new Sent(stamp(random.nextInt(3), Integer.MAX_VALUE - random.nextInt(20)), count);
+            return new Sent(idAndSequence(random.nextInt(3), Integer.MAX_VALUE - random.nextInt(20)), count);
         }
         int epoch = known.get().epoch();
         if (choice < 50) {
-            return new Sent(stamp(epoch, known.get().nextSequence()), count);
+            return new Sent(idAndSequence(epoch, known.get().nextSequence()), count);
         }
         if (choice < 80) {
             return sent.get(Math.max(0, sent.size() - 1 - random.nextInt(7)));
         }
         if (choice < 90) {
-            return new Sent(stamp(epoch, SequenceNumbers.after(known.get().nextSequence(), random.nextInt(5))), count);
+            return new Sent(idAndSequence(epoch, SequenceNumbers.after(known.get().nextSequence(), random.nextInt(5))), count);
         }
         int anyEpoch = Math.max(0, epoch - 1 + random.nextInt(3));
-        return new Sent(stamp(anyEpoch, random.nextInt(3) * random.nextInt(5)), count);
+        return new Sent(idAndSequence(anyEpoch, random.nextInt(3) * random.nextInt(5)), count);
     }
 
-    private static ProducerIdAndSequence stamp(int epoch, int baseSequence) {
+    private static ProducerIdAndSequence idAndSequence(int epoch, int baseSequence) {
         return new ProducerIdAndSequence(PRODUCER, (short) epoch, baseSequence);
     }
 
@@ -115,13 +115,13 @@ final class KafkaSequenceRulesTest {
 
     /** Returns Kafka's result for the batch: "next" (accepted), "duplicate of" an offset, or the name of an error. */
     private static String judged(ProducerStateManager kafka, Sent next, long high) {
-        ProducerIdAndSequence stamp = next.stamp();
-        int lastSequence = SequenceNumbers.after(stamp.baseSequence(), next.count() - 1);
+        ProducerIdAndSequence idAndSequence = next.idAndSequence();
+        int lastSequence = SequenceNumbers.after(idAndSequence.baseSequence(), next.count() - 1);
         Optional<BatchMetadata> duplicate = kafka.lastEntry(PRODUCER)
-                .filter(entry -> entry.producerEpoch() == stamp.producerEpoch())
+                .filter(entry -> entry.producerEpoch() == idAndSequence.producerEpoch())
                 .map(ProducerStateEntry::batchMetadata)
                 .flatMap(batches -> batches.stream()
-                        .filter(batch -> batch.firstSeq() == stamp.baseSequence() && batch.lastSeq() == lastSequence)
+                        .filter(batch -> batch.firstSeq() == idAndSequence.baseSequence() && batch.lastSeq() == lastSequence)
                         .findFirst());
         if (duplicate.isPresent()) {
             return "duplicate of " + duplicate.get().firstOffset();
@@ -129,8 +129,8 @@ final class KafkaSequenceRulesTest {
         ProducerAppendInfo append = kafka.prepareUpdate(PRODUCER, AppendOrigin.CLIENT);
         try {
             append.appendDataBatch(
-                    stamp.producerEpoch(),
-                    stamp.baseSequence(),
+                    idAndSequence.producerEpoch(),
+                    idAndSequence.baseSequence(),
                     lastSequence,
                     1_700_000_000_000L,
                     new LogOffsetMetadata(high),

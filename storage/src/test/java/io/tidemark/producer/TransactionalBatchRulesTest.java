@@ -46,9 +46,9 @@ final class TransactionalBatchRulesTest {
                 open.equals(NONE) ? Optional.empty() : Optional.of(new ProducerEpoch(77, Short.parseShort(open)));
 
         String[] epochAndSequence = sent.split("/", -1);
-        ProducerIdAndSequence stamp = new ProducerIdAndSequence(
+        ProducerIdAndSequence idAndSequence = new ProducerIdAndSequence(
                 77, Short.parseShort(epochAndSequence[0]), Integer.parseInt(epochAndSequence[1]));
-        Verdict verdict = TransactionalBatchRules.decide(known, stamp, 2, transactional, openTransaction);
+        Verdict verdict = TransactionalBatchRules.decide(known, idAndSequence, 2, transactional, openTransaction);
 
         switch (outcome) {
             case "next" -> assertThat(verdict).isInstanceOf(Verdict.Next.class);

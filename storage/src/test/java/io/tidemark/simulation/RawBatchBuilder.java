@@ -20,15 +20,15 @@ public final class RawBatchBuilder {
         return BatchWriter.write(records(name, timestampsMs), CompressionCodec.UNCOMPRESSED, Optional.empty(), false);
     }
 
-    public static Bytes idempotent(ProducerIdAndSequence stamp, String name, long... timestampsMs) {
-        return BatchWriter.write(records(name, timestampsMs), CompressionCodec.UNCOMPRESSED, Optional.of(stamp), false);
+    public static Bytes idempotent(ProducerIdAndSequence idAndSequence, String name, long... timestampsMs) {
+        return BatchWriter.write(records(name, timestampsMs), CompressionCodec.UNCOMPRESSED, Optional.of(idAndSequence), false);
     }
 
-    public static Bytes transactional(ProducerIdAndSequence stamp, String name, long... timestampsMs) {
-        return BatchWriter.write(records(name, timestampsMs), CompressionCodec.UNCOMPRESSED, Optional.of(stamp), true);
+    public static Bytes transactional(ProducerIdAndSequence idAndSequence, String name, long... timestampsMs) {
+        return BatchWriter.write(records(name, timestampsMs), CompressionCodec.UNCOMPRESSED, Optional.of(idAndSequence), true);
     }
 
-    public static ProducerIdAndSequence stamp(long producerId, int epoch, int baseSequence) {
+    public static ProducerIdAndSequence idAndSequence(long producerId, int epoch, int baseSequence) {
         return new ProducerIdAndSequence(producerId, (short) epoch, baseSequence);
     }
 

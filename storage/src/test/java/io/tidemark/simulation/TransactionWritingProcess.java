@@ -75,7 +75,7 @@ public final class TransactionWritingProcess {
         return produce(
                 partition,
                 RawBatchBuilder.transactional(
-                        RawBatchBuilder.stamp(transaction.producerId(), transaction.epoch(), sequence),
+                        RawBatchBuilder.idAndSequence(transaction.producerId(), transaction.epoch(), sequence),
                         transaction + "/" + sequence,
                         sequence));
     }

@@ -163,7 +163,7 @@ final class RandomTransactionsWithFaults {
                     .produce(
                             0,
                             RawBatchBuilder.transactional(
-                                    RawBatchBuilder.stamp(transaction.producerId(), transaction.epoch(), sequence),
+                                    RawBatchBuilder.idAndSequence(transaction.producerId(), transaction.epoch(), sequence),
                                     name,
                                     times));
             if (!(answer instanceof ResultOrError.Failure<BatchAppendResult> refused)

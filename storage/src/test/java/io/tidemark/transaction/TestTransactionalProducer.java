@@ -87,7 +87,7 @@ final class TestTransactionalProducer {
             batches.add(new PartitionBatch(
                     TopicEnvironment.partition(partition),
                     RawBatchBuilder.transactional(
-                            RawBatchBuilder.stamp(epoch().producerId(), epoch().epoch(), sequence),
+                            RawBatchBuilder.idAndSequence(epoch().producerId(), epoch().epoch(), sequence),
                             Optional.ofNullable(values.get(partition)).orElseThrow(),
                             5)));
         }

@@ -178,7 +178,7 @@ final class TransactionCoordinatorTest {
                 .put(
                         key,
                         item.with(next, item.state())
-                                .stamped(item.changedAt(), item.revision() + 1)
+                                .withRevision(item.changedAt(), item.revision() + 1)
                                 .encode(),
                         List.of());
     }

@@ -41,7 +41,7 @@ public record ProducerRequestFields(
                 request.header(TRANSACTIONAL_ID_HEADER),
                 "field transactional_id",
                 "header " + TRANSACTIONAL_ID_HEADER);
-        Optional<ProducerIdAndSequence> producer = stamp(id, epoch, sequence);
+        Optional<ProducerIdAndSequence> producer = idAndSequence(id, epoch, sequence);
         if (producer.isEmpty() && transactionalId.isPresent()) {
             throw HttpErrorException.badRequest(
                     "A transactional request also needs producer_id, producer_epoch and base_sequence.");
@@ -78,7 +78,7 @@ public record ProducerRequestFields(
      * @throws HttpErrorException 400 if only some of the three values are given, or if one is negative (except with
      *     producer id -1). A negative value causes INVALID_RECORD, as in Kafka
      */
-    private static Optional<ProducerIdAndSequence> stamp(
+    private static Optional<ProducerIdAndSequence> idAndSequence(
             Optional<Long> id, Optional<Long> epoch, Optional<Long> sequence) {
         if (id.isEmpty() && epoch.isEmpty() && sequence.isEmpty()) {
             return Optional.empty();

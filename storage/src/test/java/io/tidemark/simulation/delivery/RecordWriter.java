@@ -45,7 +45,7 @@ record RecordWriter(SimulatedProcess process, Random random, String name) implem
         }
         ProducerEpoch producer = success.value();
         Bytes batch = RawBatchBuilder.transactional(
-                RawBatchBuilder.stamp(producer.producerId(), producer.epoch(), 0), value, 1, 2);
+                RawBatchBuilder.idAndSequence(producer.producerId(), producer.epoch(), 0), value, 1, 2);
         log.produce(new ProduceRequest(
                 Optional.of(name), List.of(new PartitionBatch(TopicEnvironment.partition(partition), batch))));
         return log.endTransaction(

@@ -97,18 +97,18 @@ final class ExpectedPartitionRecords {
                 .orElseThrow(() -> new AssertionError("no object of " + batch));
         StoredBatch stored = StoredBatch.at(batch.baseOffset(), bytes).verified();
         Optional<ProducerTransaction> transaction =
-                stored.producer().filter(stamp -> stored.isTransactional()).map(stamp -> openOf(stamp, head));
+                stored.producer().filter(idAndSequence -> stored.isTransactional()).map(idAndSequence -> openOf(idAndSequence, head));
         transaction.ifPresent(k -> takeInTransaction(k, batch.baseOffset()));
         List<StoredRecord> records = stored.records();
         records.forEach(found -> addRecord(found, stored.producer().isPresent()));
         entries.add(new Entry(batch.baseOffset(), batch.lastOffset(), transaction, records));
     }
 
-    private static ProducerTransaction openOf(ProducerIdAndSequence stamp, PartitionHead head) {
+    private static ProducerTransaction openOf(ProducerIdAndSequence idAndSequence, PartitionHead head) {
         ProducerTransaction transaction = head.transactions()
-                .openOf(stamp.producerId())
-                .orElseThrow(() -> new AssertionError("a batch outside of a transaction: " + stamp));
-        assertThat(transaction.producer().epoch()).isEqualTo(stamp.producerEpoch());
+                .openOf(idAndSequence.producerId())
+                .orElseThrow(() -> new AssertionError("a batch outside of a transaction: " + idAndSequence));
+        assertThat(transaction.producer().epoch()).isEqualTo(idAndSequence.producerEpoch());
         return transaction;
     }
 

@@ -56,18 +56,18 @@ final class SimulatedBatchBuilder {
     }
 
     Sent idempotent(ProducerEpoch producer, int sequence) {
-        return next(Optional.of(stamp(producer, sequence)), false);
+        return next(Optional.of(idAndSequence(producer, sequence)), false);
     }
 
     Sent transactional(ProducerEpoch transaction, int sequence) {
-        return next(Optional.of(stamp(transaction, sequence)), true);
+        return next(Optional.of(idAndSequence(transaction, sequence)), true);
     }
 
-    private static ProducerIdAndSequence stamp(ProducerEpoch producer, int sequence) {
+    private static ProducerIdAndSequence idAndSequence(ProducerEpoch producer, int sequence) {
         return new ProducerIdAndSequence(producer.producerId(), producer.epoch(), sequence);
     }
 
-    private Sent next(Optional<ProducerIdAndSequence> stamp, boolean transactional) {
+    private Sent next(Optional<ProducerIdAndSequence> idAndSequence, boolean transactional) {
         List<NewRecord> records = new ArrayList<>();
         List<String> values = new ArrayList<>();
         for (int i = 0; i <= random.nextInt(MAX_RECORDS); i++) {
@@ -79,6 +79,6 @@ final class SimulatedBatchBuilder {
                     Optional.of(Bytes.utf8(value)),
                     List.of()));
         }
-        return new Sent(BatchWriter.write(records, CompressionCodec.UNCOMPRESSED, stamp, transactional), values);
+        return new Sent(BatchWriter.write(records, CompressionCodec.UNCOMPRESSED, idAndSequence, transactional), values);
     }
 }

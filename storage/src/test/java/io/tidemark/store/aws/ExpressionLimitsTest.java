@@ -1,6 +1,6 @@
 package io.tidemark.store.aws;
 
-import static io.tidemark.simulation.RawBatchBuilder.stamp;
+import static io.tidemark.simulation.RawBatchBuilder.idAndSequence;
 import static io.tidemark.simulation.RawBatchBuilder.transactional;
 import static io.tidemark.simulation.TopicEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -62,7 +62,7 @@ final class ExpressionLimitsTest {
     private static void beginTransaction(Tidemark process, String id, ProducerEpoch producer) {
         PartitionBatch batch = new PartitionBatch(
                 TopicEnvironment.partition(0),
-                transactional(stamp(producer.producerId(), producer.epoch(), 0), "v", 1));
+                transactional(idAndSequence(producer.producerId(), producer.epoch(), 0), "v", 1));
         value(process.produce(new ProduceRequest(Optional.of(id), List.of(batch)))
                 .get(0));
     }

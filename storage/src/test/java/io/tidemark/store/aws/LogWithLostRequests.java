@@ -54,10 +54,10 @@ final class LogWithLostRequests {
     /** A record that {@link #all} returns. */
     record Entry(long offset, long timestampMs, String value) {}
 
-    /** Appends one record over the unreliable connection. If {@code stamp} is present, the producer is idempotent. */
-    ResultOrError<BatchAppendResult> produce(String value, long timestampMs, Optional<ProducerIdAndSequence> stamp) {
+    /** Appends one record over the unreliable connection. If {@code idAndSequence} is present, the producer is idempotent. */
+    ResultOrError<BatchAppendResult> produce(String value, long timestampMs, Optional<ProducerIdAndSequence> idAndSequence) {
         NewRecord record = new NewRecord(timestampMs, Optional.empty(), Optional.of(Bytes.utf8(value)), List.of());
-        Bytes batch = BatchWriter.write(List.of(record), CompressionCodec.UNCOMPRESSED, stamp, false);
+        Bytes batch = BatchWriter.write(List.of(record), CompressionCodec.UNCOMPRESSED, idAndSequence, false);
         return lossy.produce(new ProduceRequest(Optional.empty(), List.of(new PartitionBatch(partition, batch))))
                 .get(0);
     }

@@ -70,11 +70,11 @@ class LostAwsRepliesIT {
     void retriedIdempotentAppendIsStoredOnlyOnce(AwsConnectionFault fault) {
         LogWithLostRequests log = logWithOneBatch("idempotent-" + fault, WIRE.stores(fault));
         PROXY.injectOnce("UpdateItem", fault);
-        Optional<ProducerIdAndSequence> stamp = Optional.of(new ProducerIdAndSequence(7, EPOCH, 0));
-        assertThat(baseOffset(log.produce("second", 20, stamp))).isEqualTo(1);
+        Optional<ProducerIdAndSequence> idAndSequence = Optional.of(new ProducerIdAndSequence(7, EPOCH, 0));
+        assertThat(baseOffset(log.produce("second", 20, idAndSequence))).isEqualTo(1);
         assertSent("UpdateItem", headUpdates(fault), fault);
         PROXY.releaseLate();
-        assertThat(baseOffset(log.produce("second", 20, stamp))).isEqualTo(1);
+        assertThat(baseOffset(log.produce("second", 20, idAndSequence))).isEqualTo(1);
         assertThat(log.all()).extracting(Entry::value).containsExactly("first", "second");
     }
 
@@ -128,12 +128,12 @@ class LostAwsRepliesIT {
             String value = "v" + i;
             long timestampMs = random.nextInt(1_000);
             boolean idempotent = random.nextBoolean();
-            Optional<ProducerIdAndSequence> stamp =
+            Optional<ProducerIdAndSequence> idAndSequence =
                     idempotent ? Optional.of(new ProducerIdAndSequence(7, EPOCH, sequence)) : Optional.empty();
             PROXY.inject(operation -> random.nextInt(4) == 0
                     ? QUICK_FAULTS.get(random.nextInt(QUICK_FAULTS.size()))
                     : AwsConnectionFault.NONE);
-            ResultOrError<BatchAppendResult> answer = produce(log, value, timestampMs, stamp);
+            ResultOrError<BatchAppendResult> answer = produce(log, value, timestampMs, idAndSequence);
             if (answer instanceof ResultOrError.Success<BatchAppendResult> success) {
                 acknowledged.put(value, success.value().baseOffset());
                 sequence += idempotent ? 1 : 0;
@@ -150,16 +150,16 @@ class LostAwsRepliesIT {
         check(log.all(), acknowledged, unknown, seed);
     }
 
-    /** Appends a record. Retries only if the append is idempotent, that is, if {@code stamp} is present. */
+    /** Appends a record. Retries only if the append is idempotent, that is, if {@code idAndSequence} is present. */
     private static ResultOrError<BatchAppendResult> produce(
-            LogWithLostRequests log, String value, long timestampMs, Optional<ProducerIdAndSequence> stamp) {
-        ResultOrError<BatchAppendResult> answer = log.produce(value, timestampMs, stamp);
+            LogWithLostRequests log, String value, long timestampMs, Optional<ProducerIdAndSequence> idAndSequence) {
+        ResultOrError<BatchAppendResult> answer = log.produce(value, timestampMs, idAndSequence);
         for (int sends = 1;
-                stamp.isPresent() && answer instanceof ResultOrError.Failure<BatchAppendResult> && sends < MAX_SENDS;
+                idAndSequence.isPresent() && answer instanceof ResultOrError.Failure<BatchAppendResult> && sends < MAX_SENDS;
                 sends++) {
-            answer = log.produce(value, timestampMs, stamp);
+            answer = log.produce(value, timestampMs, idAndSequence);
         }
-        if (stamp.isPresent()) {
+        if (idAndSequence.isPresent()) {
             assertThat(answer).isInstanceOf(ResultOrError.Success.class);
         }
         return answer;

@@ -1,7 +1,7 @@
 package io.tidemark.server.kafka.records;
 
 import static io.tidemark.simulation.RawBatchBuilder.idempotent;
-import static io.tidemark.simulation.RawBatchBuilder.stamp;
+import static io.tidemark.simulation.RawBatchBuilder.idAndSequence;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -89,7 +89,7 @@ final class ProduceQueueTest {
         List<CompletableFuture<Long>> offsets = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             PartitionBatch batch =
-                    new PartitionBatch(TopicEnvironment.partition(0), idempotent(stamp(7, 0, sequence++), "a", 1));
+                    new PartitionBatch(TopicEnvironment.partition(0), idempotent(idAndSequence(7, 0, sequence++), "a", 1));
             offsets.add(queue.produce(CONNECTION, sizeBytes, () -> new ProduceRequest(Optional.empty(), List.of(batch)))
                     .thenApply(answers -> TopicEnvironment.value(answers.get(0)).baseOffset()));
         }
