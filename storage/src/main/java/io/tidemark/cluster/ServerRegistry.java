@@ -35,9 +35,9 @@ public final class ServerRegistry {
     /**
      * Registers a server. If its address is already registered, replaces the old registration and reuses the node id.
      *
-     * @param start identifies this server process; a value that was never used before
+     * @param incarnationId identifies this server process; a value that was never used before
      */
-    public ServerRegistrationItem join(String host, int port, String start) {
+    public ServerRegistrationItem join(String host, int port, String incarnationId) {
         for (int i = 0; i < MAX_TRIES; i++) {
             List<ServerRegistrationItem> servers = all();
             Optional<ServerRegistrationItem> before = servers.stream()
@@ -49,8 +49,8 @@ public final class ServerRegistry {
                                     .mapToInt(ServerRegistrationItem::nodeId)
                                     .max()
                                     .orElse(0));
-            ServerRegistrationItem joined = new ServerRegistrationItem(nodeId, host, port, start, 0);
-            ItemCondition unchanged = before.map(ServerRegistrationItem::sameStartCondition)
+            ServerRegistrationItem joined = new ServerRegistrationItem(nodeId, host, port, incarnationId, 0);
+            ItemCondition unchanged = before.map(ServerRegistrationItem::sameIncarnationCondition)
                     .orElseGet(ItemFormatVersion::absentCondition);
             if (items.put(ServerRegistrationItem.key(nodeId), joined.encode(), List.of(unchanged))
                     instanceof ConditionalWriteResult.Applied<Item>) {
@@ -68,6 +68,6 @@ public final class ServerRegistry {
 
     /** Removes a server that was stopped, or that has crashed long ago. */
     public void remove(ServerRegistrationItem server) {
-        items.delete(ServerRegistrationItem.key(server.nodeId()), List.of(server.sameStartCondition()));
+        items.delete(ServerRegistrationItem.key(server.nodeId()), List.of(server.sameIncarnationCondition()));
     }
 }

@@ -14,16 +14,16 @@ import io.tidemark.store.ItemValue;
  *
  * @param nodeId the id that Kafka clients use for this server
  * @param host where clients reach the server
- * @param start identifies the running server process. After a restart, the server writes a new value.
+ * @param incarnationId identifies the running server process. After a restart, the server writes a new value.
  * @param beats a counter. The server adds 1 every few seconds. If the counter stops, the server has crashed.
  */
-public record ServerRegistrationItem(int nodeId, String host, int port, String start, long beats) {
+public record ServerRegistrationItem(int nodeId, String host, int port, String incarnationId, long beats) {
     private static final String PARTITION_KEY = "N";
     private static final String SORT_PREFIX = "server#";
     private static final String HIGHEST_SUFFIX = "~";
     private static final String HOST = "host";
     private static final String PORT = "port";
-    private static final AttributePath START = AttributePath.of("start");
+    private static final AttributePath INCARNATION_ID = AttributePath.of("start");
     private static final AttributePath BEATS = AttributePath.of("beats");
 
     public static ItemKey key(int nodeId) {
@@ -39,15 +39,15 @@ public record ServerRegistrationItem(int nodeId, String host, int port, String s
      * Returns the condition that the stored item still belongs to this server process. The condition fails if another
      * server has taken the node id, or if a new process has started at the same address.
      */
-    public ItemCondition sameStartCondition() {
-        return ItemCondition.equal(START, ItemValue.of(start));
+    public ItemCondition sameIncarnationCondition() {
+        return ItemCondition.equal(INCARNATION_ID, ItemValue.of(incarnationId));
     }
 
     /** Returns the update that adds 1 to {@code beats}, which shows that this server is alive. */
     public ItemUpdate beat() {
         return ItemUpdate.builder()
                 .when(ItemFormatVersion.currentCondition())
-                .when(sameStartCondition())
+                .when(sameIncarnationCondition())
                 .add(BEATS, 1)
                 .build();
     }
@@ -56,7 +56,7 @@ public record ServerRegistrationItem(int nodeId, String host, int port, String s
         return new ItemBuilder()
                 .set(HOST, ItemValue.of(host))
                 .set(PORT, ItemValue.of(port))
-                .set(START, ItemValue.of(start))
+                .set(INCARNATION_ID, ItemValue.of(incarnationId))
                 .set(BEATS, ItemValue.of(beats))
                 .build();
     }
@@ -67,7 +67,7 @@ public record ServerRegistrationItem(int nodeId, String host, int port, String s
                 Integer.parseInt(key.sortKey().substring(SORT_PREFIX.length())),
                 attributes.text(HOST),
                 (int) attributes.number(PORT),
-                attributes.text(START.attribute()),
+                attributes.text(INCARNATION_ID.attribute()),
                 attributes.number(BEATS));
     }
 }

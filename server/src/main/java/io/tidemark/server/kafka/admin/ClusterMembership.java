@@ -43,7 +43,7 @@ public final class ClusterMembership implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterMembership.class);
 
     private final Broker self;
-    private final String start;
+    private final String incarnationId;
     private final Optional<Membership> membership;
     private volatile List<ServerRegistrationItem> live = List.of();
     private volatile Runnable whenSilent = () -> {};
@@ -63,21 +63,21 @@ public final class ClusterMembership implements AutoCloseable {
 
     private volatile long confirmedNanos = System.nanoTime();
 
-    private ClusterMembership(Broker self, String start, Optional<Membership> membership) {
+    private ClusterMembership(Broker self, String incarnationId, Optional<Membership> membership) {
         this.self = self;
-        this.start = start;
+        this.incarnationId = incarnationId;
         this.membership = membership;
     }
 
     /** Creates a server list that contains only this server. Used if no other server shares the stores. */
-    public static ClusterMembership alone(Broker self, String start) {
-        return new ClusterMembership(self, start, Optional.empty());
+    public static ClusterMembership alone(Broker self, String incarnationId) {
+        return new ClusterMembership(self, incarnationId, Optional.empty());
     }
 
     /** Adds this server to the list in the table. A server that restarts with the same address keeps its node id. */
     public static ClusterMembership join(
-            ServerRegistry registry, Broker address, String start, BooleanSupplier answers) {
-        ServerRegistrationItem entry = registry.join(address.host(), address.port(), start);
+            ServerRegistry registry, Broker address, String incarnationId, BooleanSupplier answers) {
+        ServerRegistrationItem entry = registry.join(address.host(), address.port(), incarnationId);
         Broker self = new Broker(address.clusterId(), entry.nodeId(), address.host(), address.port());
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
             Thread thread = new Thread(task, "kafka-beat");
@@ -85,7 +85,7 @@ public final class ClusterMembership implements AutoCloseable {
             return thread;
         });
         ClusterMembership servers =
-                new ClusterMembership(self, start, Optional.of(new Membership(registry, entry, answers, timer)));
+                new ClusterMembership(self, incarnationId, Optional.of(new Membership(registry, entry, answers, timer)));
         servers.updateLive();
         ScheduledFuture<?> beats = timer.scheduleWithFixedDelay(
                 () -> guarded(servers::beat), 0, HEARTBEAT_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
@@ -131,13 +131,13 @@ public final class ClusterMembership implements AutoCloseable {
         long now = System.nanoTime();
         List<ServerRegistrationItem> alive = new ArrayList<>();
         for (ServerRegistrationItem server : own.registry().all()) {
-            Seen last = seen.get(server.start());
+            Seen last = seen.get(server.incarnationId());
             if (last == null || last.beats() != server.beats()) {
                 last = new Seen(server.beats(), now);
-                seen.put(server.start(), last);
+                seen.put(server.incarnationId(), last);
             }
             Duration age = Duration.ofNanos(now - last.sinceNanos());
-            if (age.compareTo(DEAD) < 0 || server.start().equals(start)) {
+            if (age.compareTo(DEAD) < 0 || server.incarnationId().equals(incarnationId)) {
                 alive.add(server);
             } else if (age.compareTo(FORGOTTEN) > 0) {
                 own.registry().remove(server);
@@ -173,14 +173,14 @@ public final class ClusterMembership implements AutoCloseable {
     }
 
     /** Returns the random id of this server process. It changes with each start. */
-    public String start() {
-        return start;
+    public String incarnationId() {
+        return incarnationId;
     }
 
-    /** Returns whether a server process is alive. The argument is that process's random id, from {@link #start}. */
-    public boolean isLive(String otherStart) {
-        return otherStart.equals(start)
-                || live.stream().anyMatch(server -> server.start().equals(otherStart));
+    /** Returns whether a server process is alive. The argument is that process's random id, from {@link #incarnationId}. */
+    public boolean isLive(String otherIncarnationId) {
+        return otherIncarnationId.equals(incarnationId)
+                || live.stream().anyMatch(server -> server.incarnationId().equals(otherIncarnationId));
     }
 
     /** Returns all live servers, ordered by node id. */

@@ -50,10 +50,10 @@ final class CoordinatorLeaderElection {
     /**
      * Fencing token of a partition's leader, stored in the partition head.
      *
-     * @param start id of the server process; changes with each restart
+     * @param incarnationId id of the server process; changes with each restart
      * @param election election number, unique within the server process
      */
-    private record LeaderToken(int nodeId, String start, int election) {
+    private record LeaderToken(int nodeId, String incarnationId, int election) {
         static LeaderToken parse(String value) {
             String[] parts = value.split("/", 3);
             return new LeaderToken(Integer.parseInt(parts[0]), parts[1], Integer.parseInt(parts[2]));
@@ -61,7 +61,7 @@ final class CoordinatorLeaderElection {
 
         @Override
         public String toString() {
-            return nodeId + "/" + start + "/" + election;
+            return nodeId + "/" + incarnationId + "/" + election;
         }
     }
 
@@ -105,7 +105,7 @@ final class CoordinatorLeaderElection {
         List<Optional<LeaderToken>> current = leaders;
         return partition < current.size()
                 ? current.get(partition)
-                        .filter(token -> servers.isLive(token.start()))
+                        .filter(token -> servers.isLive(token.incarnationId()))
                         .flatMap(token -> servers.all().stream()
                                 .filter(server -> server.id() == token.nodeId())
                                 .findFirst())
@@ -138,7 +138,7 @@ final class CoordinatorLeaderElection {
     }
 
     private Optional<LeaderToken> liveOther(Optional<LeaderToken> token) {
-        return token.filter(leader -> !leader.start().equals(servers.start()) && servers.isLive(leader.start()));
+        return token.filter(leader -> !leader.incarnationId().equals(servers.incarnationId()) && servers.isLive(leader.incarnationId()));
     }
 
     private void elect(int partition) {
@@ -179,7 +179,7 @@ final class CoordinatorLeaderElection {
         if (liveOther(before).isPresent()) {
             throw new NotLeaderOrFollowerException("another server leads the partition: " + before);
         }
-        String next = new LeaderToken(servers.self().id(), servers.start(), epochs.incrementAndGet()).toString();
+        String next = new LeaderToken(servers.self().id(), servers.incarnationId(), epochs.incrementAndGet()).toString();
         value(tidemark.internalTopicWriter().becomeLeader(partition, before.map(LeaderToken::toString), next));
         return next;
     }
