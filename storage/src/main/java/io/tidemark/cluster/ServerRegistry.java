@@ -61,8 +61,8 @@ public final class ServerRegistry {
     }
 
     /** Stores a heartbeat of the server. Returns false if another process has started at the same address. */
-    public boolean beat(ServerRegistrationItem server) {
-        return items.update(ServerRegistrationItem.key(server.nodeId()), server.beat())
+    public boolean heartbeat(ServerRegistrationItem server) {
+        return items.update(ServerRegistrationItem.key(server.nodeId()), server.heartbeat())
                 instanceof ConditionalWriteResult.Applied;
     }
 

@@ -15,16 +15,16 @@ import io.tidemark.store.ItemValue;
  * @param nodeId the id that Kafka clients use for this server
  * @param host where clients reach the server
  * @param incarnationId identifies the running server process. After a restart, the server writes a new value.
- * @param beats a counter. The server adds 1 every few seconds. If the counter stops, the server has crashed.
+ * @param heartbeats a counter. The server adds 1 every few seconds. If the counter stops, the server has crashed.
  */
-public record ServerRegistrationItem(int nodeId, String host, int port, String incarnationId, long beats) {
+public record ServerRegistrationItem(int nodeId, String host, int port, String incarnationId, long heartbeats) {
     private static final String PARTITION_KEY = "N";
     private static final String SORT_PREFIX = "server#";
     private static final String HIGHEST_SUFFIX = "~";
     private static final String HOST = "host";
     private static final String PORT = "port";
     private static final AttributePath INCARNATION_ID = AttributePath.of("start");
-    private static final AttributePath BEATS = AttributePath.of("beats");
+    private static final AttributePath HEARTBEATS = AttributePath.of("beats");
 
     public static ItemKey key(int nodeId) {
         return new ItemKey(PARTITION_KEY, SORT_PREFIX + nodeId);
@@ -43,12 +43,12 @@ public record ServerRegistrationItem(int nodeId, String host, int port, String i
         return ItemCondition.equal(INCARNATION_ID, ItemValue.of(incarnationId));
     }
 
-    /** Returns the update that adds 1 to {@code beats}, which shows that this server is alive. */
-    public ItemUpdate beat() {
+    /** Returns the update that adds 1 to {@code heartbeats}, which shows that this server is alive. */
+    public ItemUpdate heartbeat() {
         return ItemUpdate.builder()
                 .when(ItemFormatVersion.currentCondition())
                 .when(sameIncarnationCondition())
-                .add(BEATS, 1)
+                .add(HEARTBEATS, 1)
                 .build();
     }
 
@@ -57,7 +57,7 @@ public record ServerRegistrationItem(int nodeId, String host, int port, String i
                 .set(HOST, ItemValue.of(host))
                 .set(PORT, ItemValue.of(port))
                 .set(INCARNATION_ID, ItemValue.of(incarnationId))
-                .set(BEATS, ItemValue.of(beats))
+                .set(HEARTBEATS, ItemValue.of(heartbeats))
                 .build();
     }
 
@@ -68,6 +68,6 @@ public record ServerRegistrationItem(int nodeId, String host, int port, String i
                 attributes.text(HOST),
                 (int) attributes.number(PORT),
                 attributes.text(INCARNATION_ID.attribute()),
-                attributes.number(BEATS));
+                attributes.number(HEARTBEATS));
     }
 }

@@ -75,7 +75,7 @@ record RequestHandlerRegistryFactory(
      * @param timer polls for records that other processes have appended, and wakes waiting fetches
      */
     RequestHandlerRegistry served(ScheduledExecutorService timer, Executor appenders, Clock clock) {
-        RequestHandlerRegistry served = new RequestHandlerRegistry(workers, servers::isSilent);
+        RequestHandlerRegistry served = new RequestHandlerRegistry(workers, servers::isHeartbeatOverdue);
         FetchApi fetch = new FetchApi(tidemark, workers, timer, clock);
         served.add(ApiKeys.API_VERSIONS, ApiVersionsRequest.class, new ApiVersionsApi(served)::handle);
         served.add(ApiKeys.PRODUCE, ProduceRequest.class, new ProduceApi(tidemark, appenders)::handle);

@@ -48,18 +48,18 @@ final class ExpiredServerHeartbeatIT {
     @Test
     void transactionalRequestsGetRetriableErrorsIfServerHeartbeatIsStale() throws Exception {
         try (TestServer healthy = new TestServer();
-                KafkaServer silent = healthy.another(MultiServerGroupsIT.SHARED, failingHeartbeats);
-                RawClient toSilent = new RawClient(TestServer.port(silent))) {
+                KafkaServer overdue = healthy.another(MultiServerGroupsIT.SHARED, failingHeartbeats);
+                RawClient toOverdue = new RawClient(TestServer.port(overdue))) {
             assertThat(healthy.process().topics().create(new NewTopic(TOPIC, Optional.of(1), Map.of())))
                     .isInstanceOf(ResultOrError.Success.class);
-            ConditionWaiter.holds("the server is silent", () -> isSilent(toSilent));
+            ConditionWaiter.holds("the heartbeat is overdue", () -> isHeartbeatOverdue(toOverdue));
             try (RawClient toHealthy = new RawClient(healthy.port())) {
                 InitProducerIdResponseData producer = ((InitProducerIdResponse) toHealthy.call(init())).data();
                 assertThat(errors(toHealthy, produce(producer, 0))).containsExactly(Errors.NONE);
 
-                assertThat(errors(toSilent, produce(producer, 1))).containsExactly(Errors.REQUEST_TIMED_OUT);
-                assertThat(errors(toSilent, end(producer, false))).containsExactly(Errors.NOT_COORDINATOR);
-                assertThat(errors(toSilent, init())).containsExactly(Errors.NOT_COORDINATOR);
+                assertThat(errors(toOverdue, produce(producer, 1))).containsExactly(Errors.REQUEST_TIMED_OUT);
+                assertThat(errors(toOverdue, end(producer, false))).containsExactly(Errors.NOT_COORDINATOR);
+                assertThat(errors(toOverdue, init())).containsExactly(Errors.NOT_COORDINATOR);
 
                 // The rejected requests had no effect: sequence 1 was not appended, and the transaction was not
                 // aborted.
@@ -70,7 +70,7 @@ final class ExpiredServerHeartbeatIT {
         }
     }
 
-    private static boolean isSilent(RawClient client) {
+    private static boolean isHeartbeatOverdue(RawClient client) {
         LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
         AbstractRequest request = new ListGroupsRequest.Builder(new ListGroupsRequestData()).build();
         return errors(client, request).contains(Errors.NOT_COORDINATOR);

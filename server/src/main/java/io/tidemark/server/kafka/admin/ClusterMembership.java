@@ -46,7 +46,7 @@ public final class ClusterMembership implements AutoCloseable {
     private final String incarnationId;
     private final Optional<Membership> membership;
     private volatile List<ServerRegistrationItem> live = List.of();
-    private volatile Runnable whenSilent = () -> {};
+    private volatile Runnable onHeartbeatResumed = () -> {};
 
     /** @param answers health check of this server's own port. No heartbeat is sent while the check fails. */
     private record Membership(
@@ -56,7 +56,7 @@ public final class ClusterMembership implements AutoCloseable {
             ScheduledExecutorService timer) {}
 
     /** The last known heartbeat of a server, and the time when this process first saw this heartbeat. */
-    private record Seen(long beats, long sinceNanos) {}
+    private record Seen(long heartbeats, long sinceNanos) {}
 
     // Only the thread of the timer uses this map.
     private final Map<String, Seen> seen = new HashMap<>();
@@ -80,21 +80,21 @@ public final class ClusterMembership implements AutoCloseable {
         ServerRegistrationItem entry = registry.join(address.host(), address.port(), incarnationId);
         Broker self = new Broker(address.clusterId(), entry.nodeId(), address.host(), address.port());
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
-            Thread thread = new Thread(task, "kafka-beat");
+            Thread thread = new Thread(task, "kafka-heartbeat");
             thread.setDaemon(true);
             return thread;
         });
         ClusterMembership servers =
                 new ClusterMembership(self, incarnationId, Optional.of(new Membership(registry, entry, answers, timer)));
         servers.updateLive();
-        ScheduledFuture<?> beats = timer.scheduleWithFixedDelay(
-                () -> guarded(servers::beat), 0, HEARTBEAT_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
-        ScheduledFuture<?> looks = timer.scheduleWithFixedDelay(
+        ScheduledFuture<?> heartbeats = timer.scheduleWithFixedDelay(
+                () -> guarded(servers::heartbeat), 0, HEARTBEAT_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+        ScheduledFuture<?> polls = timer.scheduleWithFixedDelay(
                 () -> guarded(servers::updateLive),
                 CHECK_INTERVAL.toMillis(),
                 CHECK_INTERVAL.toMillis(),
                 TimeUnit.MILLISECONDS);
-        LOG.debug("joined the other servers, server={} beats={} looks={}", entry, beats, looks);
+        LOG.debug("joined the other servers, server={} heartbeats={} polls={}", entry, heartbeats, polls);
         return servers;
     }
 
@@ -108,20 +108,20 @@ public final class ClusterMembership implements AutoCloseable {
         }
     }
 
-    private void beat() {
+    private void heartbeat() {
         Membership own = membership.orElseThrow();
         long begin = System.nanoTime();
         if (!own.answers().getAsBoolean()) {
             LOG.warn("the port of this server does not answer, so other servers will take over its groups");
             return;
         }
-        if (!own.registry().beat(own.entry())) {
+        if (!own.registry().heartbeat(own.entry())) {
             LOG.error("another server uses the address {}:{} now", self.host(), self.port());
             return;
         }
-        if (isSilent()) {
+        if (isHeartbeatOverdue()) {
             // This heartbeat is late, so other servers may have taken over this server's consumer groups.
-            whenSilent.run();
+            onHeartbeatResumed.run();
         }
         confirmedNanos = begin;
     }
@@ -132,8 +132,8 @@ public final class ClusterMembership implements AutoCloseable {
         List<ServerRegistrationItem> alive = new ArrayList<>();
         for (ServerRegistrationItem server : own.registry().all()) {
             Seen last = seen.get(server.incarnationId());
-            if (last == null || last.beats() != server.beats()) {
-                last = new Seen(server.beats(), now);
+            if (last == null || last.heartbeats() != server.heartbeats()) {
+                last = new Seen(server.heartbeats(), now);
                 seen.put(server.incarnationId(), last);
             }
             Duration age = Duration.ofNanos(now - last.sinceNanos());
@@ -151,16 +151,16 @@ public final class ClusterMembership implements AutoCloseable {
      * Returns whether the last heartbeat of this server is too old. If so, this server must not answer requests for
      * groups, because other servers may have taken over these groups. It must not change transactions either.
      */
-    public boolean isSilent() {
+    public boolean isHeartbeatOverdue() {
         return membership.isPresent() && System.nanoTime() - confirmedNanos > SILENT.toNanos();
     }
 
     /**
-     * Sets the action to run when heartbeats resume after {@link #isSilent} was true. The action runs before this
+     * Sets the action to run when heartbeats resume after {@link #isHeartbeatOverdue} was true. The action runs before this
      * server coordinates consumer groups again.
      */
-    public void whenSilent(Runnable action) {
-        whenSilent = action;
+    public void onHeartbeatResumed(Runnable action) {
+        onHeartbeatResumed = action;
     }
 
     /** Returns whether other servers can use the same stores. */

@@ -88,7 +88,7 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
         this.log = new CoordinatorLogReader(tidemark);
         this.writer = new CoordinatorLogWriter(tidemark, leaderElection);
         if (settings.hasGroups()) {
-            servers.whenSilent(leaderElection::resignAll);
+            servers.onHeartbeatResumed(leaderElection::resignAll);
             repeat(timer, ELECTION_INTERVAL, this::runElection);
             repeat(
                     timer,
@@ -209,8 +209,8 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
     }
 
     /** Returns whether this server's heartbeat is too old. If so, the server must not answer group requests. */
-    boolean isSilent() {
-        return servers.isSilent();
+    boolean isHeartbeatOverdue() {
+        return servers.isHeartbeatOverdue();
     }
 
     CoordinatorLogWriter writer() {

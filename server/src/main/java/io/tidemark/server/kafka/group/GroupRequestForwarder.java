@@ -79,7 +79,7 @@ public final class GroupRequestForwarder {
     }
 
     private KafkaReply reply(AbstractResponse response) {
-        if (groups.isSilent()) {
+        if (groups.isHeartbeatOverdue()) {
             throw new NotCoordinatorException("Another server may coordinate this group now.");
         }
         return KafkaReply.of(response);

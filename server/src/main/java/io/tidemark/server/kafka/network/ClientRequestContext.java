@@ -9,10 +9,10 @@ import org.apache.kafka.common.requests.RequestContext;
  *
  * @param context the header of the request, and what is known about the connection
  * @param isOpen whether the client still waits for the response. It may change at any time.
- * @param isServerSilent whether this server's cluster heartbeat is overdue, for example after a pause. It may change at
+ * @param isHeartbeatOverdue whether this server's cluster heartbeat is overdue, for example after a pause. It may change at
  *     any time.
  */
-public record ClientRequestContext(RequestContext context, BooleanSupplier isOpen, BooleanSupplier isServerSilent) {
+public record ClientRequestContext(RequestContext context, BooleanSupplier isOpen, BooleanSupplier isHeartbeatOverdue) {
     public String connectionId() {
         return context.connectionId;
     }
@@ -24,7 +24,7 @@ public record ClientRequestContext(RequestContext context, BooleanSupplier isOpe
      * <p>Returns false if this server's heartbeat is overdue, because a paused server may have missed the disconnect.
      */
     public boolean mayChangeTransaction() {
-        return !isServerSilent.getAsBoolean() && isOpen.getAsBoolean();
+        return !isHeartbeatOverdue.getAsBoolean() && isOpen.getAsBoolean();
     }
 
     /** Throws a retriable error unless {@link #mayChangeTransaction} is true. */

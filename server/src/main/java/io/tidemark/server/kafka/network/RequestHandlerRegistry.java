@@ -18,7 +18,7 @@ import org.apache.kafka.common.requests.RequestContext;
 /** Maps each supported Kafka API key to its versions and its handler. Filled once, at startup. */
 public final class RequestHandlerRegistry {
     private final Executor workers;
-    private final BooleanSupplier isSilent;
+    private final BooleanSupplier isHeartbeatOverdue;
     private final Map<ApiKeys, Served<?>> served = new EnumMap<>(ApiKeys.class);
 
     private record Served<R extends AbstractRequest>(ApiVersion versions, Class<R> type, RequestHandler<R> handler) {
@@ -29,11 +29,11 @@ public final class RequestHandlerRegistry {
 
     /**
      * @param workers runs the handlers that block
-     * @param isSilent returns whether the last heartbeat of this server is too old
+     * @param isHeartbeatOverdue returns whether the last heartbeat of this server is too old
      */
-    public RequestHandlerRegistry(Executor workers, BooleanSupplier isSilent) {
+    public RequestHandlerRegistry(Executor workers, BooleanSupplier isHeartbeatOverdue) {
         this.workers = workers;
-        this.isSilent = isSilent;
+        this.isHeartbeatOverdue = isHeartbeatOverdue;
     }
 
     /** Registers a non-blocking handler for all versions of an API key. */
@@ -91,7 +91,7 @@ public final class RequestHandlerRegistry {
     }
 
     CompletableFuture<KafkaReply> handle(AbstractRequest request, RequestContext context, BooleanSupplier isOpen) {
-        ClientRequestContext source = new ClientRequestContext(context, isOpen, isSilent);
+        ClientRequestContext source = new ClientRequestContext(context, isOpen, isHeartbeatOverdue);
         return Optional.ofNullable(served.get(request.apiKey())).orElseThrow().handle(request, source);
     }
 }
