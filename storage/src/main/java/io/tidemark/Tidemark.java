@@ -9,7 +9,7 @@ import io.tidemark.log.DeleteRecordsService;
 import io.tidemark.log.FetchPrefetcher;
 import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchResult;
-import io.tidemark.log.FoundOffset;
+import io.tidemark.log.OffsetLookupResult;
 import io.tidemark.log.ListOffsetsRequest;
 import io.tidemark.log.ListOffsetsService;
 import io.tidemark.log.MultiPartitionFetcher;
@@ -211,12 +211,12 @@ public final class Tidemark {
      *
      * @return one result for each entry, in the order of the request
      */
-    public List<ResultOrError<FoundOffset>> listOffsets(ListOffsetsRequest request) {
+    public List<ResultOrError<OffsetLookupResult>> listOffsets(ListOffsetsRequest request) {
         return listOffsets.list(request);
     }
 
     /** Finds offsets like {@link #listOffsets}, but accepts several entries for the same partition. */
-    public List<ResultOrError<FoundOffset>> listSeveralOffsets(ListOffsetsRequest request) {
+    public List<ResultOrError<OffsetLookupResult>> listSeveralOffsets(ListOffsetsRequest request) {
         return listOffsets.listSeveral(request);
     }
 

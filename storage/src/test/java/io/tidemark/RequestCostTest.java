@@ -7,7 +7,7 @@ import static io.tidemark.simulation.TopicEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.log.FetchedBatches;
-import io.tidemark.log.FoundOffset;
+import io.tidemark.log.OffsetLookupResult;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
 import io.tidemark.record.Bytes;
@@ -198,7 +198,7 @@ final class RequestCostTest {
         for (int i = 0; i < 50; i++) {
             int batch = random.nextInt(produced - 8);
             StoreUsage before = meter.reading();
-            FoundOffset found = value(TopicEnvironment.list(process, 0, timeMs(batch)));
+            OffsetLookupResult found = value(TopicEnvironment.list(process, 0, timeMs(batch)));
             StoreUsage cost = meter.reading().minus(before);
 
             assertThat(found.offset().orElseThrow()).isLessThanOrEqualTo(batch);

@@ -1,6 +1,6 @@
 package io.tidemark.benchmarks;
 
-import io.tidemark.log.FoundOffset;
+import io.tidemark.log.OffsetLookupResult;
 import io.tidemark.produce.BatchAppendResult;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
@@ -41,7 +41,7 @@ public class AppendAndLookupBenchmark {
     }
 
     @Benchmark
-    public FoundOffset lookUpTime() {
+    public OffsetLookupResult lookUpTime() {
         return log.lookUp(random.nextInt(batches));
     }
 

@@ -2,7 +2,7 @@ package io.tidemark.benchmarks;
 
 import io.tidemark.Tidemark;
 import io.tidemark.admin.NewTopic;
-import io.tidemark.log.FoundOffset;
+import io.tidemark.log.OffsetLookupResult;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.log.ListOffsetsRequest;
 import io.tidemark.produce.BatchAppendResult;
@@ -71,7 +71,7 @@ final class InMemoryBenchmarkLog {
     }
 
     /** Calls ListOffsets with the first timestamp of batch number {@code batch}, counted from 0. */
-    FoundOffset lookUp(long batch) {
+    OffsetLookupResult lookUp(long batch) {
         return checked(tidemark.listOffsets(new ListOffsetsRequest(
                         IsolationLevel.READ_UNCOMMITTED,
                         false,

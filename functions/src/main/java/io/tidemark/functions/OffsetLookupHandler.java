@@ -13,7 +13,7 @@ import io.tidemark.functions.json.ListOffsetsJson;
 import io.tidemark.functions.json.PartitionOffsetsJson;
 import io.tidemark.functions.json.TimestampParser;
 import io.tidemark.functions.route.HttpLambdaFunction;
-import io.tidemark.log.FoundOffset;
+import io.tidemark.log.OffsetLookupResult;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.TopicPartition;
@@ -80,21 +80,21 @@ public final class OffsetLookupHandler implements RequestHandler<APIGatewayV2HTT
         if (query.required("offset_type").equals(BOTH)) {
             return both(partition, isolation);
         }
-        FoundOffset listed = service.lookUp(partition, target, isolation, includeTimestamps);
+        OffsetLookupResult listed = service.lookUp(partition, target, isolation, includeTimestamps);
         return ApiReply.json(200, PartitionOffsetsJson.partitionOffset(partition, listed));
     }
 
     /** Returns the earliest and the latest offset of a partition, in the JSON format of Confluent's REST v3. */
     private ApiReply both(TopicPartition partition, IsolationLevel isolation) {
-        FoundOffset earliest = service.lookUp(partition, EARLIEST, isolation, false);
-        FoundOffset latest = service.lookUp(partition, LATEST, isolation, false);
+        OffsetLookupResult earliest = service.lookUp(partition, EARLIEST, isolation, false);
+        OffsetLookupResult latest = service.lookUp(partition, LATEST, isolation, false);
         return ApiReply.json(
                 200, PartitionOffsetsJson.earliestAndLatest(service.clusterId(), partition, earliest, latest));
     }
 
     private ApiReply listOffsets(ApiRequest request) {
         ListOffsetsJson body = ListOffsetsJson.read(request.text());
-        List<ResultOrError<FoundOffset>> answers = service.tidemark().listSeveralOffsets(body.toRequest());
+        List<ResultOrError<OffsetLookupResult>> answers = service.tidemark().listSeveralOffsets(body.toRequest());
         request.invocation().addErrors(answers);
         return ApiReply.json(200, body.toJson(answers));
     }

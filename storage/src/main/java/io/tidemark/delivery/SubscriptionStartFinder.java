@@ -1,7 +1,7 @@
 package io.tidemark.delivery;
 
 import io.tidemark.layout.Subscription.Settings;
-import io.tidemark.log.FoundOffset;
+import io.tidemark.log.OffsetLookupResult;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.log.ListOffsetsRequest;
 import io.tidemark.log.ListOffsetsService;
@@ -36,12 +36,12 @@ record SubscriptionStartFinder(ListOffsetsService listOffsets) {
 
     private Optional<Long> ask(TopicPartition partition, long timestamp) {
         ListOffsetsRequest.Entry entry = new ListOffsetsRequest.Entry(partition, timestamp, Optional.empty());
-        ResultOrError<FoundOffset> answer = listOffsets
+        ResultOrError<OffsetLookupResult> answer = listOffsets
                 .list(new ListOffsetsRequest(IsolationLevel.READ_COMMITTED, false, List.of(entry)))
                 .get(0);
-        if (answer instanceof ResultOrError.Failure<FoundOffset> refused) {
+        if (answer instanceof ResultOrError.Failure<OffsetLookupResult> refused) {
             throw new StoreUnavailableException(Effect.NONE, refused.details().message());
         }
-        return ((ResultOrError.Success<FoundOffset>) answer).value().offset();
+        return ((ResultOrError.Success<OffsetLookupResult>) answer).value().offset();
     }
 }

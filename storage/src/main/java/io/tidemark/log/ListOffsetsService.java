@@ -68,7 +68,7 @@ public final class ListOffsetsService {
     }
 
     /** Returns one result for each entry, in the order of the request. */
-    public List<ResultOrError<FoundOffset>> list(ListOffsetsRequest request) {
+    public List<ResultOrError<OffsetLookupResult>> list(ListOffsetsRequest request) {
         return list(
                 request,
                 DuplicatePartitionDetector.of(
@@ -76,11 +76,11 @@ public final class ListOffsetsService {
     }
 
     /** Like {@link #list}, but the request may name the same partition more than once. */
-    public List<ResultOrError<FoundOffset>> listSeveral(ListOffsetsRequest request) {
+    public List<ResultOrError<OffsetLookupResult>> listSeveral(ListOffsetsRequest request) {
         return list(request, Set.of());
     }
 
-    private List<ResultOrError<FoundOffset>> list(ListOffsetsRequest request, Set<TopicPartition> duplicates) {
+    private List<ResultOrError<OffsetLookupResult>> list(ListOffsetsRequest request, Set<TopicPartition> duplicates) {
         return ParallelCalls.map(executor, MAX_AT_ONCE, request.partitions(), entry -> {
             if (duplicates.contains(entry.partition())) {
                 return DuplicatePartitionDetector.refuse(entry.partition());
@@ -89,7 +89,7 @@ public final class ListOffsetsService {
         });
     }
 
-    private ResultOrError<FoundOffset> list(ListOffsetsRequest request, Entry entry) {
+    private ResultOrError<OffsetLookupResult> list(ListOffsetsRequest request, Entry entry) {
         if (entry.timestamp() < EARLIEST_PENDING_UPLOAD) {
             return ResultOrError.failure(
                     KafkaError.UNSUPPORTED_VERSION,
@@ -103,7 +103,7 @@ public final class ListOffsetsService {
                         .then(epoch -> find(request, found, entry.timestamp())));
     }
 
-    private ResultOrError<FoundOffset> find(ListOffsetsRequest request, Found found, long timestamp) {
+    private ResultOrError<OffsetLookupResult> find(ListOffsetsRequest request, Found found, long timestamp) {
         return reader.read(found.id(), snapshot -> ResultOrError.of(new Query(request, snapshot).find(timestamp)))
                 .orElseGet(() -> ResultOrError.failure(partitions.missingHead(found.topic())));
     }
@@ -111,7 +111,7 @@ public final class ListOffsetsService {
     /** Finds the offset for one entry of the request. Uses one snapshot of the partition. */
     private record Query(ListOffsetsRequest request, PartitionSnapshot snapshot) {
 
-        FoundOffset find(long timestamp) {
+        OffsetLookupResult find(long timestamp) {
             if (timestamp >= 0) {
                 return visible(checked(new TimestampLookup(snapshot).atOrAfter(timestamp), timestamp));
             }
@@ -124,7 +124,7 @@ public final class ListOffsetsService {
                     long maxTimestampMs = snapshot.head().maxTimestampMs();
                     yield visible(checked(new TimestampLookup(snapshot).maximum(), maxTimestampMs));
                 }
-                case LATEST_TIERED -> merged <= low ? FoundOffset.NO_MATCH : listed(merged - 1, Optional.empty());
+                case LATEST_TIERED -> merged <= low ? OffsetLookupResult.NO_MATCH : listed(merged - 1, Optional.empty());
                 case EARLIEST_LOCAL, EARLIEST_PENDING_UPLOAD -> listed(Math.max(low, merged), Optional.empty());
                 default -> throw new IllegalArgumentException("unsupported timestamp " + timestamp);
             };
@@ -160,10 +160,10 @@ public final class ListOffsetsService {
          * Returns the record's offset, or {@code NO_MATCH} if the record is not visible to the reader yet. Like Kafka,
          * does not fall back to an earlier record.
          */
-        private FoundOffset visible(Optional<OffsetAndTimestamp> found) {
+        private OffsetLookupResult visible(Optional<OffsetAndTimestamp> found) {
             return found.filter(match -> match.offset() < end())
                     .map(match -> listed(match.offset(), Optional.of(match.timestampMs())))
-                    .orElse(FoundOffset.NO_MATCH);
+                    .orElse(OffsetLookupResult.NO_MATCH);
         }
 
         /**
@@ -192,8 +192,8 @@ public final class ListOffsetsService {
             return Optional.empty();
         }
 
-        private static FoundOffset listed(long offset, Optional<Long> timestampMs) {
-            return new FoundOffset(Optional.of(offset), timestampMs, Optional.of(LeaderEpochValidator.CURRENT));
+        private static OffsetLookupResult listed(long offset, Optional<Long> timestampMs) {
+            return new OffsetLookupResult(Optional.of(offset), timestampMs, Optional.of(LeaderEpochValidator.CURRENT));
         }
     }
 }

@@ -43,7 +43,7 @@ final class LargestTimestampTest {
         assertFound("in a segment");
 
         deleteTo(3);
-        assertThat(list(process, 0, Long.MAX_VALUE)).isEqualTo(ResultOrError.of(FoundOffset.NO_MATCH));
+        assertThat(list(process, 0, Long.MAX_VALUE)).isEqualTo(ResultOrError.of(OffsetLookupResult.NO_MATCH));
         assertThat(list(process, 0, MAX_TIMESTAMP)).isEqualTo(match(BATCHES, START_MS + BATCHES - 1));
         maintain();
         assertThat(list(process, 0, START_MS + 2)).isEqualTo(match(3, START_MS + 2));
@@ -74,7 +74,7 @@ final class LargestTimestampTest {
                 .get(0));
     }
 
-    private static ResultOrError<FoundOffset> match(long offset, long timestampMs) {
-        return ResultOrError.of(new FoundOffset(Optional.of(offset), Optional.of(timestampMs), Optional.of(0)));
+    private static ResultOrError<OffsetLookupResult> match(long offset, long timestampMs) {
+        return ResultOrError.of(new OffsetLookupResult(Optional.of(offset), Optional.of(timestampMs), Optional.of(0)));
     }
 }

@@ -47,11 +47,11 @@ final class ListOffsetsTest {
     void lookupInEmptyPartitionFindsNoTimestamp() {
         assertThat(list(process, 0, LATEST)).isEqualTo(offset(0));
         assertThat(list(process, 0, EARLIEST)).isEqualTo(offset(0));
-        assertThat(list(process, 0, MAX_TIMESTAMP)).isEqualTo(ResultOrError.of(FoundOffset.NO_MATCH));
+        assertThat(list(process, 0, MAX_TIMESTAMP)).isEqualTo(ResultOrError.of(OffsetLookupResult.NO_MATCH));
         assertThat(list(process, 0, EARLIEST_LOCAL)).isEqualTo(offset(0));
-        assertThat(list(process, 0, LATEST_TIERED)).isEqualTo(ResultOrError.of(FoundOffset.NO_MATCH));
+        assertThat(list(process, 0, LATEST_TIERED)).isEqualTo(ResultOrError.of(OffsetLookupResult.NO_MATCH));
         assertThat(list(process, 0, EARLIEST_PENDING_UPLOAD)).isEqualTo(offset(0));
-        assertThat(list(process, 0, 0)).isEqualTo(ResultOrError.of(FoundOffset.NO_MATCH));
+        assertThat(list(process, 0, 0)).isEqualTo(ResultOrError.of(OffsetLookupResult.NO_MATCH));
     }
 
     @Test
@@ -61,7 +61,7 @@ final class ListOffsetsTest {
         for (IsolationLevel isolation : IsolationLevel.values()) {
             ListOffsetsRequest.Entry late = new Entry(TopicEnvironment.partition(0), 0, Optional.empty());
 
-            ResultOrError<FoundOffset> answer = process.listOffsets(
+            ResultOrError<OffsetLookupResult> answer = process.listOffsets(
                             new ListOffsetsRequest(isolation, false, List.of(late)))
                     .get(0);
 
@@ -90,7 +90,7 @@ final class ListOffsetsTest {
                         TopicEnvironment.TOPIC, List.of(new DeleteRecordsRequest.Entry(0, Optional.of(1L)))))
                 .get(0));
 
-        FoundOffset found = value(list(process, 0, MAX_TIMESTAMP));
+        OffsetLookupResult found = value(list(process, 0, MAX_TIMESTAMP));
 
         assertThat(found.offset()).hasValue(1L);
         assertThat(found.timestampMs()).hasValue(TopicEnvironment.START_MS + 500);
@@ -108,7 +108,7 @@ final class ListOffsetsTest {
         assertThat(list(process, 0, MAX_TIMESTAMP)).isEqualTo(match(4, 400));
         assertThat(list(process, 0, 0)).isEqualTo(match(2, 300));
         assertThat(list(process, 0, 301)).isEqualTo(match(4, 400));
-        assertThat(list(process, 0, 401)).isEqualTo(ResultOrError.of(FoundOffset.NO_MATCH));
+        assertThat(list(process, 0, 401)).isEqualTo(ResultOrError.of(OffsetLookupResult.NO_MATCH));
     }
 
     @Test
@@ -118,8 +118,8 @@ final class ListOffsetsTest {
 
         assertThat(list(process, 0, LATEST)).isEqualTo(offset(3));
         assertThat(list(process, 0, EARLIEST)).isEqualTo(offset(3));
-        assertThat(list(process, 0, MAX_TIMESTAMP)).isEqualTo(ResultOrError.of(FoundOffset.NO_MATCH));
-        assertThat(list(process, 0, 100)).isEqualTo(ResultOrError.of(FoundOffset.NO_MATCH));
+        assertThat(list(process, 0, MAX_TIMESTAMP)).isEqualTo(ResultOrError.of(OffsetLookupResult.NO_MATCH));
+        assertThat(list(process, 0, 100)).isEqualTo(ResultOrError.of(OffsetLookupResult.NO_MATCH));
     }
 
     @Test
@@ -139,7 +139,7 @@ final class ListOffsetsTest {
 
     @Test
     void duplicatePartitionIsRejectedWithoutFailingOtherPartitions() {
-        List<ResultOrError<FoundOffset>> answers = process.listOffsets(request(
+        List<ResultOrError<OffsetLookupResult>> answers = process.listOffsets(request(
                 entry(0, LATEST, Optional.empty()),
                 entry(1, LATEST, Optional.empty()),
                 entry(0, EARLIEST, Optional.empty())));
@@ -160,7 +160,7 @@ final class ListOffsetsTest {
     void lookupReportsInvalidTimestampEvenIfPartitionIsUnknown() {
         TopicPartition unknown = new TopicPartition(new TopicName("unknown"), 0);
 
-        List<ResultOrError<FoundOffset>> answers = process.listOffsets(request(
+        List<ResultOrError<OffsetLookupResult>> answers = process.listOffsets(request(
                 new Entry(unknown, -7, Optional.empty()),
                 entry(2, LATEST, Optional.of(3)),
                 entry(-1, LATEST, Optional.empty()),
@@ -180,7 +180,7 @@ final class ListOffsetsTest {
         value(produce(process, 1, plain("b", 200)));
         Tidemark cut = env.process(new FaultInjector().fail(call -> call.kind() == Kind.GET_OBJECT));
 
-        List<ResultOrError<FoundOffset>> answers =
+        List<ResultOrError<OffsetLookupResult>> answers =
                 cut.listOffsets(request(entry(0, 50, Optional.empty()), entry(1, LATEST, Optional.empty())));
 
         assertRefused(answers.get(0), KafkaError.KAFKA_STORAGE_ERROR);
@@ -203,13 +203,13 @@ final class ListOffsetsTest {
         RuntimeEnvironment alone = new RuntimeEnvironment(
                 env.clock(), env.environment().random(), env.environment().sleeper(), offered::add);
 
-        List<ResultOrError<FoundOffset>> answers = env.process(counting, alone)
+        List<ResultOrError<OffsetLookupResult>> answers = env.process(counting, alone)
                 .listOffsets(request(IntStream.range(0, partitions)
                         .mapToObj(partition ->
                                 new Entry(new TopicPartition(many, partition), MAX_TIMESTAMP, Optional.empty()))
                         .toArray(Entry[]::new)));
 
-        assertThat(answers).hasSize(partitions).containsOnly(ResultOrError.of(FoundOffset.NO_MATCH));
+        assertThat(answers).hasSize(partitions).containsOnly(ResultOrError.of(OffsetLookupResult.NO_MATCH));
         assertThat(seen.get(0)).isEqualTo(ListOffsetsService.MAX_AT_ONCE - 1);
     }
 
@@ -222,7 +222,7 @@ final class ListOffsetsTest {
         assertRefused(list(process, 0, LATEST), KafkaError.UNKNOWN_TOPIC_OR_PARTITION);
     }
 
-    private ResultOrError<FoundOffset> withTimestamps(long target) {
+    private ResultOrError<OffsetLookupResult> withTimestamps(long target) {
         return process.listOffsets(new ListOffsetsRequest(
                         IsolationLevel.READ_COMMITTED, true, List.of(entry(0, target, Optional.empty()))))
                 .get(0);
@@ -242,15 +242,15 @@ final class ListOffsetsTest {
         return new Entry(TopicEnvironment.partition(partition), timestamp, epoch);
     }
 
-    private static ResultOrError<FoundOffset> offset(long offset) {
-        return ResultOrError.of(new FoundOffset(Optional.of(offset), Optional.empty(), Optional.of(0)));
+    private static ResultOrError<OffsetLookupResult> offset(long offset) {
+        return ResultOrError.of(new OffsetLookupResult(Optional.of(offset), Optional.empty(), Optional.of(0)));
     }
 
-    private static ResultOrError<FoundOffset> match(long offset, long timestampMs) {
-        return ResultOrError.of(new FoundOffset(Optional.of(offset), Optional.of(timestampMs), Optional.of(0)));
+    private static ResultOrError<OffsetLookupResult> match(long offset, long timestampMs) {
+        return ResultOrError.of(new OffsetLookupResult(Optional.of(offset), Optional.of(timestampMs), Optional.of(0)));
     }
 
-    private static void assertRefused(ResultOrError<FoundOffset> answer, KafkaError error) {
+    private static void assertRefused(ResultOrError<OffsetLookupResult> answer, KafkaError error) {
         assertThat(answer)
                 .isInstanceOfSatisfying(
                         ResultOrError.Failure.class,

@@ -115,7 +115,7 @@ final class LookupTestTopic {
                 .listOffsets(new ListOffsetsRequest(
                         IsolationLevel.READ_UNCOMMITTED, false, List.of(entry(0, timestamp), entry(1, timestamp))))
                 .stream()
-                .map(answer -> answer instanceof ResultOrError.Success<FoundOffset> found
+                .map(answer -> answer instanceof ResultOrError.Success<OffsetLookupResult> found
                         ? Long.toString(found.value().offset().orElse(-1L))
                         : error(answer).name())
                 .toList();
@@ -151,7 +151,7 @@ final class LookupTestTopic {
         keys.forEach(key -> objects.putIfAbsent(key, damaged));
     }
 
-    private ResultOrError<FoundOffset> ask(int partition, long timestamp) {
+    private ResultOrError<OffsetLookupResult> ask(int partition, long timestamp) {
         return tidemark.listOffsets(new ListOffsetsRequest(
                         IsolationLevel.READ_UNCOMMITTED, false, List.of(entry(partition, timestamp))))
                 .get(0);
@@ -161,8 +161,8 @@ final class LookupTestTopic {
         return new ListOffsetsRequest.Entry(new TopicPartition(NAME, partition), timestamp, Optional.empty());
     }
 
-    private static KafkaError error(ResultOrError<FoundOffset> answer) {
-        return ((ResultOrError.Failure<FoundOffset>) answer).details().error();
+    private static KafkaError error(ResultOrError<OffsetLookupResult> answer) {
+        return ((ResultOrError.Failure<OffsetLookupResult>) answer).details().error();
     }
 
     private static <T> T given(ResultOrError<T> answer) {

@@ -170,8 +170,8 @@ final class ReadCommittedFetchTest {
         assertThat(process.listCommitted(0, -1).offset()).contains(1L);
         assertThat(process.listCommitted(0, -2).offset()).contains(0L);
         assertThat(process.listCommitted(0, 100).offset()).contains(0L);
-        assertThat(process.listCommitted(0, 150)).isEqualTo(FoundOffset.NO_MATCH);
-        assertThat(process.listCommitted(0, -3)).isEqualTo(FoundOffset.NO_MATCH);
+        assertThat(process.listCommitted(0, 150)).isEqualTo(OffsetLookupResult.NO_MATCH);
+        assertThat(process.listCommitted(0, -3)).isEqualTo(OffsetLookupResult.NO_MATCH);
 
         process.abort(0, ONE); // offset 3
         assertThat(process.listCommitted(0, -1).offset()).contains(4L);

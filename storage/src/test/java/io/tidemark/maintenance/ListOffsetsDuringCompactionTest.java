@@ -3,7 +3,7 @@ package io.tidemark.maintenance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Tidemark;
-import io.tidemark.log.FoundOffset;
+import io.tidemark.log.OffsetLookupResult;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.log.ListOffsetsRequest;
 import io.tidemark.producer.ProducerEpoch;
@@ -105,11 +105,11 @@ final class ListOffsetsDuringCompactionTest {
         assertThat(withTime(compacted, EARLIEST)).isEqualTo(listed(0, Optional.of(102L)));
     }
 
-    private static FoundOffset withTime(CompactedTopicEnvironment compacted, long target) {
+    private static OffsetLookupResult withTime(CompactedTopicEnvironment compacted, long target) {
         return committed(compacted.process(), compacted, target);
     }
 
-    private static FoundOffset committed(Tidemark tidemark, CompactedTopicEnvironment compacted, long target) {
+    private static OffsetLookupResult committed(Tidemark tidemark, CompactedTopicEnvironment compacted, long target) {
         ListOffsetsRequest.Entry entry =
                 new ListOffsetsRequest.Entry(new TopicPartition(compacted.topic.name(), 0), target, Optional.empty());
         return SweepEnvironment.value(
@@ -117,7 +117,7 @@ final class ListOffsetsDuringCompactionTest {
                         .get(0));
     }
 
-    private static FoundOffset listed(long offset, Optional<Long> timestampMs) {
-        return new FoundOffset(Optional.of(offset), timestampMs, Optional.of(0));
+    private static OffsetLookupResult listed(long offset, Optional<Long> timestampMs) {
+        return new OffsetLookupResult(Optional.of(offset), timestampMs, Optional.of(0));
     }
 }

@@ -6,7 +6,7 @@ import io.tidemark.Tidemark;
 import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchResult;
 import io.tidemark.log.FetchedBatches;
-import io.tidemark.log.FoundOffset;
+import io.tidemark.log.OffsetLookupResult;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.log.ListOffsetsRequest;
 import io.tidemark.record.KafkaError;
@@ -64,7 +64,7 @@ sealed interface LookupOrFetch {
         @Override
         public void check(LogWithPendingMaintenance log, Tidemark tidemark, String where) {
             long lowBefore = log.offsets().low();
-            FoundOffset answer = SweepEnvironment.value(tidemark.listOffsets(new ListOffsetsRequest(
+            OffsetLookupResult answer = SweepEnvironment.value(tidemark.listOffsets(new ListOffsetsRequest(
                             IsolationLevel.READ_UNCOMMITTED,
                             false,
                             List.of(new ListOffsetsRequest.Entry(

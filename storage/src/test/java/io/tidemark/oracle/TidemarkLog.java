@@ -6,7 +6,7 @@ import io.tidemark.log.DeleteRecordsRequest;
 import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchResult;
 import io.tidemark.log.FetchedBatches;
-import io.tidemark.log.FoundOffset;
+import io.tidemark.log.OffsetLookupResult;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.log.ListOffsetsRequest;
 import io.tidemark.produce.BatchAppendResult;
@@ -146,7 +146,7 @@ final class TidemarkLog implements ComparedLog {
                 refusal.recordErrors().stream().map(RecordError::batchIndex).toList());
     }
 
-    private static Listed listed(FoundOffset listed) {
+    private static Listed listed(OffsetLookupResult listed) {
         return new Listed(
                 Errors.NONE,
                 listed.offset().orElse(-1L),

@@ -14,7 +14,7 @@ import io.tidemark.log.DeleteRecordsRequest;
 import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchResult;
 import io.tidemark.log.FetchedBatches;
-import io.tidemark.log.FoundOffset;
+import io.tidemark.log.OffsetLookupResult;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.log.ListOffsetsRequest;
 import io.tidemark.maintenance.MaintenanceReport;
@@ -166,11 +166,11 @@ public class TestEnvironment {
                 .get(0);
     }
 
-    public static ResultOrError<FoundOffset> list(Tidemark process, TopicPartition partition, long timestamp) {
+    public static ResultOrError<OffsetLookupResult> list(Tidemark process, TopicPartition partition, long timestamp) {
         return list(process, partition, timestamp, IsolationLevel.READ_UNCOMMITTED);
     }
 
-    public static ResultOrError<FoundOffset> list(
+    public static ResultOrError<OffsetLookupResult> list(
             Tidemark process, TopicPartition partition, long timestamp, IsolationLevel isolation) {
         ListOffsetsRequest.Entry entry = new ListOffsetsRequest.Entry(partition, timestamp, Optional.empty());
         return process.listOffsets(new ListOffsetsRequest(isolation, false, List.of(entry)))

@@ -4,7 +4,7 @@ import io.tidemark.Tidemark;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.log.FetchResult;
 import io.tidemark.log.FetchedBatches;
-import io.tidemark.log.FoundOffset;
+import io.tidemark.log.OffsetLookupResult;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.record.Bytes;
@@ -73,7 +73,7 @@ public final class TopicEnvironment extends TestEnvironment {
         return produce(process, partition(partition), batch);
     }
 
-    public static ResultOrError<FoundOffset> list(Tidemark process, int partition, long timestamp) {
+    public static ResultOrError<OffsetLookupResult> list(Tidemark process, int partition, long timestamp) {
         return list(process, partition(partition), timestamp);
     }
 

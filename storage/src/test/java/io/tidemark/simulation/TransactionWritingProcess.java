@@ -4,7 +4,7 @@ import io.tidemark.Tidemark;
 import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchResult;
 import io.tidemark.log.FetchedBatches;
-import io.tidemark.log.FoundOffset;
+import io.tidemark.log.OffsetLookupResult;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.log.ListOffsetsRequest;
 import io.tidemark.partition.PartitionFinder;
@@ -108,7 +108,7 @@ public final class TransactionWritingProcess {
                 Optional.empty()));
     }
 
-    public FoundOffset listCommitted(int partition, long timestamp) {
+    public OffsetLookupResult listCommitted(int partition, long timestamp) {
         ListOffsetsRequest.Entry entry =
                 new ListOffsetsRequest.Entry(TopicEnvironment.partition(partition), timestamp, Optional.empty());
         return TopicEnvironment.value(

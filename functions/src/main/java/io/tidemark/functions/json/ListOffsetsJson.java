@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.functions.http.HttpLimits;
 import io.tidemark.functions.http.StrictJsonMapper;
-import io.tidemark.log.FoundOffset;
+import io.tidemark.log.OffsetLookupResult;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.log.ListOffsetsRequest;
 import io.tidemark.record.KafkaError;
@@ -91,20 +91,20 @@ public final class ListOffsetsJson {
      *
      * @param answers the results of the request from {@link #toRequest}, in the same order
      */
-    public ObjectNode toJson(List<ResultOrError<FoundOffset>> answers) {
+    public ObjectNode toJson(List<ResultOrError<OffsetLookupResult>> answers) {
         ObjectNode json = StrictJsonMapper.object();
         ArrayNode data = json.putArray("data");
-        Iterator<ResultOrError<FoundOffset>> next = answers.iterator();
+        Iterator<ResultOrError<OffsetLookupResult>> next = answers.iterator();
         for (Entry entry : entries) {
             ObjectNode listed =
                     data.addObject().put("topic_name", entry.topicName()).put("partition_id", entry.partition());
-            ResultOrError<FoundOffset> answer = entry.request().then(asked -> next.next());
-            if (answer instanceof ResultOrError.Success<FoundOffset> success) {
+            ResultOrError<OffsetLookupResult> answer = entry.request().then(asked -> next.next());
+            if (answer instanceof ResultOrError.Success<OffsetLookupResult> success) {
                 PartitionOffsetsJson.putOffset(listed, success.value());
                 putError(listed, Optional.empty());
             } else {
-                PartitionOffsetsJson.putOffset(listed, FoundOffset.NO_MATCH);
-                putError(listed, Optional.of(((ResultOrError.Failure<FoundOffset>) answer).details()));
+                PartitionOffsetsJson.putOffset(listed, OffsetLookupResult.NO_MATCH);
+                putError(listed, Optional.of(((ResultOrError.Failure<OffsetLookupResult>) answer).details()));
             }
         }
         return json;

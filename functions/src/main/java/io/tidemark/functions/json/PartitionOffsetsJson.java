@@ -2,7 +2,7 @@ package io.tidemark.functions.json;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.functions.http.StrictJsonMapper;
-import io.tidemark.log.FoundOffset;
+import io.tidemark.log.OffsetLookupResult;
 import io.tidemark.topic.TopicPartition;
 
 /** Writes the offsets of partitions as JSON. As in Kafka, -1 means that an offset or a timestamp does not exist. */
@@ -11,7 +11,7 @@ public final class PartitionOffsetsJson {
 
     private PartitionOffsetsJson() {}
 
-    public static ObjectNode partitionOffset(TopicPartition partition, FoundOffset listed) {
+    public static ObjectNode partitionOffset(TopicPartition partition, OffsetLookupResult listed) {
         ObjectNode json = StrictJsonMapper.object().put("kind", "KafkaPartitionOffset");
         putPartition(json, partition);
         putOffset(json, listed);
@@ -19,7 +19,7 @@ public final class PartitionOffsetsJson {
     }
 
     public static ObjectNode earliestAndLatest(
-            String clusterId, TopicPartition partition, FoundOffset earliest, FoundOffset latest) {
+            String clusterId, TopicPartition partition, OffsetLookupResult earliest, OffsetLookupResult latest) {
         ObjectNode json = ApiResource.topic(clusterId, partition.topic())
                 .child("partitions", "partition", Integer.toString(partition.partition()))
                 .describe("KafkaPartitionWithOffsets")
@@ -34,7 +34,7 @@ public final class PartitionOffsetsJson {
         json.put("topic_name", partition.topic().value()).put("partition_id", partition.partition());
     }
 
-    static void putOffset(ObjectNode json, FoundOffset listed) {
+    static void putOffset(ObjectNode json, OffsetLookupResult listed) {
         json.put("offset", listed.offset().orElse(NONE))
                 .put("timestamp", listed.timestampMs().orElse(NONE))
                 .put("leader_epoch", listed.leaderEpoch().orElse((int) NONE));

@@ -2,7 +2,7 @@ package io.tidemark.simulation.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.log.FoundOffset;
+import io.tidemark.log.OffsetLookupResult;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.simulation.TopicEnvironment;
@@ -27,8 +27,8 @@ record LookupClientActor(
 
     private void ask(long timestamp) {
         int mark = model.mark();
-        Optional<ResultOrError<FoundOffset>> answer = process.ask(log -> TopicEnvironment.list(log, 0, timestamp));
-        if (answer.isPresent() && answer.get() instanceof ResultOrError.Success<FoundOffset> success) {
+        Optional<ResultOrError<OffsetLookupResult>> answer = process.ask(log -> TopicEnvironment.list(log, 0, timestamp));
+        if (answer.isPresent() && answer.get() instanceof ResultOrError.Success<OffsetLookupResult> success) {
             claim(model, mark, timestamp, success.value());
             return;
         }
@@ -41,11 +41,11 @@ record LookupClientActor(
      *
      * @param mark start of the lookup, from {@link PartitionSimulationModel#mark}
      */
-    static void claim(PartitionSimulationModel model, int mark, long timestamp, FoundOffset answer) {
+    static void claim(PartitionSimulationModel model, int mark, long timestamp, OffsetLookupResult answer) {
         model.claimScan("lookup of " + timestamp, mark, answer, state -> scan(model, state, timestamp));
     }
 
-    private static FoundOffset scan(
+    private static OffsetLookupResult scan(
             PartitionSimulationModel model, PartitionSimulationModel.LogState state, long timestamp) {
         if (timestamp == LATEST) {
             return at(state.high(), Optional.empty());
@@ -56,10 +56,10 @@ record LookupClientActor(
         Optional<StoredRecord> found =
                 timestamp == MAX_TIMESTAMP ? model.scanMaximum(state) : model.scan(state, timestamp);
         return found.map(match -> at(match.offset(), Optional.of(match.timestampMs())))
-                .orElse(FoundOffset.NO_MATCH);
+                .orElse(OffsetLookupResult.NO_MATCH);
     }
 
-    private static FoundOffset at(long offset, Optional<Long> timestampMs) {
-        return new FoundOffset(Optional.of(offset), timestampMs, Optional.of(0));
+    private static OffsetLookupResult at(long offset, Optional<Long> timestampMs) {
+        return new OffsetLookupResult(Optional.of(offset), timestampMs, Optional.of(0));
     }
 }

@@ -3,7 +3,7 @@ package io.tidemark.simulation.transactions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.log.FetchedBatches;
-import io.tidemark.log.FoundOffset;
+import io.tidemark.log.OffsetLookupResult;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.log.ListOffsetsRequest;
 import io.tidemark.record.ResultOrError;
@@ -102,13 +102,13 @@ final class IsolationLevelConsumerActor implements Runnable {
 
     private void askLatest() {
         int mark = partition.mark();
-        Optional<ResultOrError<FoundOffset>> answer = process.ask(log -> log.listOffsets(new ListOffsetsRequest(
+        Optional<ResultOrError<OffsetLookupResult>> answer = process.ask(log -> log.listOffsets(new ListOffsetsRequest(
                         isolation,
                         false,
                         List.of(new ListOffsetsRequest.Entry(
                                 TopicEnvironment.partition(number), LATEST, Optional.empty()))))
                 .get(0));
-        if (answer.isPresent() && answer.get() instanceof ResultOrError.Success<FoundOffset> success) {
+        if (answer.isPresent() && answer.get() instanceof ResultOrError.Success<OffsetLookupResult> success) {
             assertThat(partition.during(mark).stream().map(state -> committed() ? state.stable() : state.high()))
                     .contains(success.value().offset().orElseThrow());
             return;

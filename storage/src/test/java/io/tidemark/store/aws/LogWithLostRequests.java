@@ -7,7 +7,7 @@ import io.tidemark.admin.NewTopic;
 import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchResult;
 import io.tidemark.log.FetchedBatches;
-import io.tidemark.log.FoundOffset;
+import io.tidemark.log.OffsetLookupResult;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.log.ListOffsetsRequest;
 import io.tidemark.produce.BatchAppendResult;
@@ -66,7 +66,7 @@ final class LogWithLostRequests {
         ListOffsetsRequest.Entry target = new ListOffsetsRequest.Entry(partition, timestampMs, Optional.empty());
         return lossy.listOffsets(new ListOffsetsRequest(IsolationLevel.READ_UNCOMMITTED, false, List.of(target)))
                 .get(0)
-                .map(FoundOffset::offset);
+                .map(OffsetLookupResult::offset);
     }
 
     /** Reads all records of the topic over the reliable connection. */

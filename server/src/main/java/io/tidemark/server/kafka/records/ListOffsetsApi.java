@@ -1,7 +1,7 @@
 package io.tidemark.server.kafka.records;
 
 import io.tidemark.Tidemark;
-import io.tidemark.log.FoundOffset;
+import io.tidemark.log.OffsetLookupResult;
 import io.tidemark.log.ListOffsetsRequest.Entry;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
@@ -41,7 +41,7 @@ public final class ListOffsetsApi {
                     .filter(partition -> isSupported(request, partition))
                     .forEach(partition -> name.map(found -> entries.add(entry(found, partition))));
         }
-        Iterator<ResultOrError<FoundOffset>> listed = tidemark.listOffsets(new io.tidemark.log.ListOffsetsRequest(
+        Iterator<ResultOrError<OffsetLookupResult>> listed = tidemark.listOffsets(new io.tidemark.log.ListOffsetsRequest(
                         ConsumerRequestFieldParser.isolation(request.data().isolationLevel()), false, entries))
                 .iterator();
         ListOffsetsResponseData response = new ListOffsetsResponseData();
@@ -49,7 +49,7 @@ public final class ListOffsetsApi {
             ListOffsetsTopicResponse answered = new ListOffsetsTopicResponse().setName(topic.name());
             ResultOrError<TopicName> name = TopicName.parse(topic.name());
             for (ListOffsetsPartition partition : topic.partitions()) {
-                ResultOrError<FoundOffset> offset = isSupported(request, partition)
+                ResultOrError<OffsetLookupResult> offset = isSupported(request, partition)
                         ? name.then(found -> listed.next())
                         : ResultOrError.failure(KafkaError.UNSUPPORTED_VERSION, "");
                 answered.partitions().add(partition(request, partition.partitionIndex(), offset));
@@ -71,15 +71,15 @@ public final class ListOffsetsApi {
     }
 
     private static ListOffsetsPartitionResponse partition(
-            ListOffsetsRequest request, int partition, ResultOrError<FoundOffset> answer) {
+            ListOffsetsRequest request, int partition, ResultOrError<OffsetLookupResult> answer) {
         ListOffsetsPartitionResponse response = new ListOffsetsPartitionResponse().setPartitionIndex(partition);
-        if (!(answer instanceof ResultOrError.Success<FoundOffset> success)) {
-            return response.setErrorCode(((ResultOrError.Failure<FoundOffset>) answer)
+        if (!(answer instanceof ResultOrError.Success<OffsetLookupResult> success)) {
+            return response.setErrorCode(((ResultOrError.Failure<OffsetLookupResult>) answer)
                     .details()
                     .error()
                     .code());
         }
-        FoundOffset found = success.value();
+        OffsetLookupResult found = success.value();
         response.setOffset(found.offset().orElse(-1L))
                 .setTimestamp(found.timestampMs().orElse(-1L));
         // Serializing an older response version fails if the leader epoch is set.

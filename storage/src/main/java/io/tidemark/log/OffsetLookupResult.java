@@ -10,6 +10,6 @@ import java.util.Optional;
  *     such as the latest offset, unless the request asks for timestamps.
  * @param leaderEpoch empty if no record matches
  */
-public record FoundOffset(Optional<Long> offset, Optional<Long> timestampMs, Optional<Integer> leaderEpoch) {
-    public static final FoundOffset NO_MATCH = new FoundOffset(Optional.empty(), Optional.empty(), Optional.empty());
+public record OffsetLookupResult(Optional<Long> offset, Optional<Long> timestampMs, Optional<Integer> leaderEpoch) {
+    public static final OffsetLookupResult NO_MATCH = new OffsetLookupResult(Optional.empty(), Optional.empty(), Optional.empty());
 }
