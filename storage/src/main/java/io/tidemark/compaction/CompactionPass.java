@@ -67,13 +67,13 @@ final class CompactionPass {
 
     CompactionOutcome run(UncompactedRange range, int mapSizeBytes) {
         Optional<CompactionCursor> cursor = readCursor();
-        CompactionPassOffsets passOffsets = CompactionPassOffsets.of(task, range, cursor);
-        Instant mapUntil = passOffsets.mapUntil(environment.clock().instant(), task.end());
-        AbortedTransactionLoader aborted = new AbortedTransactionLoader(items, task, passOffsets.mapTo());
+        CompactionStartPoint startPoint = CompactionStartPoint.of(task, range, cursor);
+        Instant mapUntil = startPoint.mapUntil(environment.clock().instant(), task.end());
+        AbortedTransactionLoader aborted = new AbortedTransactionLoader(items, task, startPoint.mapTo());
         KeyOffsetTableBuilder keys = new KeyOffsetTableBuilder(range.from(), aborted.end(), mapSizeBytes);
         try {
             readKeys(keys, range.from(), aborted, mapUntil);
-            rewriteSegments(passOffsets, keys, aborted);
+            rewriteSegments(startPoint, keys, aborted);
             boolean more = keys.end() < range.to() || range.blockedUntil().isPresent();
             return commit(keys, more, cursor);
         } catch (EndedEarly ended) {
@@ -112,12 +112,12 @@ final class CompactionPass {
      * maintenance run. Always handles at least one segment, so that every maintenance run makes progress.
      */
     private void rewriteSegments(
-            CompactionPassOffsets passOffsets, KeyOffsetTableBuilder keys, AbortedTransactionLoader aborted) {
-        RemovableTransactionTracker transactions = aborted.newTracker(passOffsets.openProducers());
+            CompactionStartPoint startPoint, KeyOffsetTableBuilder keys, AbortedTransactionLoader aborted) {
+        RemovableTransactionTracker transactions = aborted.newTracker(startPoint.openProducers());
         OutdatedRecordRemover filter = new OutdatedRecordRemover(
                 keys, transactions, task.now(), task.config().deleteRetention());
         LogIterator<LogSegment> segments =
-                LogIterator.ofSegments(items, task.partition(), passOffsets.next(), keys.end());
+                LogIterator.ofSegments(items, task.partition(), startPoint.next(), keys.end());
         while (segments.hasNext()) {
             LogSegment segment = segments.next();
             try {

@@ -16,7 +16,7 @@ import java.util.Set;
  * @param openProducers ids of the producers whose transaction is open at the offset {@code next}
  * @param isContinued whether an earlier maintenance run started this compaction
  */
-record CompactionPassOffsets(long mapTo, long next, Set<Long> openProducers, boolean isContinued) {
+record CompactionStartPoint(long mapTo, long next, Set<Long> openProducers, boolean isContinued) {
     /**
      * Returns where to resume an unfinished compaction, or else where to start a new one.
      *
@@ -25,17 +25,17 @@ record CompactionPassOffsets(long mapTo, long next, Set<Long> openProducers, boo
      *
      * @param cursor the saved progress; ignored if another compaction has completed since it was saved
      */
-    static CompactionPassOffsets of(CompactionInput task, UncompactedRange range, Optional<CompactionCursor> cursor) {
+    static CompactionStartPoint of(CompactionInput task, UncompactedRange range, Optional<CompactionCursor> cursor) {
         PartitionHead.Offsets offsets = task.head().offsets();
         boolean isContinued = cursor.filter(found -> found.cleaned() == offsets.cleaned())
                 // start over if retention has deleted the whole range that was being compacted
                 .filter(found -> found.mappedTo() > range.from())
                 .isPresent();
         if (!isContinued) {
-            return new CompactionPassOffsets(range.to(), offsets.low(), Set.of(), false);
+            return new CompactionStartPoint(range.to(), offsets.low(), Set.of(), false);
         }
         CompactionCursor found = cursor.get();
-        return new CompactionPassOffsets(
+        return new CompactionStartPoint(
                 Math.min(range.to(), found.mappedTo()), Math.max(offsets.low(), found.next()), found.producers(), true);
     }
 

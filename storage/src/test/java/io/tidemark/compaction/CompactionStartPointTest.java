@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-final class CompactionPassOffsetsTest {
+final class CompactionStartPointTest {
     private static final Instant NOW = Instant.ofEpochMilli(1_000);
     private static final Set<Long> PRODUCERS = Set.of(7L);
 
@@ -34,22 +34,22 @@ final class CompactionPassOffsetsTest {
         "199, 300, 200, 199",
     })
     void interruptedCompactionContinuesFromItsStoredCursor(long low, long to, long mapTo, long next) {
-        assertThat(start(low, 100, to)).isEqualTo(new CompactionPassOffsets(mapTo, next, PRODUCERS, true));
+        assertThat(start(low, 100, to)).isEqualTo(new CompactionStartPoint(mapTo, next, PRODUCERS, true));
     }
 
     @ParameterizedTest(name = "log start {0}, cleaned {1}")
     @CsvSource({"10, 99", "10, 101", "200, 100", "201, 100"})
     void compactionRestartsIfStoredProgressIsOutdated(long low, long cleaned) {
-        assertThat(start(low, cleaned, 300)).isEqualTo(new CompactionPassOffsets(300, low, Set.of(), false));
+        assertThat(start(low, cleaned, 300)).isEqualTo(new CompactionStartPoint(300, low, Set.of(), false));
     }
 
     /**
      * Computes the offsets of a compaction that follows an interrupted one. The interrupted compaction read the keys at
      * offsets 100 to 199, and stopped rewriting at offset 150.
      */
-    private static CompactionPassOffsets start(long low, long cleaned, long to) {
+    private static CompactionStartPoint start(long low, long cleaned, long to) {
         CompactionInput task = task(low, cleaned);
-        return CompactionPassOffsets.of(
+        return CompactionStartPoint.of(
                 task,
                 new UncompactedRange(task.dirtyFrom(), to, 1, 1, Optional.empty()),
                 Optional.of(new CompactionCursor(100, 200, 150, PRODUCERS)));
@@ -59,22 +59,22 @@ final class CompactionPassOffsetsTest {
     void firstCompactionBeginsAtLogStartOffset() {
         UncompactedRange range = new UncompactedRange(100, 300, 1, 1, Optional.empty());
 
-        assertThat(CompactionPassOffsets.of(task(10, 100), range, Optional.empty()))
-                .isEqualTo(new CompactionPassOffsets(300, 10, Set.of(), false));
+        assertThat(CompactionStartPoint.of(task(10, 100), range, Optional.empty()))
+                .isEqualTo(new CompactionStartPoint(300, 10, Set.of(), false));
     }
 
     @Test
     void compactionLimitsTimeSpentReadingKeys() {
         Instant end = NOW.plusMillis(400);
 
-        assertThat(new CompactionPassOffsets(1, 0, Set.of(), false).mapUntil(NOW, end))
+        assertThat(new CompactionStartPoint(1, 0, Set.of(), false).mapUntil(NOW, end))
                 .isEqualTo(NOW.plusMillis(200));
-        assertThat(new CompactionPassOffsets(1, 0, Set.of(), true).mapUntil(NOW, end))
+        assertThat(new CompactionStartPoint(1, 0, Set.of(), true).mapUntil(NOW, end))
                 .isEqualTo(NOW.plusMillis(300));
-        assertThat(new CompactionPassOffsets(1, 0, Set.of(), true).mapUntil(NOW, Instant.MAX))
+        assertThat(new CompactionStartPoint(1, 0, Set.of(), true).mapUntil(NOW, Instant.MAX))
                 .isAfter(NOW)
                 .isBefore(Instant.MAX);
-        assertThat(new CompactionPassOffsets(1, 0, Set.of(), false).mapUntil(end, NOW))
+        assertThat(new CompactionStartPoint(1, 0, Set.of(), false).mapUntil(end, NOW))
                 .isBefore(end);
     }
 
