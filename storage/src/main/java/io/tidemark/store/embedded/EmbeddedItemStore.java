@@ -14,7 +14,7 @@ import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoreUnavailableException.Effect;
 import io.tidemark.store.StoreUnavailableException.Kind;
-import io.tidemark.store.embedded.MvStoreItemTypes.EncodedItem;
+import io.tidemark.store.embedded.MvStoreSerializers.EncodedItem;
 import io.tidemark.store.embedded.files.UninterruptibleFile;
 import io.tidemark.store.embedded.objects.StoreMemoryLimiter;
 import java.io.IOException;
@@ -77,7 +77,7 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
         // the next one begins.
         store.setRetentionTime(0);
         checkVersion();
-        this.items = store.openMap(MAP, MvStoreItemTypes.map());
+        this.items = store.openMap(MAP, MvStoreSerializers.map());
     }
 
     /**

@@ -10,9 +10,9 @@ import org.h2.mvstore.WriteBuffer;
 import org.h2.mvstore.type.BasicDataType;
 
 /** Tells the embedded database MVStore how to sort and encode items and their keys. */
-final class MvStoreItemTypes {
+final class MvStoreSerializers {
 
-    private MvStoreItemTypes() {}
+    private MvStoreSerializers() {}
 
     /**
      * An item with its encoded bytes. The bytes are cached, because MVStore writes an item again whenever an item next
