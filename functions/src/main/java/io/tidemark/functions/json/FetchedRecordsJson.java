@@ -2,7 +2,7 @@ package io.tidemark.functions.json;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tidemark.functions.http.EscapedJsonSize;
+import io.tidemark.functions.http.JsonStringSizeEstimator;
 import io.tidemark.functions.http.HttpError;
 import io.tidemark.functions.http.HttpErrorException;
 import io.tidemark.functions.http.HttpLimits;
@@ -105,7 +105,7 @@ public final class FetchedRecordsJson {
                 return false;
             }
             byte[] json = StrictJsonMapper.bytes(toJson(batch, record));
-            carriedBytes += EscapedJsonSize.sizeOf(json) + 1;
+            carriedBytes += JsonStringSizeEstimator.sizeOf(json) + 1;
             if (carriedBytes > HttpLimits.MAX_CARRIED_BYTES) {
                 return cut(record.offset());
             }

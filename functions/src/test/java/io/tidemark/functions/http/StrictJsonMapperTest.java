@@ -103,7 +103,7 @@ class StrictJsonMapperTest {
         String text = "{\"a\":\"\\\\ä\"}\n";
         byte[] escaped = StrictJsonMapper.bytes(StrictJsonMapper.object().put("body", text));
         long frame = "{\"body\":\"\"}".length();
-        long counted = EscapedJsonSize.sizeOf(text.getBytes(StandardCharsets.UTF_8));
+        long counted = JsonStringSizeEstimator.sizeOf(text.getBytes(StandardCharsets.UTF_8));
         assertThat(counted).isBetween(escaped.length - frame, escaped.length - frame + 4);
     }
 }

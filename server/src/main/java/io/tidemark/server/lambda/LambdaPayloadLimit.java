@@ -1,7 +1,7 @@
 package io.tidemark.server.lambda;
 
 import com.amazonaws.services.lambda.runtime.events.APIGatewayV2HTTPResponse;
-import io.tidemark.functions.http.EscapedJsonSize;
+import io.tidemark.functions.http.JsonStringSizeEstimator;
 import io.tidemark.functions.http.HttpLimits;
 
 /**
@@ -46,6 +46,6 @@ public final class LambdaPayloadLimit {
             return bytes <= HttpLimits.MAX_BINARY_BYTES;
         }
         return bytes <= ALWAYS_ADMITTED_BYTES
-                || EscapedJsonSize.sizeOf(reply.body().toByteArray()) <= LIMIT_BYTES;
+                || JsonStringSizeEstimator.sizeOf(reply.body().toByteArray()) <= LIMIT_BYTES;
     }
 }

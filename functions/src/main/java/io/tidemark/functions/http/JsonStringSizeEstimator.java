@@ -4,10 +4,10 @@ package io.tidemark.functions.http;
  * Computes how many bytes a text needs after it is escaped as a JSON string. Lambda limits the size of the escaped
  * text.
  */
-public final class EscapedJsonSize {
+public final class JsonStringSizeEstimator {
     private static final int LONGEST_ESCAPE = "\\u0000".length();
 
-    private EscapedJsonSize() {}
+    private JsonStringSizeEstimator() {}
 
     /**
      * Returns the size of a UTF-8 text after it is escaped, in bytes. The result is an upper limit: it counts six bytes
