@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asynchronously starts a {@link PartitionDelivery} for each partition with undelivered records. Thread-safe.
+ * Asynchronously starts a {@link PartitionDeliveryWorker} for each partition with undelivered records. Thread-safe.
  *
  * <p>A delivery can crash or never start. So this class first stores a {@link DeliveryRetryTimer}, a durable timer. If
  * records are still undelivered when the timer expires, {@link #wakeDue} restarts the delivery.

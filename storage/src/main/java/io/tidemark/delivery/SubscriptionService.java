@@ -50,7 +50,7 @@ public final class SubscriptionService {
     private final SubscriptionStore store;
     private final SubscriptionStartFinder startFinder;
     private final SubscriptionCreator creation;
-    private final PartitionDelivery delivery;
+    private final PartitionDeliveryWorker delivery;
     private final DeliveryStarter starter;
     private final PartitionReader reader;
     private final RuntimeEnvironment environment;
@@ -76,11 +76,11 @@ public final class SubscriptionService {
         this.store = new SubscriptionStore(items, environment);
         this.startFinder = new SubscriptionStartFinder(log.listOffsets());
         this.creation = new SubscriptionCreator(topics, store, startFinder, deadLetters, environment);
-        this.delivery = new PartitionDelivery(
+        this.delivery = new PartitionDeliveryWorker(
                 store,
                 retryTimers,
                 deadLetters,
-                new PartitionDelivery.Reader(log.partitions(), log.fetch()),
+                new PartitionDeliveryWorker.Reader(log.partitions(), log.fetch()),
                 environment);
         this.starter = new DeliveryStarter(store, retryTimers, log.heads(), environment);
         this.reader = log.reader();

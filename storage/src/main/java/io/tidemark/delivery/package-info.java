@@ -1,6 +1,6 @@
 /**
  * Delivers the records of topics to functions. {@link io.tidemark.delivery.DeliveryStarter} finds partitions with
- * undelivered records, and {@link io.tidemark.delivery.PartitionDelivery} calls the function for one of them.
+ * undelivered records, and {@link io.tidemark.delivery.PartitionDeliveryWorker} calls the function for one of them.
  * {@link io.tidemark.delivery.SubscriptionService} is the entry point.
  *
  * <p>Each subscription has a cursor in each partition. A delivery takes a lease on the cursor, invokes the function,

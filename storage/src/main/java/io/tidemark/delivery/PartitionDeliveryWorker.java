@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * Delivers the records of one partition to the function of a subscription. Concurrent delivery runs for the same
  * partition are safe, because only the run that has the lease calls the function. Thread-safe.
  */
-final class PartitionDelivery {
+final class PartitionDeliveryWorker {
     /**
      * Duration of a lease. It exceeds the timeout of the subscribed function, so the lease cannot expire during an
      * invocation.
@@ -48,7 +48,7 @@ final class PartitionDelivery {
 
     private static final int FETCH_BYTES = 4 << 20;
 
-    private static final Logger LOG = LoggerFactory.getLogger(PartitionDelivery.class);
+    private static final Logger LOG = LoggerFactory.getLogger(PartitionDeliveryWorker.class);
 
     private final SubscriptionStore subscriptions;
     private final DeliveryRetryTimerStore retryTimers;
@@ -59,7 +59,7 @@ final class PartitionDelivery {
     /** Finds partitions and reads their records. */
     record Reader(PartitionFinder partitions, PartitionFetcher fetch) {}
 
-    PartitionDelivery(
+    PartitionDeliveryWorker(
             SubscriptionStore subscriptions,
             DeliveryRetryTimerStore retryTimers,
             DeadLetterTopics deadLetters,
@@ -114,7 +114,7 @@ final class PartitionDelivery {
                 : Optional.empty();
     }
 
-    /** The state of one execution of {@link PartitionDelivery#run}. Used by one thread. */
+    /** The state of one execution of {@link PartitionDeliveryWorker#run}. Used by one thread. */
     private final class Run {
         private final SubscribedPartition id;
         private final Subscription subscription;

@@ -26,7 +26,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Tests the delivery of records to a subscribed function, including retries and dead letters. */
-final class PartitionDeliveryTest {
+final class PartitionDeliveryWorkerTest {
     private final DeliveryEnvironment env = new DeliveryEnvironment(2);
 
     @Test
