@@ -184,11 +184,11 @@ public final class LocalServer implements AutoCloseable {
 
     /** Opens a port. */
     @FunctionalInterface
-    private interface Opening<T> {
+    private interface PortOpener<T> {
         T open() throws IOException;
     }
 
-    private static <T> T open(String option, int port, Opening<T> opening) throws StartupException {
+    private static <T> T open(String option, int port, PortOpener<T> opening) throws StartupException {
         try {
             return opening.open();
         } catch (IOException e) {

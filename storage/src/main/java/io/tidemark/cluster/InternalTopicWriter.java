@@ -4,7 +4,7 @@ import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.partition.PartitionFinder;
-import io.tidemark.partition.PartitionFinder.Found;
+import io.tidemark.partition.PartitionFinder.ResolvedPartition;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.BatchProduceService;
@@ -102,7 +102,7 @@ public final class InternalTopicWriter {
                 partition,
                 () -> partitions
                         .find(partition)
-                        .then((Found found) -> partitionAdder.add(transactionalId, producer, List.of(found), adds)));
+                        .then((ResolvedPartition found) -> partitionAdder.add(transactionalId, producer, List.of(found), adds)));
     }
 
     /**

@@ -20,7 +20,7 @@ public sealed interface CompactionOutcome {
      * @param head the partition head after the compaction
      * @param more whether segments remain for a later compaction, for example because of a memory limit
      */
-    record Passed(PartitionHead head, boolean more) implements CompactionOutcome {}
+    record Completed(PartitionHead head, boolean more) implements CompactionOutcome {}
 
     /** Compaction stopped at the time limit. The next maintenance run resumes it. */
     record Unfinished() implements CompactionOutcome {}

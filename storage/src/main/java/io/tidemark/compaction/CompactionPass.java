@@ -225,6 +225,6 @@ final class CompactionPass {
                 sizeBytesBefore,
                 sizeBytesAfter,
                 Duration.between(task.now(), environment.clock().instant()).toMillis());
-        return new CompactionOutcome.Passed(applied.item(), more);
+        return new CompactionOutcome.Completed(applied.item(), more);
     }
 }

@@ -14,7 +14,7 @@ import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.log.PartitionFetcher;
 import io.tidemark.partition.PartitionFinder;
-import io.tidemark.partition.PartitionFinder.Found;
+import io.tidemark.partition.PartitionFinder.ResolvedPartition;
 import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.record.WriteStartDeadline;
@@ -98,17 +98,17 @@ final class PartitionDeliveryWorker {
             subscriptions.replace(id, cursor, paused);
             return;
         }
-        Optional<Found> partition = partition(subscription.get(), id);
+        Optional<ResolvedPartition> partition = partition(subscription.get(), id);
         if (partition.isPresent()) {
             new Run(id, subscription.get(), partition.get(), invoker, deadline).from(cursor);
         }
     }
 
-    private Optional<Found> partition(Subscription subscription, SubscribedPartition id) {
+    private Optional<ResolvedPartition> partition(Subscription subscription, SubscribedPartition id) {
         TopicPartition name =
                 new TopicPartition(subscription.topic(), id.partition().partition());
-        ResultOrError<Found> found = reader.partitions().find(name);
-        return found instanceof ResultOrError.Success<Found> success
+        ResultOrError<ResolvedPartition> found = reader.partitions().find(name);
+        return found instanceof ResultOrError.Success<ResolvedPartition> success
                 ? Optional.of(success.value())
                         .filter(partition -> partition.id().equals(id.partition()))
                 : Optional.empty();
@@ -118,7 +118,7 @@ final class PartitionDeliveryWorker {
     private final class Run {
         private final SubscribedPartition id;
         private final Subscription subscription;
-        private final Found partition;
+        private final ResolvedPartition partition;
         private final SubscriberInvoker invoker;
         private final WriteStartDeadline deadline;
         private final DeliveryRetryPolicy rules;
@@ -128,7 +128,7 @@ final class PartitionDeliveryWorker {
         Run(
                 SubscribedPartition id,
                 Subscription subscription,
-                Found partition,
+                ResolvedPartition partition,
                 SubscriberInvoker invoker,
                 WriteStartDeadline deadline) {
             this.id = id;

@@ -5,7 +5,7 @@ import io.tidemark.partition.LogStartUpdateBuilder;
 import io.tidemark.partition.ParallelCalls;
 import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.partition.PartitionFinder;
-import io.tidemark.partition.PartitionFinder.Found;
+import io.tidemark.partition.PartitionFinder.ResolvedPartition;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.TailWriter;
 import io.tidemark.record.KafkaError;
@@ -55,7 +55,7 @@ public final class DeleteRecordsService {
     }
 
     private ResultOrError<Long> delete(TopicPartition partition, Optional<Long> beforeOffset) {
-        ResultOrError<Found> found = partitions.findWritable(partition);
+        ResultOrError<ResolvedPartition> found = partitions.findWritable(partition);
         if (isCompactOnly(found)) {
             // The cached topic may have an old value of cleanup.policy. So read the topic from the store before
             // rejecting the request.
@@ -70,8 +70,8 @@ public final class DeleteRecordsService {
         return found.then(writable -> delete(writable.topic(), writable.id(), beforeOffset));
     }
 
-    private static boolean isCompactOnly(ResultOrError<Found> answer) {
-        return answer instanceof ResultOrError.Success<Found> found
+    private static boolean isCompactOnly(ResultOrError<ResolvedPartition> answer) {
+        return answer instanceof ResultOrError.Success<ResolvedPartition> found
                 && found.value().topic().config().isCompactOnly();
     }
 

@@ -3,7 +3,7 @@ package io.tidemark.log;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.partition.PartitionFinder;
-import io.tidemark.partition.PartitionFinder.Found;
+import io.tidemark.partition.PartitionFinder.ResolvedPartition;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.store.RuntimeEnvironment;
@@ -54,7 +54,7 @@ public final class FetchPrefetcher {
      */
     private record Prefetch(Instant expiry, AtomicBoolean claimed, CompletableFuture<Optional<Prefetched>> result) {}
 
-    private record Prefetched(Found partition, FetchedBatches answer) {}
+    private record Prefetched(ResolvedPartition partition, FetchedBatches answer) {}
 
     public FetchPrefetcher(
             PartitionFetcher fetch,
@@ -110,7 +110,7 @@ public final class FetchPrefetcher {
         }
     }
 
-    private Optional<Prefetched> read(FetchRequest request, Found partition) {
+    private Optional<Prefetched> read(FetchRequest request, ResolvedPartition partition) {
         if (partition.topic().config().isCompacted()
                 || !(fetch.fetch(request, partition) instanceof FetchedBatches answer)) {
             return Optional.empty();
@@ -141,7 +141,7 @@ public final class FetchPrefetcher {
             return Optional.empty();
         }
         // Read the head before waiting for the prefetch, so that both reads run in parallel.
-        Optional<Found> partition = find(request);
+        Optional<ResolvedPartition> partition = find(request);
         Optional<PartitionHead> head = partition.flatMap(found -> heads.read(found.id()));
         if (head.isEmpty() || head.get().offsets().low() > request.offset()) {
             return Optional.empty();
@@ -160,10 +160,10 @@ public final class FetchPrefetcher {
         return answer.nextOffset() >= answer.offsets().end(request.isolation());
     }
 
-    private Optional<Found> find(FetchRequest request) {
-        ResultOrError<Found> found = LeaderEpochValidator.check(request.currentLeaderEpoch())
+    private Optional<ResolvedPartition> find(FetchRequest request) {
+        ResultOrError<ResolvedPartition> found = LeaderEpochValidator.check(request.currentLeaderEpoch())
                 .then(current -> partitions.find(request.partition()));
-        return found instanceof ResultOrError.Success<Found> success ? Optional.of(success.value()) : Optional.empty();
+        return found instanceof ResultOrError.Success<ResolvedPartition> success ? Optional.of(success.value()) : Optional.empty();
     }
 
     private synchronized boolean add(FetchRequest request, Prefetch prefetch) {

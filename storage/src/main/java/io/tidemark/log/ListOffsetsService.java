@@ -5,7 +5,7 @@ import io.tidemark.partition.BatchRange;
 import io.tidemark.partition.ParallelCalls;
 import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.partition.PartitionFinder;
-import io.tidemark.partition.PartitionFinder.Found;
+import io.tidemark.partition.PartitionFinder.ResolvedPartition;
 import io.tidemark.partition.PartitionReader;
 import io.tidemark.partition.PartitionSnapshot;
 import io.tidemark.record.KafkaError;
@@ -103,7 +103,7 @@ public final class ListOffsetsService {
                         .then(epoch -> find(request, found, entry.timestamp())));
     }
 
-    private ResultOrError<OffsetLookupResult> find(ListOffsetsRequest request, Found found, long timestamp) {
+    private ResultOrError<OffsetLookupResult> find(ListOffsetsRequest request, ResolvedPartition found, long timestamp) {
         return reader.read(found.id(), snapshot -> ResultOrError.of(new Query(request, snapshot).find(timestamp)))
                 .orElseGet(() -> ResultOrError.failure(partitions.missingHead(found.topic())));
     }

@@ -2,7 +2,7 @@ package io.tidemark.log;
 
 import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.partition.PartitionFinder;
-import io.tidemark.partition.PartitionFinder.Found;
+import io.tidemark.partition.PartitionFinder.ResolvedPartition;
 import io.tidemark.partition.PartitionReader;
 import io.tidemark.partition.PartitionSnapshot;
 import io.tidemark.record.KafkaError;
@@ -47,20 +47,20 @@ public final class PartitionFetcher {
     }
 
     /** Reads batches without looking up the partition's topic again. Does not wait for new records. */
-    public FetchResult fetch(FetchRequest request, Found found) {
+    public FetchResult fetch(FetchRequest request, ResolvedPartition found) {
         return PartitionErrorConverter.guard(
                 request.partition(), () -> read(request, found), FetchResult.FailedFetch::new);
     }
 
     private FetchResult answer(FetchRequest request) {
-        ResultOrError<Found> found = LeaderEpochValidator.check(request.currentLeaderEpoch())
+        ResultOrError<ResolvedPartition> found = LeaderEpochValidator.check(request.currentLeaderEpoch())
                 .then(current -> partitions.find(request.partition()));
-        return found instanceof ResultOrError.Success<Found> success
+        return found instanceof ResultOrError.Success<ResolvedPartition> success
                 ? poll(request, success.value())
-                : new FetchResult.FailedFetch(((ResultOrError.Failure<Found>) found).details());
+                : new FetchResult.FailedFetch(((ResultOrError.Failure<ResolvedPartition>) found).details());
     }
 
-    private FetchResult poll(FetchRequest request, Found found) {
+    private FetchResult poll(FetchRequest request, ResolvedPartition found) {
         long waitMs = Math.min(request.maxWait().toMillis(), MAX_WAIT.toMillis());
         long attempts = 1 + waitMs / POLL_INTERVAL.toMillis();
         for (long attempt = 1; ; attempt++) {
@@ -76,7 +76,7 @@ public final class PartitionFetcher {
         }
     }
 
-    private FetchResult read(FetchRequest request, Found found) {
+    private FetchResult read(FetchRequest request, ResolvedPartition found) {
         return reader.read(found.id(), snapshot -> read(request, snapshot))
                 .orElseGet(() -> new FetchResult.FailedFetch(partitions.missingHead(found.topic())));
     }

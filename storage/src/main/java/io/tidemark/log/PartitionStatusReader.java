@@ -3,7 +3,7 @@ package io.tidemark.log;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.partition.PartitionFinder;
-import io.tidemark.partition.PartitionFinder.Found;
+import io.tidemark.partition.PartitionFinder.ResolvedPartition;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.producer.ProducerState;
@@ -51,7 +51,7 @@ public final class PartitionStatusReader {
         if (asked.isEmpty()) {
             return List.of();
         }
-        List<ResultOrError<Found>> found = asked.stream()
+        List<ResultOrError<ResolvedPartition>> found = asked.stream()
                 .map(partition -> PartitionErrorConverter.guard(partition, () -> partitions.find(partition)))
                 .toList();
         // if the store fails, return the same error for all partitions
@@ -61,13 +61,13 @@ public final class PartitionStatusReader {
                 error -> Collections.nCopies(asked.size(), ResultOrError.failure(error)));
     }
 
-    private List<ResultOrError<PartitionStatus>> status(List<TopicPartition> asked, List<ResultOrError<Found>> found) {
+    private List<ResultOrError<PartitionStatus>> status(List<TopicPartition> asked, List<ResultOrError<ResolvedPartition>> found) {
         List<PartitionId> existing = new ArrayList<>();
         found.forEach(answer -> answer.map(partition -> existing.add(partition.id())));
         Map<PartitionId, PartitionHead> read = heads.readAll(existing);
         List<ResultOrError<PartitionStatus>> answers = new ArrayList<>();
         for (int i = 0; i < asked.size(); i++) {
-            ResultOrError<Found> partition = found.get(i);
+            ResultOrError<ResolvedPartition> partition = found.get(i);
             answers.add(PartitionErrorConverter.guard(
                     asked.get(i),
                     () -> partition.then(known -> head(
@@ -78,7 +78,7 @@ public final class PartitionStatusReader {
         return answers;
     }
 
-    private ResultOrError<PartitionHead> head(Found partition, Optional<PartitionHead> head) {
+    private ResultOrError<PartitionHead> head(ResolvedPartition partition, Optional<PartitionHead> head) {
         return head.map(ResultOrError::of)
                 .orElseGet(() -> ResultOrError.failure(partitions.missingHead(partition.topic())));
     }

@@ -4,7 +4,7 @@ import io.tidemark.compaction.CompactionInput;
 import io.tidemark.compaction.CompactionOutcome;
 import io.tidemark.compaction.CompactionOutcome.NotDue;
 import io.tidemark.compaction.CompactionOutcome.Overtaken;
-import io.tidemark.compaction.CompactionOutcome.Passed;
+import io.tidemark.compaction.CompactionOutcome.Completed;
 import io.tidemark.compaction.LogCompaction;
 
 /** Maintenance step that compacts a partition, keeping only the newest record of each key. Thread-safe. */
@@ -30,8 +30,8 @@ final class CompactLogStep implements MaintenanceStep {
         if (outcome instanceof Overtaken overtaken) {
             return new MaintenanceStepResult.Skipped(overtaken.reason());
         }
-        if (outcome instanceof Passed passed) {
-            return new MaintenanceStepResult.Done(passed.head(), passed.more());
+        if (outcome instanceof Completed completed) {
+            return new MaintenanceStepResult.Done(completed.head(), completed.more());
         }
         return MaintenanceStepResult.Unfinished.INSTANCE;
     }

@@ -24,7 +24,7 @@ final class EndTransactionsStep {
      */
     void run(TransactionMaintenanceEntry entry, Instant now, MaintenanceReportBuilder report) {
         try {
-            Optional<ExpiredTransactionCleaner.Checked> checked = expiry.check(entry.id(), now);
+            Optional<ExpiredTransactionCleaner.CheckResult> checked = expiry.check(entry.id(), now);
             if (checked.isEmpty()) {
                 report.skipped(entry.id(), "its transaction was ended or started meanwhile");
                 return;

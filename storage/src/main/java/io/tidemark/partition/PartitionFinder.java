@@ -24,7 +24,7 @@ public final class PartitionFinder {
     }
 
     /** A partition that was found, with its topic. */
-    public record Found(Topic topic, PartitionId id) {}
+    public record ResolvedPartition(Topic topic, PartitionId id) {}
 
     /**
      * Returns the topic, or UNKNOWN_TOPIC_OR_PARTITION if it does not exist. If the cached topic does not have all
@@ -42,15 +42,15 @@ public final class PartitionFinder {
     }
 
     /** Returns the partition, or UNKNOWN_TOPIC_OR_PARTITION if it does not exist. */
-    public ResultOrError<Found> find(TopicPartition partition) {
+    public ResultOrError<ResolvedPartition> find(TopicPartition partition) {
         return topic(partition.topic(), List.of(partition.partition()))
                 .then(topic -> find(topic, partition.partition()));
     }
 
     /** Returns the partition of the topic, or UNKNOWN_TOPIC_OR_PARTITION if it does not exist. */
-    public static ResultOrError<Found> find(Topic topic, int partition) {
+    public static ResultOrError<ResolvedPartition> find(Topic topic, int partition) {
         if (topic.hasPartition(partition)) {
-            return ResultOrError.of(new Found(topic, topic.partition(partition)));
+            return ResultOrError.of(new ResolvedPartition(topic, topic.partition(partition)));
         }
         return ResultOrError.failure(unknown("Topic " + topic.name() + " has no partition " + partition + "; it has "
                 + topic.partitionCount() + ", numbered from 0."));
@@ -60,7 +60,7 @@ public final class PartitionFinder {
      * Returns a partition if clients may write to it. Otherwise returns an error, see
      * {@link #findWritable(Topic, int)}.
      */
-    public ResultOrError<Found> findWritable(TopicPartition partition) {
+    public ResultOrError<ResolvedPartition> findWritable(TopicPartition partition) {
         return topic(partition.topic(), List.of(partition.partition()))
                 .then(topic -> findWritable(topic, partition.partition()));
     }
@@ -69,7 +69,7 @@ public final class PartitionFinder {
      * Returns a partition like {@link #findWritable(TopicPartition)}, but always reads the topic from the store,
      * because the cached topic may be stale.
      */
-    public ResultOrError<Found> findWritableNow(TopicPartition partition) {
+    public ResultOrError<ResolvedPartition> findWritableNow(TopicPartition partition) {
         topics.forget(partition.topic());
         return findWritable(partition);
     }
@@ -78,9 +78,9 @@ public final class PartitionFinder {
      * Returns a partition if clients may write to it. Returns INVALID_TOPIC_EXCEPTION for Kafka's internal topics, and
      * UNKNOWN_TOPIC_OR_PARTITION if the partition does not exist.
      */
-    public static ResultOrError<Found> findWritable(Topic topic, int partition) {
-        ResultOrError<Found> found = find(topic, partition);
-        if (found instanceof ResultOrError.Success<Found> && topic.name().isInternal()) {
+    public static ResultOrError<ResolvedPartition> findWritable(Topic topic, int partition) {
+        ResultOrError<ResolvedPartition> found = find(topic, partition);
+        if (found instanceof ResultOrError.Success<ResolvedPartition> && topic.name().isInternal()) {
             return ResultOrError.failure(
                     KafkaError.INVALID_TOPIC_EXCEPTION,
                     "Topic " + topic.name() + " has the name of one of Kafka's internal topics. Clients cannot write"

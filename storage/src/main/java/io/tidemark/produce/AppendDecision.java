@@ -81,7 +81,7 @@ sealed interface AppendDecision {
     record Reject(KafkaErrorDetails details) implements AppendDecision {}
 
     /** An action that the caller must perform before it calls {@link AppendDecision#decide} again. */
-    enum Need implements AppendDecision {
+    enum Prerequisite implements AppendDecision {
         /** Read the head again, because the cached one may be stale. */
         NEWER_HEAD,
         /** Read the {@link io.tidemark.layout.OffloadedProducerItem}: the producer may have been offloaded from the head. */
@@ -102,7 +102,7 @@ sealed interface AppendDecision {
         boolean hasOtherLeader = batch.leaderToken().isPresent()
                 && !batch.leaderToken().equals(seen.head().fencing().leaderToken());
         if (hasOtherLeader) {
-            return seen.isNewerThan(batch.staleUntil()) ? new Reject(OTHER_LEADER) : Need.NEWER_HEAD;
+            return seen.isNewerThan(batch.staleUntil()) ? new Reject(OTHER_LEADER) : Prerequisite.NEWER_HEAD;
         }
         Optional<ProducerIdAndSequence> idAndSequence = batch.content().producer();
         if (idAndSequence.isEmpty()) {
@@ -111,21 +111,21 @@ sealed interface AppendDecision {
         PartitionHead head = seen.head();
         Optional<ProducerState> inHead = head.knownProducer(idAndSequence.get().producerId());
         if (inHead.isEmpty() && !batch.knowsOffloadedState(head)) {
-            return Need.OFFLOADED_STATE;
+            return Prerequisite.OFFLOADED_STATE;
         }
         Optional<ProducerState> known = inHead.isPresent() ? inHead : batch.offloadedState();
         SequenceRules.Verdict verdict = judge(known, idAndSequence.get(), batch, head);
         if (verdict instanceof SequenceRules.Verdict.Next next) {
             AppendDecision decision = append(next, inHead, seen, batch);
-            return decision == Need.FEWER_PRODUCERS && !seen.isNewerThan(batch.staleUntil())
-                    ? Need.NEWER_HEAD
+            return decision == Prerequisite.FEWER_PRODUCERS && !seen.isNewerThan(batch.staleUntil())
+                    ? Prerequisite.NEWER_HEAD
                     : decision;
         }
         if (waitsForLastTransaction(verdict, batch, head)) {
-            return Need.TRANSACTION;
+            return Prerequisite.TRANSACTION;
         }
         if (!seen.isNewerThan(batch.staleUntil())) {
-            return Need.NEWER_HEAD;
+            return Prerequisite.NEWER_HEAD;
         }
         Optional<SequenceRules.Verdict.Next> reuse = known.flatMap(state -> reuse(state, batch, head));
         if (reuse.isPresent()) {
@@ -133,7 +133,7 @@ sealed interface AppendDecision {
         }
         return verdict instanceof SequenceRules.Verdict.Duplicate duplicate
                 ? new Duplicate(duplicate.baseOffset())
-                : new Reject(((SequenceRules.Verdict.Refused) verdict).details());
+                : new Reject(((SequenceRules.Verdict.InvalidBatch) verdict).details());
     }
 
     private static SequenceRules.Verdict judge(
@@ -180,7 +180,7 @@ sealed interface AppendDecision {
             SequenceRules.Verdict verdict, PendingBatch batch, PartitionHead head) {
         return batch.content().transactional()
                 && batch.confirmedTransaction(head).isEmpty()
-                && verdict instanceof SequenceRules.Verdict.Refused refused
+                && verdict instanceof SequenceRules.Verdict.InvalidBatch refused
                 && refused.details().error() == KafkaError.CONCURRENT_TRANSACTIONS;
     }
 
@@ -197,15 +197,15 @@ sealed interface AppendDecision {
             begun = open.isPresent() ? Optional.empty() : batch.confirmedTransaction(head);
             Optional<ProducerTransaction> joined = open.or(() -> batch.confirmedTransaction(head));
             if (joined.isEmpty()) {
-                return Need.TRANSACTION;
+                return Prerequisite.TRANSACTION;
             }
             boolean isCurrent = seen.isNewerThan(batch.staleUntil());
             if (!batch.mayJoin(joined.get(), begun.isPresent() || isCurrent)) {
-                return isCurrent ? new Reject(OTHER_TRANSACTION) : Need.NEWER_HEAD;
+                return isCurrent ? new Reject(OTHER_TRANSACTION) : Prerequisite.NEWER_HEAD;
             }
         }
         if (inHead.isEmpty() && head.producers().size() >= MAX_PRODUCERS) {
-            return Need.FEWER_PRODUCERS;
+            return Prerequisite.FEWER_PRODUCERS;
         }
         return appendUnlessTooOld(batch, head, Optional.of(new ProducerChange(idAndSequence, inHead, next, begun)));
     }
@@ -215,6 +215,6 @@ sealed interface AppendDecision {
         boolean tooOld = batch.reference()
                 .filter(reference -> reference.timeMs() < head.objectCutoffMs())
                 .isPresent();
-        return tooOld ? Need.NEW_OBJECT : new Append(producer);
+        return tooOld ? Prerequisite.NEW_OBJECT : new Append(producer);
     }
 }

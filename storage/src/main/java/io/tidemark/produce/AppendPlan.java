@@ -83,7 +83,7 @@ final class AppendPlan {
     boolean add(PendingBatch batch) {
         Optional<ProducerEntry> newest = newestOf(batch);
         PartitionHead head = newest.map(ProducerEntry::headAfter).orElse(seen.head());
-        boolean isNext = batch.place().map(place -> place.mayFollow(batches)).orElse(true);
+        boolean isNext = batch.queuePosition().map(queuePosition -> queuePosition.mayFollow(batches)).orElse(true);
         if (!isNext
                 || !(AppendDecision.decide(new CachedHead(head, seen.requestedAt()), batch)
                         instanceof AppendDecision.Append append)) {

@@ -8,11 +8,11 @@ import io.tidemark.layout.PartitionHead;
 import io.tidemark.partition.ParallelCalls;
 import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.partition.PartitionFinder;
-import io.tidemark.partition.PartitionFinder.Found;
+import io.tidemark.partition.PartitionFinder.ResolvedPartition;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.PartitionHeadStore.CachedHead;
 import io.tidemark.partition.TailWriter;
-import io.tidemark.produce.AppendDecision.Need;
+import io.tidemark.produce.AppendDecision.Prerequisite;
 import io.tidemark.produce.BatchGroupAppender.Outcome;
 import io.tidemark.produce.PendingBatch.BegunTransaction;
 import io.tidemark.producer.ProducerTransaction;
@@ -161,7 +161,7 @@ final class AppendStages {
             if (decision instanceof AppendDecision.Append) {
                 return Optional.empty();
             }
-            if (decision == Need.TRANSACTION) {
+            if (decision == Prerequisite.TRANSACTION) {
                 return Optional.of(new BegunTransaction(batch, seen.get().head()));
             }
             follow(decision, seen.get().head(), batch);
@@ -178,12 +178,12 @@ final class AppendStages {
                 usedSequences.put(UsedSequence.of(batch), true);
             }
             batch.answer(ResultOrError.failure(reject.details()));
-        } else if (decision == Need.NEWER_HEAD) {
+        } else if (decision == Prerequisite.NEWER_HEAD) {
             heads.read(batch.partition());
-        } else if (decision == Need.OFFLOADED_STATE) {
+        } else if (decision == Prerequisite.OFFLOADED_STATE) {
             long producerId = batch.content().producer().orElseThrow().producerId();
             batch.setOffloadedState(head, tails.offloadedProducers().read(batch.partition(), producerId));
-        } else if (decision == Need.NEW_OBJECT) {
+        } else if (decision == Prerequisite.NEW_OBJECT) {
             store(List.of(batch));
         } else {
             PartitionHead offloaded = tails.offloadedProducers()
@@ -197,7 +197,7 @@ final class AppendStages {
     /** Asks the coordinator to add each partition to the transaction that writes to it. */
     private void addToTransaction(List<BegunTransaction> partitions) {
         PendingBatch first = partitions.get(0).batch();
-        List<Found> found =
+        List<ResolvedPartition> found =
                 partitions.stream().map(begun -> begun.batch().found()).toList();
         ResultOrError<ProducerTransaction> answer = isLate(first)
                 ? ResultOrError.failure(TOO_LATE)
@@ -268,7 +268,7 @@ final class AppendStages {
      */
     private void commit(List<PendingBatch> batches) {
         for (PendingBatch batch : batches) {
-            batch.place().ifPresent(place -> place.followPrevious(environment.sleeper()::await));
+            batch.queuePosition().ifPresent(queuePosition -> queuePosition.followPrevious(environment.sleeper()::await));
         }
         for (List<PendingBatch> left = batches; !left.isEmpty(); left = unanswered(left)) {
             if (left.size() > 1) {
@@ -295,7 +295,7 @@ final class AppendStages {
 
     private void decideAgain(PendingBatch batch) {
         Optional<KafkaErrorDetails> failedBefore =
-                batch.place().flatMap(place -> place.awaitPrevious(environment.sleeper()::await));
+                batch.queuePosition().flatMap(queuePosition -> queuePosition.awaitPrevious(environment.sleeper()::await));
         if (failedBefore.isPresent()) {
             batch.fail(failedBefore.get());
         } else {

@@ -2,7 +2,7 @@ package io.tidemark.produce;
 
 import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.partition.PartitionFinder;
-import io.tidemark.partition.PartitionFinder.Found;
+import io.tidemark.partition.PartitionFinder.ResolvedPartition;
 import io.tidemark.partition.TailWriter;
 import io.tidemark.producer.IdempotencyKey;
 import io.tidemark.record.BatchValidator;
@@ -83,7 +83,7 @@ public final class BatchProduceService {
     private ResultOrError<PendingBatch> validate(ProduceRequest request, PartitionBatch batch) {
         PendingBatch.Client client = new PendingBatch.Client(
                 request.transactionalId(), request.addsPartitions(), request.deadline(), request.leader());
-        ResultOrError<Found> partition = request.leader().isPresent()
+        ResultOrError<ResolvedPartition> partition = request.leader().isPresent()
                 ? partitions.find(batch.partition())
                 : partitions.findWritable(batch.partition());
         return partition.then(found -> validator
@@ -137,7 +137,7 @@ public final class BatchProduceService {
             try {
                 stages.run(valid);
             } finally {
-                valid.forEach(batch -> batch.place().ifPresent(ProducerBatchOrderEnforcer.Place::leave));
+                valid.forEach(batch -> batch.queuePosition().ifPresent(ProducerBatchOrderEnforcer.QueuePosition::leave));
             }
             return validated.stream()
                     .map(answer -> answer.then(batch -> batch.answer().orElseThrow()))

@@ -4,7 +4,7 @@ import io.tidemark.layout.BatchReference;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.partition.PartitionErrorConverter;
-import io.tidemark.partition.PartitionFinder.Found;
+import io.tidemark.partition.PartitionFinder.ResolvedPartition;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.producer.ProducerState;
 import io.tidemark.producer.ProducerTransaction;
@@ -24,12 +24,12 @@ import java.util.Optional;
  */
 final class PendingBatch {
     private final TopicPartition name;
-    private final Found found;
+    private final ResolvedPartition found;
     private final ValidatedBatch content;
     private final Client client;
 
     private long staleUntil;
-    private Optional<ProducerBatchOrderEnforcer.Place> place = Optional.empty();
+    private Optional<ProducerBatchOrderEnforcer.QueuePosition> queuePosition = Optional.empty();
     private Optional<BatchReference.InObject> reference = Optional.empty();
     private OffloadedState offloaded = new OffloadedState(0, Optional.empty());
     private Optional<ConfirmedTransaction> confirmed = Optional.empty();
@@ -40,7 +40,7 @@ final class PendingBatch {
     private Optional<ResultOrError<BatchAppendResult>> answer = Optional.empty();
 
     /** @param name the partition as the client has named it */
-    PendingBatch(TopicPartition name, Found found, ValidatedBatch content, Client client) {
+    PendingBatch(TopicPartition name, ResolvedPartition found, ValidatedBatch content, Client client) {
         this.name = name;
         this.found = found;
         this.content = content;
@@ -106,7 +106,7 @@ final class PendingBatch {
         return name;
     }
 
-    Found found() {
+    ResolvedPartition found() {
         return found;
     }
 
@@ -145,13 +145,13 @@ final class PendingBatch {
         return staleUntil;
     }
 
-    void arrived(long logicalTime, Optional<ProducerBatchOrderEnforcer.Place> newPlace) {
+    void arrived(long logicalTime, Optional<ProducerBatchOrderEnforcer.QueuePosition> newPosition) {
         staleUntil = logicalTime;
-        place = newPlace;
+        queuePosition = newPosition;
     }
 
-    Optional<ProducerBatchOrderEnforcer.Place> place() {
-        return place;
+    Optional<ProducerBatchOrderEnforcer.QueuePosition> queuePosition() {
+        return queuePosition;
     }
 
     Optional<BatchReference.InObject> reference() {
@@ -258,7 +258,7 @@ final class PendingBatch {
         Optional<KafkaErrorDetails> refusal = newAnswer instanceof ResultOrError.Failure<BatchAppendResult> refused
                 ? Optional.of(refused.details())
                 : Optional.empty();
-        place.ifPresent(taken -> taken.leave(refusal));
+        queuePosition.ifPresent(taken -> taken.leave(refusal));
     }
 
     /** Fails the batch with this error, or with {@code OUTCOME_UNKNOWN} if the batch may already be in the log. */
@@ -281,7 +281,7 @@ final class PendingBatch {
     /** Returns whether the batch has a producer id, and no earlier batch of this producer is pending. */
     boolean isFirstOfProducer() {
         return content.producer().isPresent()
-                && place.filter(ProducerBatchOrderEnforcer.Place::isFirst).isPresent();
+                && queuePosition.filter(ProducerBatchOrderEnforcer.QueuePosition::isFirst).isPresent();
     }
 
     /** Sets a successful result, with the batch's offsets in the log. */

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  * their offsets in order. Thread-safe.
  */
 final class ProducerBatchOrderEnforcer {
-    private final Map<Sender, Place> last = new HashMap<>();
+    private final Map<Sender, QueuePosition> last = new HashMap<>();
 
     /**
      * Key of a queue: each sender has one queue per partition.
@@ -32,23 +32,23 @@ final class ProducerBatchOrderEnforcer {
      */
     synchronized void enter(List<PendingBatch> batches, Optional<Object> source, long logicalTime) {
         for (PendingBatch batch : batches) {
-            Optional<Place> place = batch.content()
+            Optional<QueuePosition> queuePosition = batch.content()
                     .producer()
                     .<Object>map(idAndSequence -> idAndSequence.producerId())
                     .or(() -> source)
                     .map(id -> addLast(new Sender(batch.partition(), id)));
-            batch.arrived(logicalTime, place);
+            batch.arrived(logicalTime, queuePosition);
         }
     }
 
-    private Place addLast(Sender sender) {
-        Place place = new Place(sender, Optional.ofNullable(last.get(sender)).map(before -> before.own));
-        last.put(sender, place);
-        return place;
+    private QueuePosition addLast(Sender sender) {
+        QueuePosition queuePosition = new QueuePosition(sender, Optional.ofNullable(last.get(sender)).map(before -> before.own));
+        last.put(sender, queuePosition);
+        return queuePosition;
     }
 
-    private synchronized void remove(Place place) {
-        last.remove(place.sender, place);
+    private synchronized void remove(QueuePosition queuePosition) {
+        last.remove(queuePosition.sender, queuePosition);
     }
 
     /**
@@ -57,15 +57,15 @@ final class ProducerBatchOrderEnforcer {
      * @param ready completes when the batch is ready for its head update, or has finished
      * @param end completes when the batch has finished; holds the error if the failure is retriable
      */
-    private record Progress(CompletableFuture<Boolean> ready, CompletableFuture<Optional<KafkaErrorDetails>> end) {}
+    private record BatchFutures(CompletableFuture<Boolean> ready, CompletableFuture<Optional<KafkaErrorDetails>> end) {}
 
     /** A batch's position in the queue of its {@link Sender}. */
-    final class Place {
+    final class QueuePosition {
         private final Sender sender;
-        private final Optional<Progress> previous;
-        private final Progress own = new Progress(new CompletableFuture<>(), new CompletableFuture<>());
+        private final Optional<BatchFutures> previous;
+        private final BatchFutures own = new BatchFutures(new CompletableFuture<>(), new CompletableFuture<>());
 
-        private Place(Sender sender, Optional<Progress> previous) {
+        private QueuePosition(Sender sender, Optional<BatchFutures> previous) {
             this.sender = sender;
             this.previous = previous;
         }
@@ -84,8 +84,8 @@ final class ProducerBatchOrderEnforcer {
                 return previous.flatMap(before -> before.end().join()).isEmpty();
             }
             return batches.stream()
-                    .flatMap(batch -> batch.place().stream())
-                    .anyMatch(place -> place.own.end() == previous.get().end());
+                    .flatMap(batch -> batch.queuePosition().stream())
+                    .anyMatch(queuePosition -> queuePosition.own.end() == previous.get().end());
         }
 
         /**
@@ -93,7 +93,7 @@ final class ProducerBatchOrderEnforcer {
          * can then share one update.
          */
         void followPrevious(Consumer<CompletableFuture<?>> waiter) {
-            previous.map(Progress::ready).ifPresent(waiter);
+            previous.map(BatchFutures::ready).ifPresent(waiter);
             own.ready().complete(true);
         }
 
@@ -103,7 +103,7 @@ final class ProducerBatchOrderEnforcer {
          * @return that batch's retriable error, if any. This batch must then fail too, or it would overtake the retry.
          */
         Optional<KafkaErrorDetails> awaitPrevious(Consumer<CompletableFuture<?>> waiter) {
-            previous.map(Progress::end).ifPresent(waiter);
+            previous.map(BatchFutures::end).ifPresent(waiter);
             return previous.flatMap(before -> before.end().join());
         }
 

@@ -1,6 +1,6 @@
 package io.tidemark.produce;
 
-import io.tidemark.partition.PartitionFinder.Found;
+import io.tidemark.partition.PartitionFinder.ResolvedPartition;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.producer.ProducerTransaction;
 import io.tidemark.record.ResultOrError;
@@ -23,5 +23,5 @@ public interface TransactionPartitionAdder {
      * @throws io.tidemark.store.StoreUnavailableException if it is unknown whether the partitions were added
      */
     ResultOrError<ProducerTransaction> add(
-            String transactionalId, ProducerEpoch producer, List<Found> partitions, boolean adds);
+            String transactionalId, ProducerEpoch producer, List<ResolvedPartition> partitions, boolean adds);
 }

@@ -48,7 +48,7 @@ final class UncertainAppendResolver {
     sealed interface Result {
 
         /** The append has taken effect. The batch has this base offset. */
-        record Found(long baseOffset, PartitionHead head) implements Result {}
+        record Appended(long baseOffset, PartitionHead head) implements Result {}
 
         /** The append has not taken effect, and never will. */
         record NotAppended() implements Result {}
@@ -128,6 +128,6 @@ final class UncertainAppendResolver {
         return batches.stream()
                 .filter(candidate -> candidate.reference().equals(reference))
                 .findFirst()
-                .map(candidate -> new Result.Found(candidate.baseOffset(), head));
+                .map(candidate -> new Result.Appended(candidate.baseOffset(), head));
     }
 }

@@ -29,7 +29,7 @@ public final class SequenceRules {
         /** The batch was already appended, at this offset. */
         record Duplicate(long baseOffset) implements Verdict {}
 
-        record Refused(KafkaErrorDetails details) implements Verdict {}
+        record InvalidBatch(KafkaErrorDetails details) implements Verdict {}
     }
 
     /**
@@ -104,6 +104,6 @@ public final class SequenceRules {
     }
 
     private static Verdict refused(KafkaError error, String message) {
-        return new Verdict.Refused(new KafkaErrorDetails(error, message));
+        return new Verdict.InvalidBatch(new KafkaErrorDetails(error, message));
     }
 }

@@ -50,6 +50,6 @@ public final class TransactionalBatchRules {
     }
 
     private static SequenceRules.Verdict refused(KafkaError error, String message) {
-        return new SequenceRules.Verdict.Refused(new KafkaErrorDetails(error, message));
+        return new SequenceRules.Verdict.InvalidBatch(new KafkaErrorDetails(error, message));
     }
 }

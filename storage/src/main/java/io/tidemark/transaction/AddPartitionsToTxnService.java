@@ -2,7 +2,7 @@ package io.tidemark.transaction;
 
 import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.partition.PartitionFinder;
-import io.tidemark.partition.PartitionFinder.Found;
+import io.tidemark.partition.PartitionFinder.ResolvedPartition;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.producer.ProducerTransaction;
 import io.tidemark.record.KafkaError;
@@ -28,10 +28,10 @@ public final class AddPartitionsToTxnService {
      */
     public List<ResultOrError<TopicPartition>> add(
             String transactionalId, ProducerEpoch producer, List<TopicPartition> added) {
-        List<ResultOrError<Found>> answers = added.stream()
+        List<ResultOrError<ResolvedPartition>> answers = added.stream()
                 .map(partition -> PartitionErrorConverter.guard(partition, () -> partitions.findWritable(partition)))
                 .toList();
-        List<Found> found = new ArrayList<>();
+        List<ResolvedPartition> found = new ArrayList<>();
         answers.forEach(answer -> answer.map(found::add));
         ResultOrError<ProducerTransaction> addedTo = found.size() < answers.size()
                 ? ResultOrError.failure(KafkaError.OPERATION_NOT_ATTEMPTED, "Another partition does not exist.")

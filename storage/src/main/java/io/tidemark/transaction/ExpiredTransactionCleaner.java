@@ -29,7 +29,7 @@ public final class ExpiredTransactionCleaner {
      * @param changed whether the check has changed anything
      * @param next when to check the id again; empty if the transactional id does not exist any more
      */
-    public record Checked(boolean changed, Optional<Instant> next) {}
+    public record CheckResult(boolean changed, Optional<Instant> next) {}
 
     /** Returns when maintenance must check this transactional id next. The result is valid until the item changes. */
     public static Instant nextCheck(TransactionItem item) {
@@ -43,14 +43,14 @@ public final class ExpiredTransactionCleaner {
      * @return empty if another process changed the item at the same time; check the id again later
      * @throws RuntimeException if a store does not answer or an item is unreadable; check the id again later
      */
-    public Optional<Checked> check(TransactionalId id, Instant now) {
+    public Optional<CheckResult> check(TransactionalId id, Instant now) {
         Optional<TransactionItem> stored = store.read(id);
         if (stored.isEmpty()) {
-            return Optional.of(new Checked(false, Optional.empty()));
+            return Optional.of(new CheckResult(false, Optional.empty()));
         }
         TransactionItem item = stored.get();
         if (!TransactionExpiryRules.isDue(item, now)) {
-            return Optional.of(new Checked(false, Optional.of(TransactionExpiryRules.nextCheck(item))));
+            return Optional.of(new CheckResult(false, Optional.of(TransactionExpiryRules.nextCheck(item))));
         }
         if (item.state() instanceof TransactionState.Prepare) {
             return Optional.of(finish(item));
@@ -58,10 +58,10 @@ public final class ExpiredTransactionCleaner {
         if (item.state() instanceof TransactionState.Ongoing open) {
             return abort(item, open);
         }
-        return store.delete(item) ? Optional.of(new Checked(true, Optional.empty())) : Optional.empty();
+        return store.delete(item) ? Optional.of(new CheckResult(true, Optional.empty())) : Optional.empty();
     }
 
-    private Optional<Checked> abort(TransactionItem item, TransactionState.Ongoing open) {
+    private Optional<CheckResult> abort(TransactionItem item, TransactionState.Ongoing open) {
         TransactionItem aborted =
                 EndTransactionRules.end(item, open, false, item.next().next(producerIds::take));
         if (store.replace(Optional.of(item), aborted)
@@ -71,7 +71,7 @@ public final class ExpiredTransactionCleaner {
         return Optional.empty();
     }
 
-    private Checked finish(TransactionItem item) {
-        return new Checked(true, completion.finish(item).map(TransactionExpiryRules::nextCheck));
+    private CheckResult finish(TransactionItem item) {
+        return new CheckResult(true, completion.finish(item).map(TransactionExpiryRules::nextCheck));
     }
 }

@@ -3,7 +3,7 @@ package io.tidemark.transaction;
 import io.tidemark.layout.PartitionInTransaction;
 import io.tidemark.layout.TransactionItem;
 import io.tidemark.layout.TransactionState;
-import io.tidemark.partition.PartitionFinder.Found;
+import io.tidemark.partition.PartitionFinder.ResolvedPartition;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.producer.ProducerTransaction;
 import io.tidemark.producer.TransactionalId;
@@ -111,7 +111,7 @@ public final class TransactionCoordinator {
      * @return the transaction, or an error if the producer may not write to these partitions
      */
     public ResultOrError<ProducerTransaction> addPartitions(
-            String transactionalId, ProducerEpoch producer, List<Found> partitions, boolean adds) {
+            String transactionalId, ProducerEpoch producer, List<ResolvedPartition> partitions, boolean adds) {
         Instant now = environment.clock().instant();
         Set<PartitionInTransaction> added = partitions.stream()
                 .map(found -> new PartitionInTransaction(found.topic().name(), found.id()))

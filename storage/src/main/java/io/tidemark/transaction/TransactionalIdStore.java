@@ -73,7 +73,7 @@ final class TransactionalIdStore {
      * @param after returns only ids after this one; if empty, begins with the first id
      */
     List<TransactionItem> list(Optional<TransactionalId> after, int limit) {
-        PriorityQueue<Source> sources =
+        PriorityQueue<MergeInput> sources =
                 new PriorityQueue<>(Comparator.comparing(source -> source.next().key(), ItemKey.BY_SORT_KEY));
         for (ItemRangeQuery range : TransactionItem.ranges(ITEMS_PER_QUERY)) {
             ItemRangeQuery rest =
@@ -82,7 +82,7 @@ final class TransactionalIdStore {
         }
         List<TransactionItem> found = new ArrayList<>();
         while (found.size() < limit && !sources.isEmpty()) {
-            Source first = sources.remove();
+            MergeInput first = sources.remove();
             found.add(TransactionItem.decode(first.next().key(), first.next().item()));
             addNext(sources, first.rest());
         }
@@ -96,9 +96,9 @@ final class TransactionalIdStore {
         }
     }
 
-    private static void addNext(PriorityQueue<Source> sources, ItemIterator rest) {
+    private static void addNext(PriorityQueue<MergeInput> sources, ItemIterator rest) {
         if (rest.hasNext()) {
-            sources.add(new Source(rest.next(), rest));
+            sources.add(new MergeInput(rest.next(), rest));
         }
     }
 
@@ -159,5 +159,5 @@ final class TransactionalIdStore {
     }
 
     /** One sorted input of the merge in {@link TransactionalIdStore#list}. */
-    private record Source(ItemQueryResult.Entry next, ItemIterator rest) {}
+    private record MergeInput(ItemQueryResult.Entry next, ItemIterator rest) {}
 }

@@ -6,9 +6,9 @@ import io.tidemark.layout.BatchReference;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.OpenTransactions;
 import io.tidemark.layout.PartitionHead;
-import io.tidemark.partition.PartitionFinder.Found;
+import io.tidemark.partition.PartitionFinder.ResolvedPartition;
 import io.tidemark.partition.PartitionHeadStore.CachedHead;
-import io.tidemark.produce.AppendDecision.Need;
+import io.tidemark.produce.AppendDecision.Prerequisite;
 import io.tidemark.producer.IdempotencyKey;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.producer.ProducerState;
@@ -66,7 +66,7 @@ final class AppendDecisionTest {
 
         assertThat(decide(head, batch(4, 10))).isEqualTo(new AppendDecision.Duplicate(500));
         assertThat(AppendDecision.decide(new CachedHead(head, ARRIVED - 1), batch(4, 10)))
-                .isEqualTo(Need.NEWER_HEAD);
+                .isEqualTo(Prerequisite.NEWER_HEAD);
     }
 
     @Test
@@ -76,14 +76,14 @@ final class AppendDecisionTest {
         assertRejected(decide(head, batch(4, 16)), KafkaError.OUT_OF_ORDER_SEQUENCE_NUMBER);
         assertRejected(decide(head, batch(3, 15)), KafkaError.INVALID_PRODUCER_EPOCH);
         assertThat(AppendDecision.decide(new CachedHead(head, ARRIVED - 1), batch(4, 16)))
-                .isEqualTo(Need.NEWER_HEAD);
+                .isEqualTo(Prerequisite.NEWER_HEAD);
     }
 
     @Test
     void offloadedProducerStateIsLoadedBeforeAppending() {
         PartitionHead offloaded = head(Map.of(), 601, OpenTransactions.NONE);
         PendingBatch batch = batch(4, 15);
-        assertThat(decide(offloaded, batch)).isEqualTo(Need.OFFLOADED_STATE);
+        assertThat(decide(offloaded, batch)).isEqualTo(Prerequisite.OFFLOADED_STATE);
 
         batch.setOffloadedState(offloaded, Optional.of(KNOWN));
 
@@ -93,7 +93,7 @@ final class AppendDecisionTest {
         assertThat(change(decide(offloaded, batch)).next().nextSequence()).isEqualTo(18);
         assertThat(decide(head(Map.of(), 1_001, OpenTransactions.NONE), batch))
                 .as("the producer may have been offloaded again")
-                .isEqualTo(Need.OFFLOADED_STATE);
+                .isEqualTo(Prerequisite.OFFLOADED_STATE);
     }
 
     @Test
@@ -105,7 +105,7 @@ final class AppendDecisionTest {
     void firstTransactionalBatchNeedsConfirmationFromCoordinator() {
         PartitionHead head = head(Map.of());
         PendingBatch batch = transactional(0, 0);
-        assertThat(decide(head, batch)).isEqualTo(Need.TRANSACTION);
+        assertThat(decide(head, batch)).isEqualTo(Prerequisite.TRANSACTION);
 
         batch.transactionConfirmed(TRANSACTION, head, ARRIVED);
 
@@ -127,7 +127,7 @@ final class AppendDecisionTest {
                 Map.of(),
                 OpenTransactions.NONE);
 
-        assertThat(decide(fenced, batch)).isEqualTo(Need.TRANSACTION);
+        assertThat(decide(fenced, batch)).isEqualTo(Prerequisite.TRANSACTION);
     }
 
     @Test
@@ -146,7 +146,7 @@ final class AppendDecisionTest {
         OpenTransactions open = new OpenTransactions(Map.of(TRANSACTION, 900L), Map.of());
         PartitionHead head = head(Map.of(PRODUCER, last), 0, open);
         PendingBatch batch = transactional(1, 0);
-        assertThat(decide(head, batch)).isEqualTo(Need.TRANSACTION);
+        assertThat(decide(head, batch)).isEqualTo(Prerequisite.TRANSACTION);
 
         batch.transactionConfirmed(TRANSACTION, head, ARRIVED);
 
@@ -163,7 +163,7 @@ final class AppendDecisionTest {
         batch.storedIn(ObjectId.create(Instant.ofEpochMilli(OBJECT_MS), new Random(1)), 0);
 
         assertThat(decide(headWithObjectCutoff(OBJECT_MS), batch)).isInstanceOf(AppendDecision.Append.class);
-        assertThat(decide(headWithObjectCutoff(OBJECT_MS + 1), batch)).isEqualTo(Need.NEW_OBJECT);
+        assertThat(decide(headWithObjectCutoff(OBJECT_MS + 1), batch)).isEqualTo(Prerequisite.NEW_OBJECT);
     }
 
     @Test
@@ -172,7 +172,7 @@ final class AppendDecisionTest {
         for (long id = 1_000; id < 1_000 + AppendDecision.MAX_PRODUCERS; id++) {
             producers.put(id, KNOWN);
         }
-        assertThat(decide(head(producers), batch(0, 0))).isEqualTo(Need.FEWER_PRODUCERS);
+        assertThat(decide(head(producers), batch(0, 0))).isEqualTo(Prerequisite.FEWER_PRODUCERS);
         assertThat(decide(head(producers), plain())).isInstanceOf(AppendDecision.Append.class);
 
         producers.put(PRODUCER, KNOWN);
@@ -228,7 +228,7 @@ final class AppendDecisionTest {
         Topic topic = new Topic(name, id, 1, TopicConfig.DEFAULTS, Instant.EPOCH, false);
         PendingBatch batch = new PendingBatch(
                 new TopicPartition(name, 0),
-                new Found(topic, topic.partition(0)),
+                new ResolvedPartition(topic, topic.partition(0)),
                 new ValidatedBatch(Bytes.utf8("content"), 3, 5, Optional.empty(), idAndSequence, transactional),
                 new PendingBatch.Client(Optional.empty(), true, WriteStartDeadline.NONE, Optional.empty()));
         batch.arrived(ARRIVED, Optional.empty());

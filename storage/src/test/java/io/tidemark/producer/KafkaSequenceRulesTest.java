@@ -108,7 +108,7 @@ final class KafkaSequenceRulesTest {
         if (verdict instanceof Verdict.Duplicate duplicate) {
             return "duplicate of " + duplicate.baseOffset();
         }
-        return verdict instanceof Verdict.Refused refused
+        return verdict instanceof Verdict.InvalidBatch refused
                 ? refused.details().error().name()
                 : "next";
     }

@@ -119,7 +119,7 @@ final class SequenceRulesTest {
     }
 
     private static void assertRefused(Verdict verdict, KafkaError error) {
-        assertThat(verdict).isInstanceOfSatisfying(Verdict.Refused.class, refused -> {
+        assertThat(verdict).isInstanceOfSatisfying(Verdict.InvalidBatch.class, refused -> {
             assertThat(refused.details().error()).isEqualTo(error);
             assertThat(refused.details().message()).contains("Producer 77");
         });

@@ -56,7 +56,7 @@ final class TransactionalBatchRulesTest {
             default ->
                 assertThat(verdict)
                         .isInstanceOfSatisfying(
-                                Verdict.Refused.class,
+                                Verdict.InvalidBatch.class,
                                 refused ->
                                         assertThat(refused.details().error()).isEqualTo(KafkaError.valueOf(outcome)));
         }

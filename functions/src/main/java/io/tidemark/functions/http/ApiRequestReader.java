@@ -29,14 +29,14 @@ final class ApiRequestReader {
     private ApiRequestReader() {}
 
     /** A request and its route. */
-    record Routed(Route route, ApiRequest request) {}
+    record RoutedRequest(Route route, ApiRequest request) {}
 
     /**
      * Reads the request and finds its route.
      *
      * @throws HttpErrorException if the request is invalid; the status is 400, 404, 405, 406, 413 or 415
      */
-    static Routed read(APIGatewayV2HTTPEvent event, FunctionInvocation invocation) {
+    static RoutedRequest read(APIGatewayV2HTTPEvent event, FunctionInvocation invocation) {
         String method = method(event);
         List<String> segments = segments(event);
         List<Route> atPath = RouteTable.at(segments);
@@ -54,7 +54,7 @@ final class ApiRequestReader {
         Bytes body = body(event, route, headers);
         invocation.add(InvocationMetric.BYTES_IN, body.size());
         String query = Optional.ofNullable(event.getRawQueryString()).orElse("");
-        return new Routed(
+        return new RoutedRequest(
                 route,
                 new ApiRequest(
                         path,

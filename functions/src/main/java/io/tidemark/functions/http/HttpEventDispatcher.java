@@ -3,7 +3,7 @@ package io.tidemark.functions.http;
 import com.amazonaws.services.lambda.runtime.Context;
 import com.amazonaws.services.lambda.runtime.events.APIGatewayV2HTTPEvent;
 import com.amazonaws.services.lambda.runtime.events.APIGatewayV2HTTPResponse;
-import io.tidemark.functions.http.ApiRequestReader.Routed;
+import io.tidemark.functions.http.ApiRequestReader.RoutedRequest;
 import io.tidemark.functions.invocation.FunctionInvocation;
 import io.tidemark.functions.invocation.InvocationMetric;
 import io.tidemark.functions.invocation.InvocationRunner;
@@ -109,7 +109,7 @@ public final class HttpEventDispatcher {
     }
 
     private ApiReply dispatch(APIGatewayV2HTTPEvent event, FunctionInvocation invocation) {
-        Routed routed = ApiRequestReader.read(event, invocation);
+        RoutedRequest routed = ApiRequestReader.read(event, invocation);
         RouteHandler operation = Optional.ofNullable(
                         operations.get(routed.route().operationId()))
                 .orElseThrow(() -> new HttpErrorException(new HttpError(

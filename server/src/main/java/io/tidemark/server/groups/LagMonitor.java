@@ -30,9 +30,9 @@ public final class LagMonitor implements Runnable {
     private final ConsumerGroupStateReader groups;
     private final Clock clock;
     private final Gauge metric;
-    private Map<Position, Progress> progress = Map.of();
+    private Map<Position, CommitProgress> progress = Map.of();
 
-    private record Measured(String groupId, Lag lag) {}
+    private record GroupLag(String groupId, Lag lag) {}
 
     private record Position(String groupId, TopicPartition partition) {}
 
@@ -41,7 +41,7 @@ public final class LagMonitor implements Runnable {
      *
      * @param isReported whether a warning about this partition is already logged
      */
-    private record Progress(long committed, Instant since, boolean isReported) {}
+    private record CommitProgress(long committed, Instant since, boolean isReported) {}
 
     /** Creates the monitor, and registers its lag metric in {@code registry}. */
     public LagMonitor(Admin admin, Clock clock, PrometheusRegistry registry) {
@@ -58,9 +58,9 @@ public final class LagMonitor implements Runnable {
     @Override
     public void run() {
         try {
-            List<Measured> measured = new ArrayList<>();
+            List<GroupLag> measured = new ArrayList<>();
             for (ConsumerGroupDescription group : groups.describe(groups.ids()).values()) {
-                groups.lags(group).forEach(lag -> measured.add(new Measured(group.groupId(), lag)));
+                groups.lags(group).forEach(lag -> measured.add(new GroupLag(group.groupId(), lag)));
             }
             update(measured);
             report(measured);
@@ -71,24 +71,24 @@ public final class LagMonitor implements Runnable {
         }
     }
 
-    private void update(List<Measured> measured) {
+    private void update(List<GroupLag> measured) {
         metric.clear();
-        for (Measured each : measured) {
+        for (GroupLag each : measured) {
             TopicPartition partition = each.lag().partition();
             metric.labelValues(each.groupId(), partition.topic(), Integer.toString(partition.partition()))
                     .set((double) each.lag().records());
         }
     }
 
-    private synchronized void report(List<Measured> measured) {
+    private synchronized void report(List<GroupLag> measured) {
         Instant now = clock.instant();
-        Map<Position, Progress> next = new HashMap<>();
-        for (Measured each : measured) {
+        Map<Position, CommitProgress> next = new HashMap<>();
+        for (GroupLag each : measured) {
             Lag lag = each.lag();
             Position position = new Position(each.groupId(), lag.partition());
-            Progress before = progress.getOrDefault(position, new Progress(-1, now, false));
+            CommitProgress before = progress.getOrDefault(position, new CommitProgress(-1, now, false));
             boolean moves = lag.records() == 0 || before.committed() != lag.committed();
-            Progress current = moves ? new Progress(lag.committed(), now, false) : before;
+            CommitProgress current = moves ? new CommitProgress(lag.committed(), now, false) : before;
             boolean isStalled = Duration.between(current.since(), now).compareTo(STALL_THRESHOLD) >= 0;
             if (isStalled && !current.isReported()) {
                 LOG.warn(
@@ -98,7 +98,7 @@ public final class LagMonitor implements Runnable {
                         lag.committed(),
                         lag.records(),
                         lag.member().map(member -> member.clientId()).orElse("none"));
-                current = new Progress(current.committed(), current.since(), true);
+                current = new CommitProgress(current.committed(), current.since(), true);
             }
             next.put(position, current);
         }

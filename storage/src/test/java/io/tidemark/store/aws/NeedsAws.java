@@ -19,12 +19,12 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
 @Tag(NeedsAws.TAG)
-@ExtendWith(NeedsAws.Found.class)
+@ExtendWith(NeedsAws.AwsAvailableCondition.class)
 public @interface NeedsAws {
     String TAG = "endpoint";
 
     /** Condition that skips the tests of the marked class if there is no AWS emulator. */
-    final class Found implements ExecutionCondition {
+    final class AwsAvailableCondition implements ExecutionCondition {
         @Override
         public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
             return AwsTestEndpoint.found().isPresent()

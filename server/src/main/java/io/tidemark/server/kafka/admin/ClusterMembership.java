@@ -56,10 +56,10 @@ public final class ClusterMembership implements AutoCloseable {
             ScheduledExecutorService timer) {}
 
     /** The last known heartbeat of a server, and the time when this process first saw this heartbeat. */
-    private record Seen(long heartbeats, long sinceNanos) {}
+    private record LastHeartbeat(long heartbeats, long sinceNanos) {}
 
     // Only the thread of the timer uses this map.
-    private final Map<String, Seen> seen = new HashMap<>();
+    private final Map<String, LastHeartbeat> seen = new HashMap<>();
 
     private volatile long confirmedNanos = System.nanoTime();
 
@@ -131,9 +131,9 @@ public final class ClusterMembership implements AutoCloseable {
         long now = System.nanoTime();
         List<ServerRegistrationItem> alive = new ArrayList<>();
         for (ServerRegistrationItem server : own.registry().all()) {
-            Seen last = seen.get(server.incarnationId());
+            LastHeartbeat last = seen.get(server.incarnationId());
             if (last == null || last.heartbeats() != server.heartbeats()) {
-                last = new Seen(server.heartbeats(), now);
+                last = new LastHeartbeat(server.heartbeats(), now);
                 seen.put(server.incarnationId(), last);
             }
             Duration age = Duration.ofNanos(now - last.sinceNanos());

@@ -19,9 +19,9 @@ import org.apache.kafka.common.requests.RequestContext;
 public final class RequestHandlerRegistry {
     private final Executor workers;
     private final BooleanSupplier isHeartbeatOverdue;
-    private final Map<ApiKeys, Served<?>> served = new EnumMap<>(ApiKeys.class);
+    private final Map<ApiKeys, RegisteredHandler<?>> served = new EnumMap<>(ApiKeys.class);
 
-    private record Served<R extends AbstractRequest>(ApiVersion versions, Class<R> type, RequestHandler<R> handler) {
+    private record RegisteredHandler<R extends AbstractRequest>(ApiVersion versions, Class<R> type, RequestHandler<R> handler) {
         CompletableFuture<KafkaReply> handle(AbstractRequest request, ClientRequestContext source) {
             return handler.handle(type.cast(request), source);
         }
@@ -40,7 +40,7 @@ public final class RequestHandlerRegistry {
     public <R extends AbstractRequest> void add(ApiKeys api, Class<R> type, RequestHandler<R> handler) {
         ApiVersion versions = api.toApiVersionForApiResponse(false, ListenerType.BROKER)
                 .orElseThrow(() -> new IllegalArgumentException(api + " is not for clients"));
-        served.put(api, new Served<>(versions, type, handler));
+        served.put(api, new RegisteredHandler<>(versions, type, handler));
     }
 
     /** Registers a blocking handler for all versions of an API key. The handler runs on a worker thread. */
@@ -72,7 +72,7 @@ public final class RequestHandlerRegistry {
 
     /** Sets the highest supported version of an API key. The key must already have a handler. */
     public void limit(ApiKeys api, int maxVersion) {
-        Served<?> limited = Optional.ofNullable(served.get(api)).orElseThrow();
+        RegisteredHandler<?> limited = Optional.ofNullable(served.get(api)).orElseThrow();
         limited.versions().setMaxVersion((short) maxVersion);
     }
 
@@ -84,7 +84,7 @@ public final class RequestHandlerRegistry {
     }
 
     boolean isServed(ApiKeys api, short version) {
-        Served<?> found = served.get(api);
+        RegisteredHandler<?> found = served.get(api);
         return found != null
                 && version >= found.versions().minVersion()
                 && version <= found.versions().maxVersion();

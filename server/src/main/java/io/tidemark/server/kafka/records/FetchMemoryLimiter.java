@@ -41,20 +41,20 @@ final class FetchMemoryLimiter {
      * Reserves memory for the records of one response. Returns empty if no memory is free. A reservation may exceed the
      * free memory, so that small responses cannot starve large ones.
      */
-    Optional<Reserved> reserve(long bytes) {
+    Optional<Reservation> reserve(long bytes) {
         if (freeBytes.addAndGet(-bytes) + bytes <= 0 && bytes > 0) {
             freeBytes.addAndGet(bytes);
             return Optional.empty();
         }
-        return Optional.of(new Reserved(bytes));
+        return Optional.of(new Reservation(bytes));
     }
 
     /** Memory that one response has reserved. */
-    final class Reserved {
+    final class Reservation {
         private final AtomicLong bytes;
         private final List<Runnable> releaseActions = new ArrayList<>();
 
-        private Reserved(long bytes) {
+        private Reservation(long bytes) {
             this.bytes = new AtomicLong(bytes);
         }
 

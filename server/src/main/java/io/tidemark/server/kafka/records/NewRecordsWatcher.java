@@ -37,10 +37,10 @@ final class NewRecordsWatcher {
 
     private final Function<List<TopicPartition>, List<ResultOrError<PartitionStatus>>> reader;
     private final Clock clock;
-    private final Map<TopicPartition, Watched> partitions = new HashMap<>();
+    private final Map<TopicPartition, WatchedPartition> partitions = new HashMap<>();
 
     /** The state of a watched partition. Guarded by the lock of the {@link NewRecordsWatcher}. */
-    private static final class Watched {
+    private static final class WatchedPartition {
         final Set<Runnable> waiting = new HashSet<>();
         /** The offsets from the last read; empty if the partition has changed since that read. */
         Optional<PartitionOffsets> offsets = Optional.empty();
@@ -50,7 +50,7 @@ final class NewRecordsWatcher {
         long lastChangeMs;
         long lastUseMs;
 
-        Watched(long nowMs) {
+        WatchedPartition(long nowMs) {
             this.lastChangeMs = nowMs;
         }
 
@@ -93,7 +93,7 @@ final class NewRecordsWatcher {
         long nowMs = clock.millis();
         long changes = 0;
         for (TopicPartition partition : asked) {
-            Watched watched = partitions.computeIfAbsent(partition, key -> new Watched(nowMs));
+            WatchedPartition watched = partitions.computeIfAbsent(partition, key -> new WatchedPartition(nowMs));
             watched.lastUseMs = nowMs;
             changes += watched.changeCount;
         }
@@ -131,7 +131,7 @@ final class NewRecordsWatcher {
         }
         long nowMs = clock.millis();
         seen.forEach((partition, offsets) -> {
-            Watched watched = Optional.ofNullable(partitions.get(partition)).orElseThrow();
+            WatchedPartition watched = Optional.ofNullable(partitions.get(partition)).orElseThrow();
             if (watched.offsets.isEmpty()) {
                 watched.offsets = Optional.of(offsets);
                 watched.lastReadMs = nowMs;
@@ -150,7 +150,7 @@ final class NewRecordsWatcher {
     void changed(TopicPartition partition) {
         List<Runnable> woken;
         synchronized (this) {
-            Watched watched = partitions.get(partition);
+            WatchedPartition watched = partitions.get(partition);
             if (watched == null) {
                 return;
             }
@@ -160,7 +160,7 @@ final class NewRecordsWatcher {
     }
 
     /** Marks a partition as changed, and returns the waiting fetches. Wake them only after releasing the lock. */
-    private List<Runnable> change(Watched watched, Optional<PartitionOffsets> offsets) {
+    private List<Runnable> change(WatchedPartition watched, Optional<PartitionOffsets> offsets) {
         watched.offsets = offsets;
         watched.changeCount++;
         watched.lastChangeMs = clock.millis();

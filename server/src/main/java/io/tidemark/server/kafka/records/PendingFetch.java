@@ -78,7 +78,7 @@ final class PendingFetch {
                 .filter(read -> !idle.containsKey(read.partition()))
                 .toList();
         long size = busy.stream().mapToLong(FetchRequest::maxSizeBytes).sum();
-        Optional<FetchMemoryLimiter.Reserved> reserved = memory.reserve(Math.min(size, topics.maxBytes()));
+        Optional<FetchMemoryLimiter.Reservation> reserved = memory.reserve(Math.min(size, topics.maxBytes()));
         if (reserved.isEmpty()) {
             CompletableFuture.delayedExecutor(MEMORY_PAUSE.toMillis(), TimeUnit.MILLISECONDS, workers)
                     .execute(this::run);
@@ -118,7 +118,7 @@ final class PendingFetch {
         return answers;
     }
 
-    private void answerOrWait(List<FetchResult> answers, long changes, FetchMemoryLimiter.Reserved reserved) {
+    private void answerOrWait(List<FetchResult> answers, long changes, FetchMemoryLimiter.Reservation reserved) {
         long leftNanos = endNanos - System.nanoTime();
         if (leftNanos <= 0 || isEnough(answers)) {
             answer(answers, reserved);
@@ -140,7 +140,7 @@ final class PendingFetch {
                         workers);
     }
 
-    private void answer(List<FetchResult> answers, FetchMemoryLimiter.Reserved reserved) {
+    private void answer(List<FetchResult> answers, FetchMemoryLimiter.Reservation reserved) {
         try {
             List<FetchRequest> next = readsToPrefetch(answers);
             // Prefetch only after the response is sent. Otherwise the prefetch would slow the response down.

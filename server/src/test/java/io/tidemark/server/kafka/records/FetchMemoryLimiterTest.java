@@ -13,11 +13,11 @@ final class FetchMemoryLimiterTest {
     /** Also checks that released buffers do not leak: 10,000 buffers of 8 MiB would need 80 GB. */
     @Test
     void bufferIsNotReusedBeforeItIsReleased() {
-        FetchMemoryLimiter.Reserved unsent = memory.reserve(ANSWER_BYTES).orElseThrow();
+        FetchMemoryLimiter.Reservation unsent = memory.reserve(ANSWER_BYTES).orElseThrow();
         ByteBuffer records = unsent.allocate(ANSWER_BYTES / 4).putInt(0, -1);
 
         for (int i = 0; i < 10_000; i++) {
-            FetchMemoryLimiter.Reserved sent = memory.reserve(ANSWER_BYTES).orElseThrow();
+            FetchMemoryLimiter.Reservation sent = memory.reserve(ANSWER_BYTES).orElseThrow();
             sent.allocate(ANSWER_BYTES).putInt(0, i);
             sent.release();
         }
