@@ -1,8 +1,8 @@
 package io.tidemark;
 
+import static io.tidemark.simulation.RawBatchBuilder.idAndSequence;
 import static io.tidemark.simulation.RawBatchBuilder.idempotent;
 import static io.tidemark.simulation.RawBatchBuilder.plain;
-import static io.tidemark.simulation.RawBatchBuilder.idAndSequence;
 import static io.tidemark.simulation.TopicEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -2,9 +2,9 @@ package io.tidemark.benchmarks;
 
 import io.tidemark.Tidemark;
 import io.tidemark.admin.NewTopic;
-import io.tidemark.log.OffsetLookupResult;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.log.ListOffsetsRequest;
+import io.tidemark.log.OffsetLookupResult;
 import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;

@@ -9,9 +9,9 @@ import io.tidemark.functions.http.RouteHandler;
 import io.tidemark.functions.invocation.InvocationObserver;
 import io.tidemark.functions.invocation.InvocationRunner;
 import io.tidemark.functions.route.HttpLambdaFunction;
-import io.tidemark.log.OffsetLookupResult;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.log.ListOffsetsRequest;
+import io.tidemark.log.OffsetLookupResult;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicPartition;
 import java.time.Clock;
@@ -84,7 +84,8 @@ public record HandlerDependencies(
      * @param target epoch milliseconds, or one of Kafka's special numbers in {@link OffsetLookupHandler}
      * @throws io.tidemark.functions.http.HttpErrorException if the partition does not exist
      */
-    OffsetLookupResult lookUp(TopicPartition partition, long target, IsolationLevel isolation, boolean includeTimestamps) {
+    OffsetLookupResult lookUp(
+            TopicPartition partition, long target, IsolationLevel isolation, boolean includeTimestamps) {
         ListOffsetsRequest.Entry entry = new ListOffsetsRequest.Entry(partition, target, Optional.empty());
         return HttpErrorConverter.valueOf(
                 tidemark.listOffsets(new ListOffsetsRequest(isolation, includeTimestamps, List.of(entry)))

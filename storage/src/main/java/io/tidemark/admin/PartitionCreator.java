@@ -105,13 +105,13 @@ final class PartitionCreator {
     /**
      * Creates the head of a new partition, or reuses a head that a crashed request has left.
      *
-     * @param objectCutoffMs the partition must reject batches uploaded before this time, even with a reused head. Otherwise it
-     *     could accept a batch whose S3 object was already deleted as an orphan.
+     * @param objectCutoffMs the partition must reject batches uploaded before this time, even with a reused head.
+     *     Otherwise it could accept a batch whose S3 object was already deleted as an orphan.
      */
     private void putHead(PartitionId partition, long objectCutoffMs) {
         ItemKey key = PartitionHead.key(partition);
-        ConditionalWriteResult<Item> outcome =
-                items.put(key, PartitionHead.empty(objectCutoffMs).encode(), List.of(ItemFormatVersion.absentCondition()));
+        ConditionalWriteResult<Item> outcome = items.put(
+                key, PartitionHead.empty(objectCutoffMs).encode(), List.of(ItemFormatVersion.absentCondition()));
         if (outcome instanceof ConditionalWriteResult.ConditionFailed<Item>) {
             items.update(
                     key,

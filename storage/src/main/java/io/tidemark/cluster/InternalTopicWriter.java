@@ -78,7 +78,8 @@ public final class InternalTopicWriter {
     public ResultOrError<Long> becomeLeader(TopicPartition partition, Optional<String> expected, String next) {
         ItemUpdate update = ItemUpdate.builder()
                 .when(ItemFormatVersion.currentCondition())
-                .when(expected.map(leaderToken -> ItemCondition.equal(PartitionHead.LEADER_TOKEN, ItemValue.of(leaderToken)))
+                .when(expected.map(leaderToken ->
+                                ItemCondition.equal(PartitionHead.LEADER_TOKEN, ItemValue.of(leaderToken)))
                         .orElseGet(() -> ItemCondition.absent(PartitionHead.LEADER_TOKEN)))
                 .set(PartitionHead.LEADER_TOKEN, ItemValue.of(next))
                 .build();
@@ -102,7 +103,8 @@ public final class InternalTopicWriter {
                 partition,
                 () -> partitions
                         .find(partition)
-                        .then((ResolvedPartition found) -> partitionAdder.add(transactionalId, producer, List.of(found), adds)));
+                        .then((ResolvedPartition found) ->
+                                partitionAdder.add(transactionalId, producer, List.of(found), adds)));
     }
 
     /**

@@ -11,8 +11,8 @@ import java.util.List;
 /**
  * Stores and reads {@link DeliveryRetryTimer}s, the timers that trigger a check for undelivered records. Thread-safe.
  *
- * <p>A process skips writing a retry timer that it has already stored. This is safe, because a retry timer is never deleted
- * before its scheduled time.
+ * <p>A process skips writing a retry timer that it has already stored. This is safe, because a retry timer is never
+ * deleted before its scheduled time.
  */
 final class DeliveryRetryTimerStore {
     private static final int MAX_REMEMBERED = 10_000;

@@ -123,7 +123,10 @@ public record ObjectId(Bytes bytes) {
         return Byte.toUnsignedInt(bytes.at(SIZE_BYTES - 1));
     }
 
-    /** Returns the key prefix {@code data/<hex>} for a number from {@link #prefixNumber}. The prefix has no trailing slash. */
+    /**
+     * Returns the key prefix {@code data/<hex>} for a number from {@link #prefixNumber}. The prefix has no trailing
+     * slash.
+     */
     public static String keyPrefix(int prefixNumber) {
         return KEY_PREFIX + HexFormat.of().toHexDigits((byte) prefixNumber);
     }

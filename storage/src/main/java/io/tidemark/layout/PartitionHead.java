@@ -75,8 +75,8 @@ public record PartitionHead(
     /**
      * The largest timestamp of the segments and pages, and the version of the time index.
      *
-     * @param maxTimestampMs the largest timestamp of all batches from {@code fromOffset} to the end of the pages; -1 if no
-     *     record has a timestamp
+     * @param maxTimestampMs the largest timestamp of all batches from {@code fromOffset} to the end of the pages; -1
+     *     if no record has a timestamp
      * @param indexVersion the version of the time-index entries that readers use; 0 if there is no time index
      * @param fromOffset the first offset that {@code maxTimestampMs} covers
      */
@@ -86,14 +86,14 @@ public record PartitionHead(
      * Fencing values, which make stale appends fail. An append checks them in its conditional update of the head. The
      * numbers never decrease.
      *
-     * @param objectCutoffMs cutoff time in epoch milliseconds. Older batch objects cannot be committed, because maintenance
-     *     may have deleted them as orphans.
-     * @param fencingCounter a counter. Incrementing it fences all appends in flight, such as one that timed out but may still
-     *     arrive.
-     * @param offloadedBelow every producer offloaded to a {@link OffloadedProducerItem} wrote its last batch below this offset; 0 if
-     *     no producer was ever offloaded
-     * @param leaderToken token of the leader, the only server that may append. Each new leader writes a unique token. Empty
-     *     for client topics, which have no leader.
+     * @param objectCutoffMs cutoff time in epoch milliseconds. Older batch objects cannot be committed, because
+     *     maintenance may have deleted them as orphans.
+     * @param fencingCounter a counter. Incrementing it fences all appends in flight, such as one that timed out but
+     *     may still arrive.
+     * @param offloadedBelow every producer offloaded to an {@link OffloadedProducerItem} wrote its last batch below
+     *     this offset; 0 if no producer was ever offloaded
+     * @param leaderToken token of the leader, the only server that may append. Each new leader writes a unique token.
+     *     Empty for client topics, which have no leader.
      */
     public record Fencing(long objectCutoffMs, long fencingCounter, long offloadedBelow, Optional<String> leaderToken) {
         /** Creates the fencing values of a partition that has no leader. */
@@ -233,7 +233,10 @@ public record PartitionHead(
                 attributes.list(TAIL.attribute()).stream()
                         .map(element -> reference(attributes, element))
                         .toList(),
-                new SealedMax(attributes.number(MAX_TIMESTAMP), attributes.number(INDEX), attributes.number(MAX_TIMESTAMP_FROM_OFFSET)),
+                new SealedMax(
+                        attributes.number(MAX_TIMESTAMP),
+                        attributes.number(INDEX),
+                        attributes.number(MAX_TIMESTAMP_FROM_OFFSET)),
                 new Fencing(
                         attributes.number(OBJECT_CUTOFF),
                         attributes.number(FENCING_COUNTER),

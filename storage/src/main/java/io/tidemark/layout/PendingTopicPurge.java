@@ -44,8 +44,8 @@ public record PendingTopicPurge(TopicId topic, TopicName name, int partitionCoun
         /** The topic is being deleted. */
         DELETING,
         /**
-         * Maintenance has deleted all items of the topic id, at the time {@code writtenAt}. It repeats the cleanup later,
-         * because a very slow process may have written another item in the meantime.
+         * Maintenance has deleted all items of the topic id, at the time {@code writtenAt}. It repeats the cleanup
+         * later, because a very slow process may have written another item in the meantime.
          */
         PURGED;
 

@@ -81,7 +81,8 @@ public record Subscription(
 
     /** Returns conditions that fail if the subscription was deleted, even if a new one has the same name. */
     public List<ItemCondition> sameSubscriptionConditions() {
-        return List.of(ItemFormatVersion.currentCondition(), ItemCondition.equal(INCARNATION_ID, ItemValue.of(incarnationId)));
+        return List.of(
+                ItemFormatVersion.currentCondition(), ItemCondition.equal(INCARNATION_ID, ItemValue.of(incarnationId)));
     }
 
     /** Returns the update that stores only the function, batch size, number of tries and dead-letter topic. */

@@ -20,8 +20,8 @@ import java.util.Optional;
  *
  * <p>The item has the same partition key as the {@link PartitionHead}, and the sort key {@code V#<name>}.
  *
- * @param subscription the {@link Subscription#incarnationId}, which distinguishes this subscription from a deleted one with the
- *     same name
+ * @param subscription the {@link Subscription#incarnationId}, which distinguishes this subscription from a deleted one
+ *     with the same name
  * @param next the offset at which delivery continues
  * @param lease the lease of the worker that is delivering records now, if any
  * @param until delivery ends before this offset; empty if it never ends

@@ -13,9 +13,9 @@ import java.util.List;
  * An entry of the time index: a hint that tells a timestamp search where to start reading records. The item has the
  * sort key {@code I<index version>#<timestamp>}.
  *
- * <p>The entry guarantees: <b>no batch in {@code [fromOffset, offset)} has a timestamp above {@code previousMaxMs}.</b> This
- * stays true for ever. So searches stay correct even if an entry is missing, or if a slow process writes it again much
- * later.
+ * <p>The entry guarantees: <b>no batch in {@code [fromOffset, offset)} has a timestamp above
+ * {@code previousMaxMs}.</b> This stays true for ever. So searches stay correct even if an entry is missing, or if a
+ * slow process writes it again much later.
  *
  * @param timestampMs the largest timestamp of the page or segment that contains {@code offset}; 0 or above
  * @param offset the base offset of the first batch with a timestamp above {@code previousMaxMs}
@@ -109,7 +109,10 @@ public record TimeIndexEntry(long timestampMs, long offset, long previousMaxMs, 
                 ItemFormatVersion.read("index entry " + key.sortKey() + " of " + key.partitionKey(), item);
         long timestampMs = Long.parseLong(key.sortKey().substring(key.sortKey().indexOf(SEPARATOR) + 1));
         return new TimeIndexEntry(
-                timestampMs, attributes.number(OFFSET), attributes.number(PREVIOUS_MAX), attributes.number(FROM_OFFSET));
+                timestampMs,
+                attributes.number(OFFSET),
+                attributes.number(PREVIOUS_MAX),
+                attributes.number(FROM_OFFSET));
     }
 
     private static String sortKey(long indexVersion, long timestampMs) {

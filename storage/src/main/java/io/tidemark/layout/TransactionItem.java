@@ -49,8 +49,8 @@ public record TransactionItem(
     private static final String CHANGED = "changed";
 
     /**
-     * Returns a copy with a new state, and with a new producer id and epoch. Call {@link #withRevision} before you store the
-     * copy, to set its time and revision.
+     * Returns a copy with a new state, and with a new producer id and epoch. Call {@link #withRevision} before you
+     * store the copy, to set its time and revision.
      */
     public TransactionItem with(ProducerEpoch epoch, TransactionState newState) {
         return new TransactionItem(id, epoch, number, timeout, newState, changedAt, revision);

@@ -103,7 +103,8 @@ public final class ListOffsetsService {
                         .then(epoch -> find(request, found, entry.timestamp())));
     }
 
-    private ResultOrError<OffsetLookupResult> find(ListOffsetsRequest request, ResolvedPartition found, long timestamp) {
+    private ResultOrError<OffsetLookupResult> find(
+            ListOffsetsRequest request, ResolvedPartition found, long timestamp) {
         return reader.read(found.id(), snapshot -> ResultOrError.of(new Query(request, snapshot).find(timestamp)))
                 .orElseGet(() -> ResultOrError.failure(partitions.missingHead(found.topic())));
     }
@@ -124,7 +125,8 @@ public final class ListOffsetsService {
                     long maxTimestampMs = snapshot.head().maxTimestampMs();
                     yield visible(checked(new TimestampLookup(snapshot).maximum(), maxTimestampMs));
                 }
-                case LATEST_TIERED -> merged <= low ? OffsetLookupResult.NO_MATCH : listed(merged - 1, Optional.empty());
+                case LATEST_TIERED ->
+                    merged <= low ? OffsetLookupResult.NO_MATCH : listed(merged - 1, Optional.empty());
                 case EARLIEST_LOCAL, EARLIEST_PENDING_UPLOAD -> listed(Math.max(low, merged), Optional.empty());
                 default -> throw new IllegalArgumentException("unsupported timestamp " + timestamp);
             };

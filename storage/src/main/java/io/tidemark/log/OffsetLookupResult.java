@@ -11,5 +11,6 @@ import java.util.Optional;
  * @param leaderEpoch empty if no record matches
  */
 public record OffsetLookupResult(Optional<Long> offset, Optional<Long> timestampMs, Optional<Integer> leaderEpoch) {
-    public static final OffsetLookupResult NO_MATCH = new OffsetLookupResult(Optional.empty(), Optional.empty(), Optional.empty());
+    public static final OffsetLookupResult NO_MATCH =
+            new OffsetLookupResult(Optional.empty(), Optional.empty(), Optional.empty());
 }

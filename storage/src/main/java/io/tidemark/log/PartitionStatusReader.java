@@ -61,7 +61,8 @@ public final class PartitionStatusReader {
                 error -> Collections.nCopies(asked.size(), ResultOrError.failure(error)));
     }
 
-    private List<ResultOrError<PartitionStatus>> status(List<TopicPartition> asked, List<ResultOrError<ResolvedPartition>> found) {
+    private List<ResultOrError<PartitionStatus>> status(
+            List<TopicPartition> asked, List<ResultOrError<ResolvedPartition>> found) {
         List<PartitionId> existing = new ArrayList<>();
         found.forEach(answer -> answer.map(partition -> existing.add(partition.id())));
         Map<PartitionId, PartitionHead> read = heads.readAll(existing);

@@ -1,8 +1,8 @@
 package io.tidemark.log;
 
 import io.tidemark.layout.SegmentOrPage;
-import io.tidemark.partition.DataMovedException;
 import io.tidemark.partition.BatchRange;
+import io.tidemark.partition.DataMovedException;
 import io.tidemark.partition.PartitionSnapshot;
 import io.tidemark.record.OffsetAndTimestamp;
 import java.util.Iterator;
@@ -75,7 +75,8 @@ final class TimestampLookup {
      * Scans the whole partition for the first record with the largest timestamp. Used when the maximum in the partition
      * head belongs to a deleted record.
      *
-     * <p>Uses the stored maximum of each {@link BatchRange}. If a batch range is partly deleted, reads its records instead.
+     * <p>Uses the stored maximum of each {@link BatchRange}. If a batch range is partly deleted, reads its records
+     * instead.
      */
     private Optional<OffsetAndTimestamp> maximumOfAllRanges() {
         Optional<OffsetAndTimestamp> inFirstRange = Optional.empty();

@@ -2,9 +2,9 @@ package io.tidemark.maintenance;
 
 import io.tidemark.compaction.CompactionInput;
 import io.tidemark.compaction.CompactionOutcome;
+import io.tidemark.compaction.CompactionOutcome.Completed;
 import io.tidemark.compaction.CompactionOutcome.NotDue;
 import io.tidemark.compaction.CompactionOutcome.Overtaken;
-import io.tidemark.compaction.CompactionOutcome.Completed;
 import io.tidemark.compaction.LogCompaction;
 
 /** Maintenance step that compacts a partition, keeping only the newest record of each key. Thread-safe. */

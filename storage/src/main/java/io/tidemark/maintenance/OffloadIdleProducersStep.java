@@ -3,8 +3,8 @@ package io.tidemark.maintenance;
 import io.tidemark.concurrent.LruCache;
 import io.tidemark.layout.OffloadedProducerItem;
 import io.tidemark.layout.PartitionHead;
-import io.tidemark.partition.ParallelCalls;
 import io.tidemark.partition.OffloadedProducerStore;
+import io.tidemark.partition.ParallelCalls;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.ItemIterator;
@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Maintenance step that offloads idle producers from the partition head. Each producer's state moves to a
+ * Maintenance step that offloads idle producers from the partition head. Each producer's state moves to an
  * {@link OffloadedProducerItem}, which is deleted after a day. Thread-safe.
  */
 final class OffloadIdleProducersStep implements MaintenanceStep {
@@ -45,7 +45,8 @@ final class OffloadIdleProducersStep implements MaintenanceStep {
      *
      * @param nextReads time of each partition's next scan for expired producer states; shared by the whole process
      */
-    OffloadIdleProducersStep(ItemStore items, RuntimeEnvironment environment, LruCache<PartitionId, Instant> nextReads) {
+    OffloadIdleProducersStep(
+            ItemStore items, RuntimeEnvironment environment, LruCache<PartitionId, Instant> nextReads) {
         this.items = items;
         this.environment = environment;
         this.nextReads = nextReads;

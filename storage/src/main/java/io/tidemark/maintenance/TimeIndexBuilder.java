@@ -40,7 +40,8 @@ final class TimeIndexBuilder {
         this.oldVersion = head.sealedMax().indexVersion();
         this.newVersion = oldVersion + 1;
         Optional<TimeIndexEntry> highest = highestEntry(head);
-        this.fromOffset = highest.map(TimeIndexEntry::fromOffset).orElse(head.offsets().low());
+        this.fromOffset =
+                highest.map(TimeIndexEntry::fromOffset).orElse(head.offsets().low());
         this.builtTo = highest.map(TimeIndexEntry::offset).orElse(fromOffset);
         this.maxTimestampMs = highest.map(TimeIndexEntry::timestampMs).orElse(SegmentOrPage.NO_TIMESTAMP);
     }
@@ -102,7 +103,8 @@ final class TimeIndexBuilder {
                         PartitionHead.MAX_TIMESTAMP,
                         ItemValue.of(head.sealedMax().maxTimestampMs())))
                 .when(ItemCondition.equal(
-                        PartitionHead.MAX_TIMESTAMP_FROM_OFFSET, ItemValue.of(head.sealedMax().fromOffset())))
+                        PartitionHead.MAX_TIMESTAMP_FROM_OFFSET,
+                        ItemValue.of(head.sealedMax().fromOffset())))
                 .set(PartitionHead.INDEX, ItemValue.of(newVersion))
                 .set(PartitionHead.MAX_TIMESTAMP, ItemValue.of(maxTimestampMs))
                 .set(PartitionHead.MAX_TIMESTAMP_FROM_OFFSET, ItemValue.of(fromOffset))

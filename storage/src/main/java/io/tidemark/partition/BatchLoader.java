@@ -86,7 +86,9 @@ public final class BatchLoader {
         return batches;
     }
 
-    /** Groups {@link BatchRange}s that are contiguous in the same object, so that each group needs only one ranged GET. */
+    /**
+     * Groups {@link BatchRange}s that are contiguous in the same object, so that each group needs only one ranged GET.
+     */
     private static List<List<BatchRange>> adjacent(List<BatchRange> ranges) {
         List<List<BatchRange>> groups = new ArrayList<>();
         for (int from = 0; from < ranges.size(); ) {

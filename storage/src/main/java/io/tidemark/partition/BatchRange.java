@@ -13,8 +13,8 @@ import java.util.List;
 /**
  * The smallest unit in which the log is read: a single batch, a block of batches in a segment, or a transaction marker.
  *
- * @param lastOffset the last offset that belongs to this batch range. After a compaction, the last batch may end at a lower
- *     offset.
+ * @param lastOffset the last offset that belongs to this batch range. After a compaction, the last batch may end at a
+ *     lower offset.
  * @param maxTimestampMs an upper limit for the timestamps of the records; -1 if no record has a timestamp. Compaction
  *     may have deleted the record that had this timestamp.
  */
@@ -109,8 +109,8 @@ public record BatchRange(Source source, int sizeBytes, long baseOffset, long las
     }
 
     /**
-     * Returns whether {@code next} begins exactly where this batch range ends in the same object, so that one request can read
-     * both batch ranges.
+     * Returns whether {@code next} begins exactly where this batch range ends in the same object, so that one request
+     * can read both batch ranges.
      */
     boolean isFollowedBy(BatchRange next) {
         return source instanceof Source.Stored here

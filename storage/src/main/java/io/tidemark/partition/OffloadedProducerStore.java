@@ -96,7 +96,8 @@ public final class OffloadedProducerStore {
     /** Returns the state of a producer that was offloaded from the partition head, or empty if none is stored. */
     public Optional<ProducerState> read(PartitionId partition, long producerId) {
         ItemKey key = OffloadedProducerItem.key(partition, producerId);
-        return items.get(key).map(item -> OffloadedProducerItem.decode(key, item).state());
+        return items.get(key)
+                .map(item -> OffloadedProducerItem.decode(key, item).state());
     }
 
     /** Returns whether the head holds so many producers that idle ones must be offloaded, now or later. */

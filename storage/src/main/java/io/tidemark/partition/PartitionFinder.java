@@ -80,7 +80,8 @@ public final class PartitionFinder {
      */
     public static ResultOrError<ResolvedPartition> findWritable(Topic topic, int partition) {
         ResultOrError<ResolvedPartition> found = find(topic, partition);
-        if (found instanceof ResultOrError.Success<ResolvedPartition> && topic.name().isInternal()) {
+        if (found instanceof ResultOrError.Success<ResolvedPartition>
+                && topic.name().isInternal()) {
             return ResultOrError.failure(
                     KafkaError.INVALID_TOPIC_EXCEPTION,
                     "Topic " + topic.name() + " has the name of one of Kafka's internal topics. Clients cannot write"

@@ -37,8 +37,8 @@ public final class PartitionHeadStore {
     /**
      * A partition head in the cache.
      *
-     * @param requestedAt value of the counter {@link PartitionHeadStore#nextLogicalTime} when the head was requested from
-     *     the store
+     * @param requestedAt value of the counter {@link PartitionHeadStore#nextLogicalTime} when the head was requested
+     *     from the store
      */
     public record CachedHead(PartitionHead head, long requestedAt) {
         /** Returns whether this head was requested after {@code logicalTime}, and so reflects all earlier writes. */
@@ -83,7 +83,8 @@ public final class PartitionHeadStore {
     private Optional<CachedHead> readAndCache(PartitionId partition) {
         ItemKey key = PartitionHead.key(partition);
         long logicalTime = nextLogicalTime();
-        Optional<CachedHead> read = items.get(key).map(item -> new CachedHead(PartitionHead.decode(key, item), logicalTime));
+        Optional<CachedHead> read =
+                items.get(key).map(item -> new CachedHead(PartitionHead.decode(key, item), logicalTime));
         cache(partition, read);
         return read;
     }

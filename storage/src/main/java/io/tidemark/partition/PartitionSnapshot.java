@@ -129,7 +129,9 @@ public final class PartitionSnapshot {
         return loadAll(List.of(range));
     }
 
-    /** Works like {@link #load} for several {@link BatchRange}s. Adjacent byte ranges of an object share one request. */
+    /**
+     * Works like {@link #load} for several {@link BatchRange}s. Adjacent byte ranges of an object share one request.
+     */
     public List<StoredBatch> loadAll(List<BatchRange> ranges) {
         return loader.load(ranges);
     }

@@ -90,7 +90,8 @@ public final class TailSealer {
             return Optional.empty();
         }
         return page.firstOffsetAbove(previousMaxMs)
-                .map(offset -> new TimeIndexEntry(page.maxTimestampMs(), offset, previousMaxMs, sealedMax.fromOffset()));
+                .map(offset ->
+                        new TimeIndexEntry(page.maxTimestampMs(), offset, previousMaxMs, sealedMax.fromOffset()));
     }
 
     private static ItemUpdate commit(PartitionHead head, BatchReferencePage page) {

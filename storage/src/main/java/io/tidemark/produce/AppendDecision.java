@@ -84,7 +84,10 @@ sealed interface AppendDecision {
     enum Prerequisite implements AppendDecision {
         /** Read the head again, because the cached one may be stale. */
         NEWER_HEAD,
-        /** Read the {@link io.tidemark.layout.OffloadedProducerItem}: the producer may have been offloaded from the head. */
+        /**
+         * Read the {@link io.tidemark.layout.OffloadedProducerItem}: the producer may have been offloaded from the
+         * head.
+         */
         OFFLOADED_STATE,
         /** Tell the coordinator that the transaction writes to this partition. */
         TRANSACTION,
@@ -137,7 +140,10 @@ sealed interface AppendDecision {
     }
 
     private static SequenceRules.Verdict judge(
-            Optional<ProducerState> known, ProducerIdAndSequence idAndSequence, PendingBatch batch, PartitionHead head) {
+            Optional<ProducerState> known,
+            ProducerIdAndSequence idAndSequence,
+            PendingBatch batch,
+            PartitionHead head) {
         if (IdempotencyKey.isProducerId(idAndSequence.producerId()) && known.isPresent()) {
             // A request that reuses an idempotency key is a duplicate, even if its records differ.
             return new SequenceRules.Verdict.Duplicate(

@@ -83,7 +83,9 @@ final class AppendPlan {
     boolean add(PendingBatch batch) {
         Optional<ProducerEntry> newest = newestOf(batch);
         PartitionHead head = newest.map(ProducerEntry::headAfter).orElse(seen.head());
-        boolean isNext = batch.queuePosition().map(queuePosition -> queuePosition.mayFollow(batches)).orElse(true);
+        boolean isNext = batch.queuePosition()
+                .map(queuePosition -> queuePosition.mayFollow(batches))
+                .orElse(true);
         if (!isNext
                 || !(AppendDecision.decide(new CachedHead(head, seen.requestedAt()), batch)
                         instanceof AppendDecision.Append append)) {
@@ -140,7 +142,8 @@ final class AppendPlan {
         // Fence a server that has lost leadership. All batches in the plan carry the same leader token.
         batches.get(0)
                 .leaderToken()
-                .ifPresent(leaderToken -> update.when(ItemCondition.equal(PartitionHead.LEADER_TOKEN, ItemValue.of(leaderToken))));
+                .ifPresent(leaderToken ->
+                        update.when(ItemCondition.equal(PartitionHead.LEADER_TOKEN, ItemValue.of(leaderToken))));
         List<Bytes> references = new ArrayList<>();
         long oldestMs = Long.MAX_VALUE;
         long sizeBytes = 0;

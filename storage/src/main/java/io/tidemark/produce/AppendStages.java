@@ -268,7 +268,8 @@ final class AppendStages {
      */
     private void commit(List<PendingBatch> batches) {
         for (PendingBatch batch : batches) {
-            batch.queuePosition().ifPresent(queuePosition -> queuePosition.followPrevious(environment.sleeper()::await));
+            batch.queuePosition()
+                    .ifPresent(queuePosition -> queuePosition.followPrevious(environment.sleeper()::await));
         }
         for (List<PendingBatch> left = batches; !left.isEmpty(); left = unanswered(left)) {
             if (left.size() > 1) {
@@ -294,8 +295,8 @@ final class AppendStages {
     }
 
     private void decideAgain(PendingBatch batch) {
-        Optional<KafkaErrorDetails> failedBefore =
-                batch.queuePosition().flatMap(queuePosition -> queuePosition.awaitPrevious(environment.sleeper()::await));
+        Optional<KafkaErrorDetails> failedBefore = batch.queuePosition()
+                .flatMap(queuePosition -> queuePosition.awaitPrevious(environment.sleeper()::await));
         if (failedBefore.isPresent()) {
             batch.fail(failedBefore.get());
         } else {

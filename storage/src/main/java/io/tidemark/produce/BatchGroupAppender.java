@@ -240,7 +240,7 @@ final class BatchGroupAppender {
                             partition,
                             sent.get(0).reference().orElseThrow(),
                             before.offsets().high());
-            if (result instanceof UncertainAppendResolver.Result.Appended found) {
+            if (result instanceof UncertainAppendResolver.Result.FoundInLog found) {
                 appended(sent, found.baseOffset(), found.head());
             } else if (result instanceof UncertainAppendResolver.Result.Unclear) {
                 sent.forEach(batch -> end(batch, Outcome.NotConfirmed.UNCLEAR));

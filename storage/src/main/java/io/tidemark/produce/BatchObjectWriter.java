@@ -101,8 +101,8 @@ final class BatchObjectWriter {
     /**
      * Returns a new object id, which contains the current time.
      *
-     * <p>Partitions reject objects older than their cutoff time, {@code objectCutoffMs}. If the local clock is behind a known
-     * cutoff, the id uses the highest cutoff plus 1 ms.
+     * <p>Partitions reject objects older than their cutoff time, {@code objectCutoffMs}. If the local clock is behind
+     * a known cutoff, the id uses the highest cutoff plus 1 ms.
      */
     private ObjectId newId() {
         long timeMs = Math.max(environment.clock().millis(), heads.highestObjectCutoffMs() + 1);

@@ -137,7 +137,8 @@ public final class BatchProduceService {
             try {
                 stages.run(valid);
             } finally {
-                valid.forEach(batch -> batch.queuePosition().ifPresent(ProducerBatchOrderEnforcer.QueuePosition::leave));
+                valid.forEach(
+                        batch -> batch.queuePosition().ifPresent(ProducerBatchOrderEnforcer.QueuePosition::leave));
             }
             return validated.stream()
                     .map(answer -> answer.then(batch -> batch.answer().orElseThrow()))

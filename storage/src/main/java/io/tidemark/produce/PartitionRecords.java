@@ -52,7 +52,8 @@ final class PartitionRecords {
             if (error == null) {
                 left.add(indexedRecords.get(i));
             } else {
-                rejected.put(indexedRecords.get(i).requestIndex(), ResultOrError.failure(error.error(), error.message()));
+                rejected.put(
+                        indexedRecords.get(i).requestIndex(), ResultOrError.failure(error.error(), error.message()));
             }
         }
         indexedRecords = left;
@@ -90,8 +91,8 @@ final class PartitionRecords {
         }
         return produced.then(batch -> storedTimestamps.map(stored -> {
             long offset = batch.baseOffset() + index;
-            long sentMs =
-                    batch.logAppendTimeMs().orElse(indexedRecords.get(index).newRecord().timestampMs());
+            long sentMs = batch.logAppendTimeMs()
+                    .orElse(indexedRecords.get(index).newRecord().timestampMs());
             return new RecordAppendResult(partition, offset, stored.getOrDefault(offset, sentMs));
         }));
     }

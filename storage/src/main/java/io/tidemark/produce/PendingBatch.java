@@ -81,7 +81,8 @@ final class PendingBatch {
          * producer is offloaded from the head. So this method also returns true after a recent offload.
          */
         boolean mayHaveEnded(PartitionHead now) {
-            return now.fencing().fencingCounter() != fencingCounter || now.fencing().offloadedBelow() > highWatermark;
+            return now.fencing().fencingCounter() != fencingCounter
+                    || now.fencing().offloadedBelow() > highWatermark;
         }
     }
 
@@ -169,8 +170,8 @@ final class PendingBatch {
     }
 
     /**
-     * Returns whether the cached state of the offloaded producer is still valid. Call this only if the producer is not in
-     * the head.
+     * Returns whether the cached state of the offloaded producer is still valid. Call this only if the producer is not
+     * in the head.
      */
     boolean knowsOffloadedState(PartitionHead head) {
         return head.fencing().offloadedBelow() <= offloaded.validUpTo();
@@ -281,7 +282,9 @@ final class PendingBatch {
     /** Returns whether the batch has a producer id, and no earlier batch of this producer is pending. */
     boolean isFirstOfProducer() {
         return content.producer().isPresent()
-                && queuePosition.filter(ProducerBatchOrderEnforcer.QueuePosition::isFirst).isPresent();
+                && queuePosition
+                        .filter(ProducerBatchOrderEnforcer.QueuePosition::isFirst)
+                        .isPresent();
     }
 
     /** Sets a successful result, with the batch's offsets in the log. */

@@ -42,7 +42,8 @@ final class ProducerBatchOrderEnforcer {
     }
 
     private QueuePosition addLast(Sender sender) {
-        QueuePosition queuePosition = new QueuePosition(sender, Optional.ofNullable(last.get(sender)).map(before -> before.own));
+        QueuePosition queuePosition =
+                new QueuePosition(sender, Optional.ofNullable(last.get(sender)).map(before -> before.own));
         last.put(sender, queuePosition);
         return queuePosition;
     }
@@ -85,7 +86,8 @@ final class ProducerBatchOrderEnforcer {
             }
             return batches.stream()
                     .flatMap(batch -> batch.queuePosition().stream())
-                    .anyMatch(queuePosition -> queuePosition.own.end() == previous.get().end());
+                    .anyMatch(queuePosition ->
+                            queuePosition.own.end() == previous.get().end());
         }
 
         /**

@@ -148,7 +148,8 @@ public final class RecordProduceService {
             return 0;
         }
         return request.idempotencyKey()
-                .map(key -> Math.floorMod(IdempotencyKey.idAndSequence(topic.id(), key).producerId(), topic.partitionCount()))
+                .map(key -> Math.floorMod(
+                        IdempotencyKey.idAndSequence(topic.id(), key).producerId(), topic.partitionCount()))
                 .orElseGet(() -> environment.random().nextInt(topic.partitionCount()));
     }
 
@@ -190,7 +191,10 @@ public final class RecordProduceService {
         return validator
                 .prepare(
                         BatchWriter.write(
-                                group.records(), CompressionCodec.UNCOMPRESSED, idAndSequence(request, topic), transactional),
+                                group.records(),
+                                CompressionCodec.UNCOMPRESSED,
+                                idAndSequence(request, topic),
+                                transactional),
                         topic.config().batchRules(),
                         environment.clock().instant())
                 .then(batch -> BatchProduceService.checkProducer(
@@ -198,7 +202,8 @@ public final class RecordProduceService {
     }
 
     private static Optional<ProducerIdAndSequence> idAndSequence(ProduceRecordsRequest request, Topic topic) {
-        return request.producer().or(() -> request.idempotencyKey().map(key -> IdempotencyKey.idAndSequence(topic.id(), key)));
+        return request.producer()
+                .or(() -> request.idempotencyKey().map(key -> IdempotencyKey.idAndSequence(topic.id(), key)));
     }
 
     private static List<RecordError> tooLarge(List<NewRecord> records) {

@@ -20,8 +20,8 @@ import java.util.Optional;
 /**
  * Finds out whether an append was applied although its response was lost. Thread-safe.
  *
- * <p>First fences the append by incrementing {@link PartitionHead#FENCING_COUNTER}, and then searches the log for the batch.
- * Without the fencing, a delayed append could still be applied after the search.
+ * <p>First fences the append by incrementing {@link PartitionHead#FENCING_COUNTER}, and then searches the log for the
+ * batch. Without the fencing, a delayed append could still be applied after the search.
  */
 final class UncertainAppendResolver {
     /** Maximum number of attempts to increment {@link PartitionHead#FENCING_COUNTER}. */
@@ -48,7 +48,7 @@ final class UncertainAppendResolver {
     sealed interface Result {
 
         /** The append has taken effect. The batch has this base offset. */
-        record Appended(long baseOffset, PartitionHead head) implements Result {}
+        record FoundInLog(long baseOffset, PartitionHead head) implements Result {}
 
         /** The append has not taken effect, and never will. */
         record NotAppended() implements Result {}
@@ -128,6 +128,6 @@ final class UncertainAppendResolver {
         return batches.stream()
                 .filter(candidate -> candidate.reference().equals(reference))
                 .findFirst()
-                .map(candidate -> new Result.Appended(candidate.baseOffset(), head));
+                .map(candidate -> new Result.FoundInLog(candidate.baseOffset(), head));
     }
 }

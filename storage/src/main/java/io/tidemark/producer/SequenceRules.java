@@ -67,7 +67,8 @@ public final class SequenceRules {
      * Replaces the sequence number of a batch by the one that the partition expects next. This is needed for
      * transactional batches of Kafka's group coordinator, because their sequence number is always 0.
      */
-    public static ProducerIdAndSequence withNextSequence(Optional<ProducerState> known, ProducerIdAndSequence idAndSequence) {
+    public static ProducerIdAndSequence withNextSequence(
+            Optional<ProducerState> known, ProducerIdAndSequence idAndSequence) {
         int next = known.filter(state -> state.epoch() == idAndSequence.producerEpoch())
                 .map(ProducerState::nextSequence)
                 .orElse(0);
@@ -97,7 +98,8 @@ public final class SequenceRules {
     public static Verdict gap(ProducerIdAndSequence idAndSequence, int expected) {
         return refused(
                 KafkaError.OUT_OF_ORDER_SEQUENCE_NUMBER,
-                "Producer " + idAndSequence.producerId() + " sent a batch with sequence number " + idAndSequence.baseSequence()
+                "Producer " + idAndSequence.producerId() + " sent a batch with sequence number "
+                        + idAndSequence.baseSequence()
                         + ". Expected is " + expected + ", or a repetition of one of its last "
                         + ProducerState.MAX_BATCHES
                         + " batches.");

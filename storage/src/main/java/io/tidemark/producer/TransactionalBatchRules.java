@@ -33,7 +33,8 @@ public final class TransactionalBatchRules {
         if (!transactional) {
             return refused(
                     KafkaError.INVALID_TXN_STATE,
-                    "Producer " + idAndSequence.producerId() + " has an open transaction in this partition. Until it ends,"
+                    "Producer " + idAndSequence.producerId()
+                            + " has an open transaction in this partition. Until it ends,"
                             + " all batches of this producer must belong to it.");
         }
         return open.get().equals(producerEpoch(idAndSequence))

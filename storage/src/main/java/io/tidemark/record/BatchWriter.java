@@ -31,8 +31,8 @@ public final class BatchWriter {
         if (records.isEmpty()) {
             throw new IllegalArgumentException("a batch needs at least one record");
         }
-        ProducerFields fields = producer.map(
-                        idAndSequence -> new ProducerFields(idAndSequence.producerId(), idAndSequence.producerEpoch(), idAndSequence.baseSequence()))
+        ProducerFields fields = producer.map(idAndSequence -> new ProducerFields(
+                        idAndSequence.producerId(), idAndSequence.producerEpoch(), idAndSequence.baseSequence()))
                 .orElse(NO_PRODUCER);
         MemoryRecords batch = MemoryRecords.withRecords(
                 RecordBatch.CURRENT_MAGIC_VALUE,

@@ -227,14 +227,16 @@ public final class SubscriptionStore {
     /**
      * Triggers delivery for all subscriptions of a partition. Does nothing if the partition was deleted.
      *
-     * <p>Any change to a head with the {@link PartitionHead#SUBSCRIBED_FLAG} flag triggers delivery. So this method sets the flag,
-     * and writes a random number to force a change.
+     * <p>Any change to a head with the {@link PartitionHead#SUBSCRIBED_FLAG} triggers delivery. So this method
+     * sets the flag, and writes a random number to force a change.
      */
     public void wake(PartitionId partition) {
         ItemUpdate update = ItemUpdate.builder()
                 .when(ItemFormatVersion.currentCondition())
                 .set(PartitionHead.SUBSCRIBED_FLAG, PartitionHead.SUBSCRIBED)
-                .set(PartitionHead.DELIVERY_TRIGGER, ItemValue.of(environment.random().nextInt(Integer.MAX_VALUE)))
+                .set(
+                        PartitionHead.DELIVERY_TRIGGER,
+                        ItemValue.of(environment.random().nextInt(Integer.MAX_VALUE)))
                 .build();
         items.update(PartitionHead.key(partition), update);
     }

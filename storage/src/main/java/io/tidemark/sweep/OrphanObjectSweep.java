@@ -149,7 +149,8 @@ public final class OrphanObjectSweep {
         OrphanSweepResult sweep(OrphanSweepCursor begin) {
             OrphanSweepCursor cursor = begin;
             while (!cursor.done() && !isOver.getAsBoolean()) {
-                ReferencedObjectIds referenced = new ReferencedObjectIds(maxIds, cursor.fromPrefix(), cursor.toPrefix());
+                ReferencedObjectIds referenced =
+                        new ReferencedObjectIds(maxIds, cursor.fromPrefix(), cursor.toPrefix());
                 if (!finder.findAll(objectCutoffMs, referenced, onChecked(cursor), isOver)) {
                     // The next maintenance run must read all partitions again, because findAll saves no progress.
                     LOG.warn(

@@ -58,8 +58,8 @@ final class ReferencedObjectFinder {
     /**
      * Collects the ids of all objects that any partition refers to.
      *
-     * <p>Before scanning a partition, makes it reject batches uploaded before {@code objectCutoffMs}. Otherwise, a slow append
-     * could commit an object that garbage collection then deletes.
+     * <p>Before scanning a partition, makes it reject batches uploaded before {@code objectCutoffMs}. Otherwise, a
+     * slow append could commit an object that garbage collection then deletes.
      *
      * @param objectCutoffMs partitions will reject batches that were uploaded before this time
      * @param referenced the set to which the ids are added
@@ -161,8 +161,8 @@ final class ReferencedObjectFinder {
     }
 
     /**
-     * Makes the partition reject appends of batches that were uploaded before {@code objectCutoffMs}. Returns the current
-     * head, or empty if the partition has no head.
+     * Makes the partition reject appends of batches that were uploaded before {@code objectCutoffMs}. Returns the
+     * current head, or empty if the partition has no head.
      */
     private Optional<PartitionHead> raiseObjectCutoff(PartitionId partition, long objectCutoffMs) {
         ItemUpdate update = ItemUpdate.builder()

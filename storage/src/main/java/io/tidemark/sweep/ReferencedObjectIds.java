@@ -9,8 +9,8 @@ import java.util.function.LongPredicate;
  *
  * <p>To save memory, only 64 random bits of each id are stored. A collision is harmless: an orphan is kept.
  *
- * <p>The set tracks only ids whose last byte ({@link ObjectId#prefixNumber}) is in a given range. When the set is full, it
- * narrows the range and drops the ids outside it.
+ * <p>The set tracks only ids whose last byte ({@link ObjectId#prefixNumber}) is in a given range. When the set is
+ * full, it narrows the range and drops the ids outside it.
  */
 public final class ReferencedObjectIds {
     /** Maximum number of object ids in a set. Each id needs 8 bytes of memory. */

@@ -5,8 +5,8 @@
  * <p>Orphans are removed by mark-and-sweep garbage collection:
  *
  * <ol>
- *   <li>Write a cutoff time ({@code objectCutoffMs}) into each partition head. The partition then rejects batches uploaded
- *       before the cutoff. With shared stores, the cutoff is at least one hour ago.
+ *   <li>Write a cutoff time ({@code objectCutoffMs}) into each partition head. The partition then rejects batches
+ *       uploaded before the cutoff. With shared stores, the cutoff is at least one hour ago.
  *   <li>Collect the ids of all referenced objects. Read the heads first, then the pages and segments. If any read
  *       fails, delete nothing.
  *   <li>Delete the objects that are older than the cutoff and were not collected.

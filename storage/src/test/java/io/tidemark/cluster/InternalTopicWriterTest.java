@@ -1,7 +1,7 @@
 package io.tidemark.cluster;
 
-import static io.tidemark.simulation.RawBatchBuilder.plain;
 import static io.tidemark.simulation.RawBatchBuilder.idAndSequence;
+import static io.tidemark.simulation.RawBatchBuilder.plain;
 import static io.tidemark.simulation.RawBatchBuilder.transactional;
 import static io.tidemark.simulation.TopicEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -114,7 +114,8 @@ class InternalTopicWriterTest {
         return process.internalTopicWriter()
                 .append(
                         new PartitionBatch(
-                                OFFSETS, transactional(idAndSequence(producer.producerId(), producer.epoch(), 0), "a", 1)),
+                                OFFSETS,
+                                transactional(idAndSequence(producer.producerId(), producer.epoch(), 0), "a", 1)),
                         Optional.of(ID),
                         true,
                         new ProduceRequest.Leader("leader", Optional.of(transaction)));

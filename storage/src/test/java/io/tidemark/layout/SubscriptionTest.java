@@ -21,7 +21,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests the stored items of subscriptions: {@link Subscription}, {@link SubscriptionCursor}, {@link DeliveryRetryTimer}.
+ * Tests the stored items of subscriptions: {@link Subscription}, {@link SubscriptionCursor},
+ * {@link DeliveryRetryTimer}.
  */
 final class SubscriptionTest {
     private static final TopicId TOPIC = TopicId.parse("0f8fad5b-d9cb-469f-a165-70867728950e");
@@ -77,7 +78,8 @@ final class SubscriptionTest {
     @Test
     void deliveryRetryTimerEncodingMatchesGoldenFile() {
         StoredItemExample golden = StoredItemExample.read("delivery-reminder.txt");
-        DeliveryRetryTimer retryTimer = DeliveryRetryTimer.notBefore(Instant.ofEpochMilli(1_699_999_980_001L), PARTITION);
+        DeliveryRetryTimer retryTimer =
+                DeliveryRetryTimer.notBefore(Instant.ofEpochMilli(1_699_999_980_001L), PARTITION);
 
         assertThat(new StoredItemExample(retryTimer.key(), retryTimer.encode())).isEqualTo(golden);
         assertThat(DeliveryRetryTimer.decode(golden.key())).isEqualTo(retryTimer);

@@ -1,8 +1,8 @@
 package io.tidemark.log;
 
+import static io.tidemark.simulation.RawBatchBuilder.idAndSequence;
 import static io.tidemark.simulation.RawBatchBuilder.idempotent;
 import static io.tidemark.simulation.RawBatchBuilder.plain;
-import static io.tidemark.simulation.RawBatchBuilder.idAndSequence;
 import static io.tidemark.simulation.RawBatchBuilder.transactional;
 import static io.tidemark.simulation.TopicEnvironment.partition;
 import static io.tidemark.simulation.TopicEnvironment.produce;

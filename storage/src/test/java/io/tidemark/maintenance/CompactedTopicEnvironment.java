@@ -127,7 +127,8 @@ final class CompactedTopicEnvironment extends SweepEnvironment {
         List<Long> offsets = open.computeIfAbsent(transaction, begun -> new ArrayList<>());
         ProducerIdAndSequence idAndSequence =
                 new ProducerIdAndSequence(transaction.producerId(), transaction.epoch(), offsets.size());
-        Bytes batch = BatchWriter.write(records(records), CompressionCodec.UNCOMPRESSED, Optional.of(idAndSequence), true);
+        Bytes batch =
+                BatchWriter.write(records(records), CompressionCodec.UNCOMPRESSED, Optional.of(idAndSequence), true);
         long base = nextOffset;
         BatchProduceService append = new BatchProduceService(
                 objects(),

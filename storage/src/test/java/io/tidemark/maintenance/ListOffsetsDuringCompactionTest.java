@@ -3,9 +3,9 @@ package io.tidemark.maintenance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Tidemark;
-import io.tidemark.log.OffsetLookupResult;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.log.ListOffsetsRequest;
+import io.tidemark.log.OffsetLookupResult;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.sweep.SweepEnvironment;

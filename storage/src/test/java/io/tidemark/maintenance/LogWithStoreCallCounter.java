@@ -111,7 +111,9 @@ final class LogWithStoreCallCounter {
     private void sealed(long timestampMs) {
         PartitionHead.SealedMax max = head().sealedMax();
         if (timestampMs > max.maxTimestampMs()) {
-            put(max.indexVersion(), new TimeIndexEntry(timestampMs, begin(parts), max.maxTimestampMs(), max.fromOffset()));
+            put(
+                    max.indexVersion(),
+                    new TimeIndexEntry(timestampMs, begin(parts), max.maxTimestampMs(), max.fromOffset()));
         }
         parts++;
         set(ItemUpdate.builder()

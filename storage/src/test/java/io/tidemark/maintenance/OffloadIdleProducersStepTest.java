@@ -1,7 +1,7 @@
 package io.tidemark.maintenance;
 
-import static io.tidemark.simulation.RawBatchBuilder.idempotent;
 import static io.tidemark.simulation.RawBatchBuilder.idAndSequence;
+import static io.tidemark.simulation.RawBatchBuilder.idempotent;
 import static io.tidemark.simulation.RawBatchBuilder.transactional;
 import static io.tidemark.simulation.TestEnvironment.produce;
 import static io.tidemark.simulation.TestEnvironment.value;
@@ -9,8 +9,8 @@ import static io.tidemark.simulation.TransactionWritingProcess.numbered;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.concurrent.LruCache;
-import io.tidemark.layout.OpenTransactions;
 import io.tidemark.layout.OffloadedProducerItem;
+import io.tidemark.layout.OpenTransactions;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.ProducerStateCodec;
 import io.tidemark.partition.OffloadedProducerStore;
@@ -96,8 +96,8 @@ final class OffloadIdleProducersStepTest {
 
     @Test
     void producerDerivedFromIdempotencyKeyIsOffloadedEvenIfNotIdle() {
-        long producerId =
-                IdempotencyKey.idAndSequence(heads.partition.topic(), "payment 9").producerId();
+        long producerId = IdempotencyKey.idAndSequence(heads.partition.topic(), "payment 9")
+                .producerId();
         setProducer(producerId, heads.now());
         setProducer(5, heads.now());
 
@@ -155,7 +155,9 @@ final class OffloadIdleProducersStepTest {
         offloadAll(idempotent(idAndSequence(5, 0, 0), "a", 1));
         heads.passes(OffloadIdleProducersStep.EXPIRATION);
         FaultInjector deletion = new FaultInjector()
-                .beforeFirst(call -> call.kind() == Kind.DELETE, () -> offloadAll(idempotent(idAndSequence(5, 0, 1), "b", 2)));
+                .beforeFirst(
+                        call -> call.kind() == Kind.DELETE,
+                        () -> offloadAll(idempotent(idAndSequence(5, 0, 1), "b", 2)));
 
         heads.runAll(step(heads.items(deletion)));
 
@@ -195,7 +197,8 @@ final class OffloadIdleProducersStepTest {
     @Test
     void delayedDuplicateIsRejectedAfterItsProducerWasOffloaded() {
         AppendLosingItemStore losing = new AppendLosingItemStore(heads.items());
-        assertThat(append(losing, idempotent(idAndSequence(5, 3, 0), "a", 7))).isInstanceOf(ResultOrError.Success.class);
+        assertThat(append(losing, idempotent(idAndSequence(5, 3, 0), "a", 7)))
+                .isInstanceOf(ResultOrError.Success.class);
         offloadAll();
 
         assertLateUpdatesAreRejected(losing, 1);
@@ -206,7 +209,8 @@ final class OffloadIdleProducersStepTest {
     void delayedAppendIsRejectedAfterItsTransactionHasEnded() {
         AppendLosingItemStore losing = new AppendLosingItemStore(heads.items());
         losing.loseAllAppends();
-        assertThat(append(losing, transactional(idAndSequence(5, 3, 0), "a", 7))).isInstanceOf(ResultOrError.Failure.class);
+        assertThat(append(losing, transactional(idAndSequence(5, 3, 0), "a", 7)))
+                .isInstanceOf(ResultOrError.Failure.class);
         new TransactionMarkerWriter(
                         new TopicCache(heads.items(), heads.environment().clock()),
                         new TailWriter(new PartitionHeadStore(heads.items()), heads.environment()),

@@ -72,7 +72,10 @@ final class RebuildTimeIndexStepTest {
         for (int part = from; part < parts; part++) {
             long before = part == from ? -1 : LogWithStoreCallCounter.timestampMs(part - 1);
             entries.add(new TimeIndexEntry(
-                    LogWithStoreCallCounter.timestampMs(part), LogWithStoreCallCounter.begin(part), before, fromOffset));
+                    LogWithStoreCallCounter.timestampMs(part),
+                    LogWithStoreCallCounter.begin(part),
+                    before,
+                    fromOffset));
         }
         return entries;
     }

@@ -82,7 +82,8 @@ record RawBatch(
     }
 
     RawBatch by(long producerId, int producerEpoch, int baseSequence) {
-        ProducerIdAndSequence idAndSequence = new ProducerIdAndSequence(producerId, (short) producerEpoch, baseSequence);
+        ProducerIdAndSequence idAndSequence =
+                new ProducerIdAndSequence(producerId, (short) producerEpoch, baseSequence);
         return new RawBatch(timestampsMs, keys, offsetDeltas, codec, Optional.of(idAndSequence), value);
     }
 

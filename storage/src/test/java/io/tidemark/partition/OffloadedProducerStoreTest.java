@@ -1,7 +1,7 @@
 package io.tidemark.partition;
 
-import static io.tidemark.simulation.RawBatchBuilder.idempotent;
 import static io.tidemark.simulation.RawBatchBuilder.idAndSequence;
+import static io.tidemark.simulation.RawBatchBuilder.idempotent;
 import static io.tidemark.simulation.RawBatchBuilder.transactional;
 import static io.tidemark.simulation.TopicEnvironment.produce;
 import static io.tidemark.simulation.TopicEnvironment.value;

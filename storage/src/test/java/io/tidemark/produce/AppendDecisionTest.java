@@ -251,7 +251,8 @@ final class AppendDecisionTest {
     }
 
     /** Returns a partition head with the high watermark 1,000. */
-    private static PartitionHead head(Map<Long, ProducerState> producers, long offloadedBelow, OpenTransactions transactions) {
+    private static PartitionHead head(
+            Map<Long, ProducerState> producers, long offloadedBelow, OpenTransactions transactions) {
         return new PartitionHead(
                 new PartitionHead.Offsets(0, 1_000, 1_000, 0, 0),
                 List.of(),

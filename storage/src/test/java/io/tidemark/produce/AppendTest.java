@@ -107,7 +107,8 @@ final class AppendTest {
 
     @Test
     void batchWithReservedProducerIdIsRejected() {
-        ProducerIdAndSequence reserved = IdempotencyKey.idAndSequence(env.topic().id(), "order 9");
+        ProducerIdAndSequence reserved =
+                IdempotencyKey.idAndSequence(env.topic().id(), "order 9");
 
         assertRefused(produce(env.process(), 0, idempotent(reserved, "a", 10)), KafkaError.INVALID_RECORD);
     }
@@ -284,8 +285,8 @@ final class AppendTest {
     }
 
     /**
-     * Makes the head of partition 0 reject batches that were uploaded before {@code objectCutoffMs}. Maintenance does this
-     * before it deletes orphan objects.
+     * Makes the head of partition 0 reject batches that were uploaded before {@code objectCutoffMs}. Maintenance does
+     * this before it deletes orphan objects.
      */
     private void raiseObjectCutoff(long objectCutoffMs) {
         env.items()

@@ -1,8 +1,8 @@
 package io.tidemark.produce;
 
+import static io.tidemark.simulation.RawBatchBuilder.idAndSequence;
 import static io.tidemark.simulation.RawBatchBuilder.idempotent;
 import static io.tidemark.simulation.RawBatchBuilder.plain;
-import static io.tidemark.simulation.RawBatchBuilder.idAndSequence;
 import static io.tidemark.simulation.RawBatchBuilder.transactional;
 import static io.tidemark.simulation.TopicEnvironment.produce;
 import static io.tidemark.simulation.TopicEnvironment.value;
@@ -168,7 +168,8 @@ final class BatchGroupAppenderTest {
         List<Optional<KafkaError>> errors = new ArrayList<>();
         List<Runnable> requests = new ArrayList<>();
         for (int sequence : List.of(0, 7, 8)) {
-            requests.add(() -> errors.add(error(produce(process, 0, idempotent(idAndSequence(7, 0, sequence), "x", 1)))));
+            requests.add(() ->
+                    errors.add(error(produce(process, 0, idempotent(idAndSequence(7, 0, sequence), "x", 1)))));
         }
 
         time.run(requests);

@@ -35,7 +35,8 @@ final class ConcurrentAppendTest {
     @Test
     void appendSucceedsDespiteRepeatedHeadUpdateConflicts() {
         // Increments the fencing counter of the head, so that the head update of an in-flight append fails.
-        ItemUpdate fenceAppends = ItemUpdate.builder().add(PartitionHead.FENCING_COUNTER, 1).build();
+        ItemUpdate fenceAppends =
+                ItemUpdate.builder().add(PartitionHead.FENCING_COUNTER, 1).build();
         FaultInjector gate = new FaultInjector().beforeEach((call, number) -> {
             if (call.isHeadUpdate() && env.head(0).fencing().fencingCounter() < TIMES) {
                 env.items().update(PartitionHead.key(env.topic().partition(0)), fenceAppends);

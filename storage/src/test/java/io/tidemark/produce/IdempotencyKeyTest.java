@@ -83,7 +83,8 @@ final class IdempotencyKeyTest {
 
     @Test
     void producerIdThatIsReservedForIdempotencyKeysIsRejected() {
-        ProducerIdAndSequence reserved = IdempotencyKey.idAndSequence(env.topic().id(), "order 9");
+        ProducerIdAndSequence reserved =
+                IdempotencyKey.idAndSequence(env.topic().id(), "order 9");
         ProduceRecordsRequest request = new ProduceRecordsRequest(
                 TopicEnvironment.TOPIC,
                 List.of(entry(Optional.of(0), NO_KEY)),

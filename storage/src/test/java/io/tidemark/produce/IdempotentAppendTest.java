@@ -1,8 +1,8 @@
 package io.tidemark.produce;
 
+import static io.tidemark.simulation.RawBatchBuilder.idAndSequence;
 import static io.tidemark.simulation.RawBatchBuilder.idempotent;
 import static io.tidemark.simulation.RawBatchBuilder.plain;
-import static io.tidemark.simulation.RawBatchBuilder.idAndSequence;
 import static io.tidemark.simulation.TopicEnvironment.produce;
 import static io.tidemark.simulation.TopicEnvironment.value;
 import static io.tidemark.simulation.TransactionWritingProcess.numbered;
@@ -84,13 +84,18 @@ final class IdempotentAppendTest {
         value(produce(one, 0, idempotent(idAndSequence(7, 0, 0), "a", 10)));
         value(produce(other, 0, idempotent(idAndSequence(7, 0, 1), "b", 11)));
 
-        assertThat(value(produce(one, 0, idempotent(idAndSequence(7, 0, 2), "c", 12))).baseOffset())
+        assertThat(value(produce(one, 0, idempotent(idAndSequence(7, 0, 2), "c", 12)))
+                        .baseOffset())
                 .isEqualTo(2);
-        assertThat(value(produce(other, 0, idempotent(idAndSequence(7, 0, 3), "d", 13))).baseOffset())
+        assertThat(value(produce(other, 0, idempotent(idAndSequence(7, 0, 3), "d", 13)))
+                        .baseOffset())
                 .isEqualTo(3);
-        assertThat(value(produce(one, 0, idempotent(idAndSequence(7, 0, 3), "d", 13))).baseOffset())
+        assertThat(value(produce(one, 0, idempotent(idAndSequence(7, 0, 3), "d", 13)))
+                        .baseOffset())
                 .isEqualTo(3);
-        assertRefused(produce(other, 0, idempotent(idAndSequence(7, 0, 5), "f", 15)), KafkaError.OUT_OF_ORDER_SEQUENCE_NUMBER);
+        assertRefused(
+                produce(other, 0, idempotent(idAndSequence(7, 0, 5), "f", 15)),
+                KafkaError.OUT_OF_ORDER_SEQUENCE_NUMBER);
         assertThat(values(0)).containsExactly("a.0", "b.0", "c.0", "d.0");
     }
 
@@ -123,8 +128,10 @@ final class IdempotentAppendTest {
             List<ResultOrError<BatchAppendResult>> answers = cold.produce(new ProduceRequest(
                     Optional.empty(),
                     List.of(
-                            new PartitionBatch(TopicEnvironment.partition(0), idempotent(idAndSequence(7, 0, 0), "a", 10)),
-                            new PartitionBatch(TopicEnvironment.partition(1), idempotent(idAndSequence(7, 0, 0), "b", 11)))));
+                            new PartitionBatch(
+                                    TopicEnvironment.partition(0), idempotent(idAndSequence(7, 0, 0), "a", 10)),
+                            new PartitionBatch(
+                                    TopicEnvironment.partition(1), idempotent(idAndSequence(7, 0, 0), "b", 11)))));
 
             answers.forEach(answer -> assertThat(value(answer).baseOffset()).isZero());
         } finally {

@@ -39,7 +39,7 @@ final class UncertainAppendResolverTest {
         append(own, 0);
         appendOthers(2);
 
-        assertThat(find(0)).isEqualTo(new Result.Appended(3, env.head(0)));
+        assertThat(find(0)).isEqualTo(new Result.FoundInLog(3, env.head(0)));
     }
 
     @Test
@@ -49,8 +49,8 @@ final class UncertainAppendResolverTest {
         appendOthers(50);
 
         assertThat(env.head(0).offsets().sealed()).isGreaterThan(21);
-        assertThat(find(0)).isEqualTo(new Result.Appended(20, env.head(0)));
-        assertThat(find(20)).isEqualTo(new Result.Appended(20, env.head(0)));
+        assertThat(find(0)).isEqualTo(new Result.FoundInLog(20, env.head(0)));
+        assertThat(find(20)).isEqualTo(new Result.FoundInLog(20, env.head(0)));
     }
 
     @Test
@@ -67,8 +67,8 @@ final class UncertainAppendResolverTest {
     void resolvingAnAppendTwiceGivesTheSameResult() {
         append(own, 0);
 
-        assertThat(find(0)).isEqualTo(new Result.Appended(0, env.head(0)));
-        assertThat(find(0)).isEqualTo(new Result.Appended(0, env.head(0)));
+        assertThat(find(0)).isEqualTo(new Result.FoundInLog(0, env.head(0)));
+        assertThat(find(0)).isEqualTo(new Result.FoundInLog(0, env.head(0)));
     }
 
     @Test

@@ -64,9 +64,9 @@ final class KafkaSequenceRulesTest {
                     .as("seed %d, batch %d: %s", seed, i, next)
                     .isEqualTo(judged(kafka, next, high));
             if (verdict instanceof Verdict.Next appended) {
-                ours = Optional.of(
-                        new ProducerState(next.idAndSequence().producerEpoch(), appended.nextSequence(), 1, appended.kept())
-                                .withNewest(new Batch(next.count(), high)));
+                ours = Optional.of(new ProducerState(
+                                next.idAndSequence().producerEpoch(), appended.nextSequence(), 1, appended.kept())
+                        .withNewest(new Batch(next.count(), high)));
                 sent.add(next);
                 high += next.count();
             }
@@ -94,7 +94,8 @@ final class KafkaSequenceRulesTest {
             return sent.get(Math.max(0, sent.size() - 1 - random.nextInt(7)));
         }
         if (choice < 90) {
-            return new Sent(idAndSequence(epoch, SequenceNumbers.after(known.get().nextSequence(), random.nextInt(5))), count);
+            return new Sent(
+                    idAndSequence(epoch, SequenceNumbers.after(known.get().nextSequence(), random.nextInt(5))), count);
         }
         int anyEpoch = Math.max(0, epoch - 1 + random.nextInt(3));
         return new Sent(idAndSequence(anyEpoch, random.nextInt(3) * random.nextInt(5)), count);
@@ -121,7 +122,8 @@ final class KafkaSequenceRulesTest {
                 .filter(entry -> entry.producerEpoch() == idAndSequence.producerEpoch())
                 .map(ProducerStateEntry::batchMetadata)
                 .flatMap(batches -> batches.stream()
-                        .filter(batch -> batch.firstSeq() == idAndSequence.baseSequence() && batch.lastSeq() == lastSequence)
+                        .filter(batch ->
+                                batch.firstSeq() == idAndSequence.baseSequence() && batch.lastSeq() == lastSequence)
                         .findFirst());
         if (duplicate.isPresent()) {
             return "duplicate of " + duplicate.get().firstOffset();

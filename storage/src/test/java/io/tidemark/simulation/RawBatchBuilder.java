@@ -21,11 +21,13 @@ public final class RawBatchBuilder {
     }
 
     public static Bytes idempotent(ProducerIdAndSequence idAndSequence, String name, long... timestampsMs) {
-        return BatchWriter.write(records(name, timestampsMs), CompressionCodec.UNCOMPRESSED, Optional.of(idAndSequence), false);
+        return BatchWriter.write(
+                records(name, timestampsMs), CompressionCodec.UNCOMPRESSED, Optional.of(idAndSequence), false);
     }
 
     public static Bytes transactional(ProducerIdAndSequence idAndSequence, String name, long... timestampsMs) {
-        return BatchWriter.write(records(name, timestampsMs), CompressionCodec.UNCOMPRESSED, Optional.of(idAndSequence), true);
+        return BatchWriter.write(
+                records(name, timestampsMs), CompressionCodec.UNCOMPRESSED, Optional.of(idAndSequence), true);
     }
 
     public static ProducerIdAndSequence idAndSequence(long producerId, int epoch, int baseSequence) {

@@ -88,7 +88,8 @@ final class ReferencedObjectIdsTest {
     }
 
     private static ObjectId withPrefix(int prefixNumber, int number) {
-        ByteBuffer bytes = ByteBuffer.allocate(ObjectId.SIZE_BYTES).putLong(1).putLong((long) number << 8 | prefixNumber);
+        ByteBuffer bytes =
+                ByteBuffer.allocate(ObjectId.SIZE_BYTES).putLong(1).putLong((long) number << 8 | prefixNumber);
         return new ObjectId(Bytes.copyOf(bytes.flip()));
     }
 }

@@ -96,7 +96,9 @@ final class OlderTransactionalProducer {
         PartitionBatch batch = new PartitionBatch(
                 TopicEnvironment.partition(partition),
                 RawBatchBuilder.transactional(
-                        RawBatchBuilder.idAndSequence(producer.producerId(), producer.epoch(), sequence), text, timestamps));
+                        RawBatchBuilder.idAndSequence(producer.producerId(), producer.epoch(), sequence),
+                        text,
+                        timestamps));
         ResultOrError<BatchAppendResult> answer = process.produce(
                         new ProduceRequest(Optional.of(ID), List.of(batch), false, WriteStartDeadline.NONE))
                 .get(0);

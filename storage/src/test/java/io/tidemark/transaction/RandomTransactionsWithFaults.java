@@ -163,7 +163,8 @@ final class RandomTransactionsWithFaults {
                     .produce(
                             0,
                             RawBatchBuilder.transactional(
-                                    RawBatchBuilder.idAndSequence(transaction.producerId(), transaction.epoch(), sequence),
+                                    RawBatchBuilder.idAndSequence(
+                                            transaction.producerId(), transaction.epoch(), sequence),
                                     name,
                                     times));
             if (!(answer instanceof ResultOrError.Failure<BatchAppendResult> refused)

@@ -66,6 +66,8 @@ public record ApiReply(int status, Map<String, String> headers, MediaType type, 
      * Returns the size of the body after it is encoded for Lambda's response. Base64 or JSON escapes make it larger.
      */
     long carriedBytes() {
-        return type == MediaType.OCTETS ? (body.size() + 2L) / 3 * 4 : JsonStringSizeEstimator.sizeOf(body.toByteArray());
+        return type == MediaType.OCTETS
+                ? (body.size() + 2L) / 3 * 4
+                : JsonStringSizeEstimator.sizeOf(body.toByteArray());
     }
 }

@@ -2,10 +2,10 @@ package io.tidemark.functions.json;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tidemark.functions.http.JsonStringSizeEstimator;
 import io.tidemark.functions.http.HttpError;
 import io.tidemark.functions.http.HttpErrorException;
 import io.tidemark.functions.http.HttpLimits;
+import io.tidemark.functions.http.JsonStringSizeEstimator;
 import io.tidemark.functions.http.StrictJsonMapper;
 import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchedBatches;

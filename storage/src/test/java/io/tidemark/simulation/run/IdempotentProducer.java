@@ -74,8 +74,8 @@ final class IdempotentProducer implements Runnable {
         for (int i = 0; i < count; i++) {
             String name = "i" + producerId + "-" + (acknowledged.size() + i);
             long[] timestampsMs = times.next(1 + random.nextInt(3));
-            Bytes batch =
-                    RawBatchBuilder.idempotent(RawBatchBuilder.idAndSequence(producerId, 0, sequence), name, timestampsMs);
+            Bytes batch = RawBatchBuilder.idempotent(
+                    RawBatchBuilder.idAndSequence(producerId, 0, sequence), name, timestampsMs);
             unacknowledged.add(new NewBatch(
                     batch, offset -> NonIdempotentProducer.acknowledged(model, name, offset, timestampsMs)));
             sequence = (sequence + timestampsMs.length) & Integer.MAX_VALUE;

@@ -27,7 +27,8 @@ record LookupClientActor(
 
     private void ask(long timestamp) {
         int mark = model.mark();
-        Optional<ResultOrError<OffsetLookupResult>> answer = process.ask(log -> TopicEnvironment.list(log, 0, timestamp));
+        Optional<ResultOrError<OffsetLookupResult>> answer =
+                process.ask(log -> TopicEnvironment.list(log, 0, timestamp));
         if (answer.isPresent() && answer.get() instanceof ResultOrError.Success<OffsetLookupResult> success) {
             claim(model, mark, timestamp, success.value());
             return;

@@ -96,8 +96,9 @@ final class ExpectedPartitionRecords {
                 .get(reference.object().objectKey(), reference.position(), reference.sizeBytes())
                 .orElseThrow(() -> new AssertionError("no object of " + batch));
         StoredBatch stored = StoredBatch.at(batch.baseOffset(), bytes).verified();
-        Optional<ProducerTransaction> transaction =
-                stored.producer().filter(idAndSequence -> stored.isTransactional()).map(idAndSequence -> openOf(idAndSequence, head));
+        Optional<ProducerTransaction> transaction = stored.producer()
+                .filter(idAndSequence -> stored.isTransactional())
+                .map(idAndSequence -> openOf(idAndSequence, head));
         transaction.ifPresent(k -> takeInTransaction(k, batch.baseOffset()));
         List<StoredRecord> records = stored.records();
         records.forEach(found -> addRecord(found, stored.producer().isPresent()));

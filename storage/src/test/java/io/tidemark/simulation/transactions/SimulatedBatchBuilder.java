@@ -79,6 +79,7 @@ final class SimulatedBatchBuilder {
                     Optional.of(Bytes.utf8(value)),
                     List.of()));
         }
-        return new Sent(BatchWriter.write(records, CompressionCodec.UNCOMPRESSED, idAndSequence, transactional), values);
+        return new Sent(
+                BatchWriter.write(records, CompressionCodec.UNCOMPRESSED, idAndSequence, transactional), values);
     }
 }

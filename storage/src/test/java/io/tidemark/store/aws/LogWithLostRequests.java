@@ -7,9 +7,9 @@ import io.tidemark.admin.NewTopic;
 import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchResult;
 import io.tidemark.log.FetchedBatches;
-import io.tidemark.log.OffsetLookupResult;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.log.ListOffsetsRequest;
+import io.tidemark.log.OffsetLookupResult;
 import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
@@ -54,8 +54,12 @@ final class LogWithLostRequests {
     /** A record that {@link #all} returns. */
     record Entry(long offset, long timestampMs, String value) {}
 
-    /** Appends one record over the unreliable connection. If {@code idAndSequence} is present, the producer is idempotent. */
-    ResultOrError<BatchAppendResult> produce(String value, long timestampMs, Optional<ProducerIdAndSequence> idAndSequence) {
+    /**
+     * Appends one record over the unreliable connection. If {@code idAndSequence} is present, the producer is
+     * idempotent.
+     */
+    ResultOrError<BatchAppendResult> produce(
+            String value, long timestampMs, Optional<ProducerIdAndSequence> idAndSequence) {
         NewRecord record = new NewRecord(timestampMs, Optional.empty(), Optional.of(Bytes.utf8(value)), List.of());
         Bytes batch = BatchWriter.write(List.of(record), CompressionCodec.UNCOMPRESSED, idAndSequence, false);
         return lossy.produce(new ProduceRequest(Optional.empty(), List.of(new PartitionBatch(partition, batch))))

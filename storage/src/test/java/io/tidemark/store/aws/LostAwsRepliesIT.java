@@ -155,7 +155,9 @@ class LostAwsRepliesIT {
             LogWithLostRequests log, String value, long timestampMs, Optional<ProducerIdAndSequence> idAndSequence) {
         ResultOrError<BatchAppendResult> answer = log.produce(value, timestampMs, idAndSequence);
         for (int sends = 1;
-                idAndSequence.isPresent() && answer instanceof ResultOrError.Failure<BatchAppendResult> && sends < MAX_SENDS;
+                idAndSequence.isPresent()
+                        && answer instanceof ResultOrError.Failure<BatchAppendResult>
+                        && sends < MAX_SENDS;
                 sends++) {
             answer = log.produce(value, timestampMs, idAndSequence);
         }

@@ -84,8 +84,8 @@ public final class ClusterMembership implements AutoCloseable {
             thread.setDaemon(true);
             return thread;
         });
-        ClusterMembership servers =
-                new ClusterMembership(self, incarnationId, Optional.of(new Membership(registry, entry, answers, timer)));
+        ClusterMembership servers = new ClusterMembership(
+                self, incarnationId, Optional.of(new Membership(registry, entry, answers, timer)));
         servers.updateLive();
         ScheduledFuture<?> heartbeats = timer.scheduleWithFixedDelay(
                 () -> guarded(servers::heartbeat), 0, HEARTBEAT_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
@@ -156,8 +156,8 @@ public final class ClusterMembership implements AutoCloseable {
     }
 
     /**
-     * Sets the action to run when heartbeats resume after {@link #isHeartbeatOverdue} was true. The action runs before this
-     * server coordinates consumer groups again.
+     * Sets the action to run when heartbeats resume after {@link #isHeartbeatOverdue} was true. The action runs before
+     * this server coordinates consumer groups again.
      */
     public void onHeartbeatResumed(Runnable action) {
         onHeartbeatResumed = action;
@@ -177,7 +177,9 @@ public final class ClusterMembership implements AutoCloseable {
         return incarnationId;
     }
 
-    /** Returns whether a server process is alive. The argument is that process's random id, from {@link #incarnationId}. */
+    /**
+     * Returns whether a server process is alive. The argument is that process's random id, from {@link #incarnationId}.
+     */
     public boolean isLive(String otherIncarnationId) {
         return otherIncarnationId.equals(incarnationId)
                 || live.stream().anyMatch(server -> server.incarnationId().equals(otherIncarnationId));

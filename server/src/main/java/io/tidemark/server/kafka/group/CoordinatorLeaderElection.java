@@ -138,7 +138,8 @@ final class CoordinatorLeaderElection {
     }
 
     private Optional<LeaderToken> liveOther(Optional<LeaderToken> token) {
-        return token.filter(leader -> !leader.incarnationId().equals(servers.incarnationId()) && servers.isLive(leader.incarnationId()));
+        return token.filter(leader ->
+                !leader.incarnationId().equals(servers.incarnationId()) && servers.isLive(leader.incarnationId()));
     }
 
     private void elect(int partition) {
@@ -179,7 +180,8 @@ final class CoordinatorLeaderElection {
         if (liveOther(before).isPresent()) {
             throw new NotLeaderOrFollowerException("another server leads the partition: " + before);
         }
-        String next = new LeaderToken(servers.self().id(), servers.incarnationId(), epochs.incrementAndGet()).toString();
+        String next =
+                new LeaderToken(servers.self().id(), servers.incarnationId(), epochs.incrementAndGet()).toString();
         value(tidemark.internalTopicWriter().becomeLeader(partition, before.map(LeaderToken::toString), next));
         return next;
     }

@@ -9,8 +9,8 @@ import org.apache.kafka.common.requests.RequestContext;
  *
  * @param context the header of the request, and what is known about the connection
  * @param isOpen whether the client still waits for the response. It may change at any time.
- * @param isHeartbeatOverdue whether this server's cluster heartbeat is overdue, for example after a pause. It may change at
- *     any time.
+ * @param isHeartbeatOverdue whether this server's cluster heartbeat is overdue, for example after a pause. It may
+ *     change at any time.
  */
 public record ClientRequestContext(RequestContext context, BooleanSupplier isOpen, BooleanSupplier isHeartbeatOverdue) {
     public String connectionId() {

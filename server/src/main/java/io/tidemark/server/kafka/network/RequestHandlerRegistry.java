@@ -21,7 +21,8 @@ public final class RequestHandlerRegistry {
     private final BooleanSupplier isHeartbeatOverdue;
     private final Map<ApiKeys, RegisteredHandler<?>> served = new EnumMap<>(ApiKeys.class);
 
-    private record RegisteredHandler<R extends AbstractRequest>(ApiVersion versions, Class<R> type, RequestHandler<R> handler) {
+    private record RegisteredHandler<R extends AbstractRequest>(
+            ApiVersion versions, Class<R> type, RequestHandler<R> handler) {
         CompletableFuture<KafkaReply> handle(AbstractRequest request, ClientRequestContext source) {
             return handler.handle(type.cast(request), source);
         }

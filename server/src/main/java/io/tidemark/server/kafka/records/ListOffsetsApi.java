@@ -1,8 +1,8 @@
 package io.tidemark.server.kafka.records;
 
 import io.tidemark.Tidemark;
-import io.tidemark.log.OffsetLookupResult;
 import io.tidemark.log.ListOffsetsRequest.Entry;
+import io.tidemark.log.OffsetLookupResult;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.TopicName;
@@ -41,8 +41,12 @@ public final class ListOffsetsApi {
                     .filter(partition -> isSupported(request, partition))
                     .forEach(partition -> name.map(found -> entries.add(entry(found, partition))));
         }
-        Iterator<ResultOrError<OffsetLookupResult>> listed = tidemark.listOffsets(new io.tidemark.log.ListOffsetsRequest(
-                        ConsumerRequestFieldParser.isolation(request.data().isolationLevel()), false, entries))
+        Iterator<ResultOrError<OffsetLookupResult>> listed = tidemark.listOffsets(
+                        new io.tidemark.log.ListOffsetsRequest(
+                                ConsumerRequestFieldParser.isolation(
+                                        request.data().isolationLevel()),
+                                false,
+                                entries))
                 .iterator();
         ListOffsetsResponseData response = new ListOffsetsResponseData();
         for (ListOffsetsTopic topic : request.topics()) {

@@ -131,7 +131,8 @@ final class NewRecordsWatcher {
         }
         long nowMs = clock.millis();
         seen.forEach((partition, offsets) -> {
-            WatchedPartition watched = Optional.ofNullable(partitions.get(partition)).orElseThrow();
+            WatchedPartition watched =
+                    Optional.ofNullable(partitions.get(partition)).orElseThrow();
             if (watched.offsets.isEmpty()) {
                 watched.offsets = Optional.of(offsets);
                 watched.lastReadMs = nowMs;

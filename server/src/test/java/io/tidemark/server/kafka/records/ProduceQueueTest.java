@@ -1,7 +1,7 @@
 package io.tidemark.server.kafka.records;
 
-import static io.tidemark.simulation.RawBatchBuilder.idempotent;
 import static io.tidemark.simulation.RawBatchBuilder.idAndSequence;
+import static io.tidemark.simulation.RawBatchBuilder.idempotent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -88,8 +88,8 @@ final class ProduceQueueTest {
     private List<Long> send(ProduceQueue queue, int count, int sizeBytes) {
         List<CompletableFuture<Long>> offsets = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            PartitionBatch batch =
-                    new PartitionBatch(TopicEnvironment.partition(0), idempotent(idAndSequence(7, 0, sequence++), "a", 1));
+            PartitionBatch batch = new PartitionBatch(
+                    TopicEnvironment.partition(0), idempotent(idAndSequence(7, 0, sequence++), "a", 1));
             offsets.add(queue.produce(CONNECTION, sizeBytes, () -> new ProduceRequest(Optional.empty(), List.of(batch)))
                     .thenApply(answers -> TopicEnvironment.value(answers.get(0)).baseOffset()));
         }
