@@ -105,7 +105,7 @@ final class LocalSubscriptionDelivery implements AutoCloseable {
                 try {
                     task.run();
                 } catch (RuntimeException e) {
-                    LOG.error("a delivery has failed, it continues in some minutes", e);
+                    LOG.error("a delivery has failed, it will be retried in a few minutes", e);
                 }
             });
         } catch (RejectedExecutionException e) {

@@ -94,7 +94,7 @@ public record ProducerRequestFields(
             throw new HttpErrorException(HttpErrorConverter.problem(new KafkaErrorDetails(
                     KafkaError.INVALID_RECORD,
                     "Producer " + id.get() + " sent epoch " + epoch.get() + " and base sequence " + sequence.get()
-                            + "; all start at 0.")));
+                            + "; none of them may be negative.")));
         }
         return Optional.of(new ProducerIdAndSequence(
                 id.get(), epoch.get().shortValue(), sequence.get().intValue()));

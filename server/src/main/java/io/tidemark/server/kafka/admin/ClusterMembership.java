@@ -104,7 +104,7 @@ public final class ClusterMembership implements AutoCloseable {
         } catch (StoreUnavailableException e) {
             LOG.warn("cannot reach the list of servers: {}", e.toString());
         } catch (RuntimeException e) {
-            LOG.error("the list of servers cannot be used", e);
+            LOG.error("a heartbeat or membership check failed", e);
         }
     }
 

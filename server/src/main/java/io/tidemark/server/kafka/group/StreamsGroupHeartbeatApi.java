@@ -46,7 +46,8 @@ final class StreamsGroupHeartbeatApi {
                     .flatMap(StreamsGroupHeartbeatApi::topicNames)
                     .filter(org.apache.kafka.common.internals.Topic::isInternal)
                     .forEach(name -> {
-                        throw new StreamsInvalidTopologyException("The application uses the internal topic " + name);
+                        throw new StreamsInvalidTopologyException(
+                                "A Streams topology must not use Kafka's internal topic " + name);
                     });
             coordinator.topicUpdater().refresh();
         }

@@ -125,7 +125,7 @@ public final class NetworkThread implements Runnable, AutoCloseable {
                 };
                 connections.put(id, new ConnectionRequestQueue(served, whenDone, time.milliseconds()));
             } catch (IOException | RuntimeException e) {
-                LOG.debug("a connection was closed at once", e);
+                LOG.debug("cannot register a new connection; closing it", e);
                 closeQuietly(next);
             }
         }
@@ -228,7 +228,7 @@ public final class NetworkThread implements Runnable, AutoCloseable {
             Optional<NetworkReceive> receiving = Optional.ofNullable(channel.currentReceive());
             if (connection != null
                     && connection.isStalled(receiving, nowMs, limits.maxStall().toMillis())) {
-                LOG.info("the client has stopped in the middle, client={}", channel.socketDescription());
+                LOG.info("closing a stalled connection, client={}", channel.socketDescription());
                 close(channel.id());
             }
         }
