@@ -12,6 +12,23 @@ final class FetchMemoryLimiterTest {
 
     /** Also checks that released buffers do not leak: 10,000 buffers of 8 MiB would need 80 GB. */
     @Test
+    void smallBufferIsReusedOnlyAfterItsRelease() {
+        FetchMemoryLimiter.Reservation first = memory.reserve(100).orElseThrow();
+        ByteBuffer unsent = first.allocate(100).putInt(0, 1);
+        FetchMemoryLimiter.Reservation second = memory.reserve(200).orElseThrow();
+        second.allocate(100).putInt(0, 2);
+        assertThat(unsent.getInt(0)).isEqualTo(1);
+
+        first.release();
+        ByteBuffer reused = second.allocate(50).putInt(0, 3);
+        // a repeated release must not give the buffer away again
+        first.release();
+        second.allocate(50).putInt(0, 4);
+        assertThat(reused.getInt(0)).isEqualTo(3);
+        second.release();
+    }
+
+    @Test
     void bufferIsNotReusedBeforeItIsReleased() {
         FetchMemoryLimiter.Reservation unsent = memory.reserve(ANSWER_BYTES).orElseThrow();
         ByteBuffer records = unsent.allocate(ANSWER_BYTES / 4).putInt(0, -1);
