@@ -163,6 +163,8 @@ public final class ActorScheduler {
         List<DelayedRequest> due =
                 late.stream().filter(request -> request.step <= upTo).toList();
         late.removeAll(due);
-        due.forEach(request -> request.request.get());
+        for (DelayedRequest delayed : due) {
+            Object unused = delayed.request.get();
+        }
     }
 }
