@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * may sweep at the same time. Thread-safe.
  */
 public final class OrphanObjectSweep {
-    /** The sweep never deletes objects that are younger than this, because a running request may still commit them. */
+    /** With shared stores, the sweep keeps younger objects, because a running request may still commit them. */
     public static final Duration MIN_GRACE = Duration.ofHours(1);
 
     /**
