@@ -39,7 +39,7 @@ public final class FunctionInvocation {
     /**
      * The operation, topic and partition of a request, for log lines and metrics.
      *
-     * @param operation the OpenAPI {@code operationId}; empty if unknown
+     * @param operation the OpenAPI operation id; empty if unknown
      * @param topic the name as the client wrote it, which may be invalid
      */
     public record Subject(String operation, Optional<String> topic, Optional<String> partition) {}
