@@ -57,7 +57,7 @@ public final class ServerRegistry {
                 return joined;
             }
         }
-        throw new IllegalStateException("other servers start all the time, so this one gets no node id");
+        throw new IllegalStateException("cannot get a node id: every attempt conflicted with another server");
     }
 
     /** Stores a heartbeat of the server. Returns false if another process has started at the same address. */

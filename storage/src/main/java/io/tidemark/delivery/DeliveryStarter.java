@@ -96,7 +96,7 @@ final class DeliveryStarter {
             handle(DeliveryRetryTimer.decode(key), now, start);
             return true;
         } catch (StoreUnavailableException | UnreadableItemException e) {
-            LOG.warn("a delivery retry timer stays due, timer={} reason={}", key.sortKey(), e.toString());
+            LOG.warn("cannot restart a delivery; will try again, timer={} reason={}", key.sortKey(), e.toString());
             return false;
         }
     }

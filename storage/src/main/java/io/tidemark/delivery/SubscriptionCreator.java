@@ -70,9 +70,8 @@ final class SubscriptionCreator {
         long start = request.start()
                 .orElseGet(() -> existing.map(found -> found.settings().start()).orElse(Settings.LATEST));
         if (existing.filter(found -> found.settings().start() != start).isPresent()) {
-            return refused(
-                    "The subscription exists, and start says where a new one begins. Leave it out, and use :seek to"
-                            + " move the subscription.");
+            return refused("The start of an existing subscription cannot change. Leave it out, and use :seek to"
+                    + " move the subscription.");
         }
         Settings settings = new Settings(
                 request.function(),
@@ -135,7 +134,7 @@ final class SubscriptionCreator {
     private ResultOrError<Optional<TopicName>> deadLetterTopic(SubscriptionRequest request, SubscriptionName name) {
         boolean isForDeadLetters = DeadLetterTopics.isDeadLetterTopic(request.topic());
         if (isForDeadLetters && request.deadLetters().orElse(false)) {
-            return refused("A subscription of a topic with dead letters has no dead letters itself.");
+            return refused("This is a dead-letter topic. Its subscriptions cannot have dead letters.");
         }
         if (isForDeadLetters || !request.deadLetters().orElse(true)) {
             return ResultOrError.of(Optional.empty());

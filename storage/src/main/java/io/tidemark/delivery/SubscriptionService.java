@@ -180,8 +180,8 @@ public final class SubscriptionService {
                     if (offset < first || offset > end) {
                         return ResultOrError.failure(
                                 KafkaError.OFFSET_OUT_OF_RANGE,
-                                "Offset " + offset + " is out of range: the partition has " + first + " to " + end
-                                        + ".");
+                                "Offset " + offset + " is out of range: the log start offset is " + first
+                                        + " and the end offset is " + end + ".");
                     }
                     store.changeCursor(
                             subscription,

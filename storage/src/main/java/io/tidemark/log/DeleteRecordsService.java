@@ -88,7 +88,8 @@ public final class DeleteRecordsService {
             if (newLow < 0 || newLow > high) {
                 return ResultOrError.failure(
                         KafkaError.OFFSET_OUT_OF_RANGE,
-                        "Offset " + newLow + " is out of range: the partition has " + low + " to " + high + ".");
+                        "Offset " + newLow + " is out of range: the log start offset is " + low
+                                + " and the end offset is " + high + ".");
             }
             if (newLow <= low) {
                 return ResultOrError.of(low);

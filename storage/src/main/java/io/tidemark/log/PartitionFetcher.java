@@ -89,7 +89,8 @@ public final class PartitionFetcher {
         }
         KafkaErrorDetails refusal = new KafkaErrorDetails(
                 KafkaError.OFFSET_OUT_OF_RANGE,
-                "Offset " + request.offset() + " is out of range: the partition has " + low + " to " + high + ".");
+                "Offset " + request.offset() + " is out of range: the log start offset is " + low
+                        + " and the end offset is " + high + ".");
         return new FetchResult.OutOfRange(refusal, low, high);
     }
 }

@@ -59,7 +59,7 @@ final class MaintenanceReportBuilder {
     /** Reports that a maintenance step missed the deadline for its write. The next run retries the partition. */
     synchronized void tooOld(MaintenanceStepInput job, MaintenanceStepName step, RunTooOldException e) {
         LOG.warn(
-                "maintenance took too long, so it must not write, topic={} partition={} step={} unwritten={}",
+                "maintenance missed its write deadline, topic={} partition={} step={} unwritten={}",
                 job.topic().name(),
                 job.partition().partition(),
                 step.text(),

@@ -161,7 +161,7 @@ public final class SubscriptionStore {
         if (tries == MAX_TRIES) {
             throw new StoreUnavailableException(
                     StoreUnavailableException.Effect.NONE,
-                    "other processes change the cursor of " + id + " all the time");
+                    "cannot update the cursor of " + id + ": too many concurrent changes");
         }
     }
 

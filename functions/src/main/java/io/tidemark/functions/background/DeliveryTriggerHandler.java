@@ -73,6 +73,6 @@ public final class DeliveryTriggerHandler implements RequestHandler<Map<String, 
         if (object instanceof Map<?, ?> map && map.get(name) instanceof Map<?, ?> value) {
             return value;
         }
-        throw new IllegalArgumentException("an event of the stream has no object " + name);
+        throw new IllegalArgumentException("the DynamoDB stream event has no JSON object named " + name);
     }
 }

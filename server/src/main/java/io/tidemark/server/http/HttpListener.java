@@ -120,7 +120,7 @@ public final class HttpListener {
         try {
             open.awaitAdvanceInterruptibly(open.arrive(), grace.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            LOG.warn("requests cut off after {}: {}", grace, open.getUnarrivedParties());
+            LOG.warn("stopping with unfinished requests, waited={} requests={}", grace, open.getUnarrivedParties());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -139,7 +139,7 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
     synchronized RunningCoordinator coordinator() {
         if (isClosed || !settings.hasGroups()) {
             throw new CoordinatorNotAvailableException(
-                    "This server has no consumer groups. Start it with --advertise to share those of the table.");
+                    "This server has no consumer groups. Start it with --advertise to enable them.");
         }
         if (running.isEmpty()) {
             ResultOrError<Topic> topic = tidemark.topics().describe(OffsetsTopicPartitionState.TOPIC);

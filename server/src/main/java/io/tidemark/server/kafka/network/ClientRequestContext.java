@@ -30,7 +30,8 @@ public record ClientRequestContext(RequestContext context, BooleanSupplier isOpe
     /** Throws a retriable error unless {@link #mayChangeTransaction} is true. */
     public void checkMayChangeTransaction() {
         if (!mayChangeTransaction()) {
-            throw new NotCoordinatorException("The request may be outdated. Send it again.");
+            throw new NotCoordinatorException(
+                    "The connection is closed, or this server's heartbeat is overdue. Send the request again.");
         }
     }
 }

@@ -99,7 +99,7 @@ final class PendingRequest {
         try {
             return answer.join().bytes();
         } catch (CompletionException e) {
-            LOG.warn("the connection is closed, because there is no answer to {}", context.header, e.getCause());
+            LOG.warn("closing the connection after a failed request, request={}", context.header, e.getCause());
             throw new IOException("no answer to " + context.header.apiKey(), e);
         }
     }
