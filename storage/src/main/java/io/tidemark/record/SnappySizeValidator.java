@@ -8,8 +8,8 @@ import org.apache.kafka.common.utils.ByteUtils;
 /**
  * Validates the size fields of Snappy data before decompression.
  *
- * <p>Corrupt data could otherwise crash the process in two ways. First, snappy-java allocates whatever a size field
- * says, up to 2 GiB. Second, it recurses on each repeated stream header and can overflow the stack. No Kafka client
+ * <p>Corrupt data could otherwise crash the process in two ways. First, snappy-java trusts the size fields, and
+ * allocates up to 2 GiB. Second, it recurses on each repeated stream header and can overflow the stack. No Kafka client
  * repeats the header, so this class rejects repeats.
  *
  * <p>The data is either one raw block, or in {@code SnappyOutputStream} format: a 16-byte header followed by

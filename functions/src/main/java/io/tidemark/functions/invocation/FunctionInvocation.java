@@ -68,7 +68,7 @@ public final class FunctionInvocation {
         return deadline.hasPassed(clock);
     }
 
-    /** Returns the given duration or the time left until the deadline, whichever is shorter. */
+    /** Returns the time left until the deadline, but at most {@code time}. */
     public Duration capToTimeLeft(Duration time) {
         return deadline.left(clock, time);
     }
