@@ -131,8 +131,7 @@ public final class Tidemark {
     }
 
     /**
-     * Appends each batch to its partition. First writes one object with all batches. Then commits each batch by
-     * updating the head, which is the item with the state of the partition.
+     * Appends each batch to its partition, like Kafka's Produce.
      *
      * @return one result for each batch, in the order of the request
      */
@@ -320,11 +319,8 @@ public final class Tidemark {
     }
 
     /**
-     * Prepares a process that was restored from a snapshot, such as a Lambda SnapStart snapshot. Must be called before
-     * the first request.
-     *
-     * <p>The snapshot can contain producer ids that the process had reserved for later. This call deletes them from
-     * memory. Otherwise, several processes from the same snapshot would give the same id to different producers.
+     * Discards the producer ids that this process has reserved. Call this after a snapshot restore (Lambda SnapStart),
+     * before the first request. Otherwise, all processes restored from one snapshot would assign the same producer ids.
      */
     public void restored() {
         transactions.dropCachedState();

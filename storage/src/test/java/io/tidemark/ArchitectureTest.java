@@ -104,7 +104,7 @@ class ArchitectureTest {
 
     @ParameterizedTest
     @MethodSource("violations")
-    void eachForbiddenDependencyIsRejectedByArchitectureRules(List<String> sources) throws IOException {
+    void architectureRulesRejectEachForbiddenDependency(List<String> sources) throws IOException {
         JavaClasses violation = compile(sources);
         assertThat(rules())
                 .filteredOn(rule -> rule.evaluate(violation).hasViolation())

@@ -40,7 +40,7 @@ class CodeStyleTest {
 
     @ParameterizedTest
     @CsvSource({"file-lines,350", "method-lines,50", "parameters,5", "components,8"})
-    void codeAboveALengthLimitIsRejected(String rule, int max) {
+    void styleRulesRejectCodeThatIsTooLong(String rule, int max) {
         assertThat(violatedRules(sample(rule, max - 1))).isEmpty();
         assertThat(violatedRules(sample(rule, max))).isEmpty();
         assertThat(violatedRules(sample(rule, max + 1))).containsExactly(rule);
@@ -71,7 +71,7 @@ class CodeStyleTest {
     }
 
     @Test
-    void classNamedDatabaseOrMetadataIsAccepted() {
+    void namingRuleAllowsClassesNamedDatabaseOrMetadata() {
         assertThat(violatedRules("class Database { Metadata metadata; class Metadata {} }"))
                 .isEmpty();
     }

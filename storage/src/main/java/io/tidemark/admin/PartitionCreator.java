@@ -33,9 +33,7 @@ import java.util.Optional;
  * {@link TopicDeleter} cannot find the unused heads.
  */
 final class PartitionCreator {
-    /**
-     * Maximum number of times that one request tries to commit. A try fails if another request changes the topic first.
-     */
+    /** Maximum number of attempts to add the partitions. A concurrent change of the topic causes a retry. */
     static final int MAX_TRIES = 10;
 
     private final ItemStore items;
@@ -84,8 +82,8 @@ final class PartitionCreator {
     }
 
     /**
-     * Adds the new partitions. Returns false if another request has changed the topic first, or if writing the heads
-     * took too long.
+     * Makes one attempt to add the partitions. Returns false after a concurrent change of the topic, or if the attempt
+     * exceeds {@link TopicCreator#MAX_TIME}.
      */
     private boolean grow(TopicItem current, Topic grown) {
         Instant begin = items.now(environment.clock());
@@ -103,10 +101,10 @@ final class PartitionCreator {
     }
 
     /**
-     * Creates the head of a new partition, or reuses a head that a crashed request has left.
+     * Creates the {@link PartitionHead} of a new partition, or reuses the head that a crashed request has left.
      *
-     * @param objectCutoffMs the partition must reject batches uploaded before this time, even with a reused head.
-     *     Otherwise it could accept a batch whose S3 object was already deleted as an orphan.
+     * @param objectCutoffMs the partition rejects batches uploaded before this time, because orphan cleanup may have
+     *     deleted their objects. A reused head needs this cutoff too.
      */
     private void putHead(PartitionId partition, long objectCutoffMs) {
         ItemKey key = PartitionHead.key(partition);
@@ -131,7 +129,7 @@ final class PartitionCreator {
             for (int i = current.partitionCount(); i < grown.partitionCount(); i++) {
                 subscriptions.createCursor(subscription, grown.partition(i), () -> 0);
                 if (!subscription.paused()) {
-                    // An earlier attempt may have left a paused cursor, so resume it.
+                    // An earlier attempt may have created this cursor while the subscription was paused.
                     subscriptions.resume(subscription, grown.partition(i));
                 }
                 subscriptions.wake(grown.partition(i));

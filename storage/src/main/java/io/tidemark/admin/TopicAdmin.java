@@ -17,10 +17,10 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Creates, deletes, describes, lists and configures topics, like Kafka's admin requests. Reads from the store and
- * not from a cache, except for {@link #find}. Thread-safe.
+ * Creates, deletes, describes, lists and configures topics, like Kafka's admin requests. Reads from the store and not
+ * from a cache, except for {@link #find}. Thread-safe.
  *
- * <p>If the store does not answer, a method throws {@link io.tidemark.store.StoreUnavailableException}. The caller can
+ * <p>If the store is unavailable, a method throws {@link io.tidemark.store.StoreUnavailableException}. The caller can
  * safely repeat the call.
  */
 public final class TopicAdmin {

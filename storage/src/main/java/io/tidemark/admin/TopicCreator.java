@@ -41,8 +41,8 @@ final class TopicCreator {
     static final Duration MAX_TIME = Duration.ofMinutes(15);
 
     /**
-     * Allowed clock skew between processes. Without this margin, a new partition would reject batches from a process
-     * with a slow clock as too old.
+     * Allowed clock skew between processes. A new partition rejects batches that were uploaded more than this long
+     * before the topic was created.
      */
     static final Duration OBJECT_CUTOFF_MARGIN = Duration.ofMinutes(5);
 

@@ -101,7 +101,10 @@ final class TopicDeleter {
         items.delete(TopicItem.key(topic.name()), TopicItem.sameTopicConditions(topic.id()));
     }
 
-    /** Deletes the surplus partition heads that a crash during {@link PartitionCreator} can leave behind. */
+    /**
+     * Deletes partition heads beyond the topic's partition count. A crash while adding partitions can leave them
+     * behind.
+     */
     private void removeHeadsOfInterruptedGrowth(Topic topic) {
         int next = topic.partitionCount();
         while (items.delete(

@@ -18,10 +18,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
-/**
- * Reads topics directly from the store, without a cache. Can also call a function for each partition of a topic.
- * Thread-safe.
- */
+/** Reads topics directly from the store, without a cache. Thread-safe. */
 final class UncachedTopicReader {
     static final int PAGE_SIZE = 1_000;
     static final int MAX_CONCURRENT_WRITES = 32;

@@ -18,16 +18,16 @@ public enum AuditRule {
             "Stop the writers of the partition, keep a copy of the item, report the problem, and restore the table to a"
                     + " time before it."),
     /**
-     * Each offset from the log start to the high watermark is in exactly one place: in a segment, in a page, or in the
-     * tail.
+     * Each offset from the log start to the high watermark is stored exactly once. It is in a segment, a page of batch
+     * references, or the partition head.
      */
     LOG_HAS_NO_GAP(
             "Some offsets between the log start and the high watermark are in no item, or in two items.",
             "Reads of these offsets return KAFKA_STORAGE_ERROR. Restore the table to a time before the problem, or"
                     + " delete the records up to the end of the gap."),
     /**
-     * Every stored page and segment lies within the offsets that the partition head records. Exception: the newest page
-     * and the newest segment, which are written before the head is updated.
+     * Every stored page and segment is within the offset range of the partition head. The newest page and segment are
+     * exempt, because they are written before the head is updated.
      */
     NO_UNEXPECTED_ITEM(
             "A page or segment exists that the head does not include. Readers ignore it, but a later seal or merge may"

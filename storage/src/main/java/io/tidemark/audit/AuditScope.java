@@ -8,8 +8,8 @@ import java.util.Set;
  * Says which data an audit checks, and how thoroughly.
  *
  * @param deep if true, reads and checks every batch; if false, only checks that the objects of the batches exist
- * @param maxOrphanAge the audit reports orphan objects of this age or older (one day more for segment objects). It
- *     reports no orphans if the last orphan sweep started less than {@code maxOrphanAge} ago.
+ * @param maxOrphanAge age at which an orphan object is reported; segment objects get one extra day. Orphans are not
+ *     reported if garbage collection started within this time.
  * @param topics the topics to check; if empty, all stored data is checked
  */
 public record AuditScope(boolean deep, Duration maxOrphanAge, Set<TopicName> topics) {

@@ -11,7 +11,7 @@ import io.tidemark.store.ObjectStore;
 import java.util.Optional;
 
 /**
- * Audits the batches in the tail and the pages of one partition. {@link SegmentAudit} audits the batches in segments.
+ * Audits the batches of one partition that are not merged into a segment yet. For segments, see {@link SegmentAudit}.
  * Not thread-safe.
  */
 record BatchAudit(

@@ -115,10 +115,7 @@ record PartitionAudit(
         return Optional.of(Long.parseLong(sort.substring(sort.indexOf('#') + 1)));
     }
 
-    /**
-     * Reports a gap if the offset range {@code first} to {@code last} does not contain the expected offset
-     * {@code next}. Returns the new expected offset.
-     */
+    /** Reports a gap unless {@code first <= next <= last}. Returns the offset that the following item must contain. */
     private long checkNext(long next, long first, long last, String kind) {
         if (first > next) {
             findings.add(
@@ -157,8 +154,8 @@ record PartitionAudit(
     }
 
     /**
-     * Reports uncommitted pages: stored pages that the partition head does not include yet. A copy of the head's tail
-     * is allowed, because a new page is written before the head is updated.
+     * Reports stored pages that the partition head does not include yet. Ignores a page that {@link #matchesTail}. This
+     * state is normal, because a writer copies the tail to a page before it updates the head.
      */
     private void checkPagesAhead() {
         long sealed = partition.offsets().sealed();
@@ -169,8 +166,8 @@ record PartitionAudit(
     }
 
     /**
-     * Returns whether the page is a copy of the tail. The page and the tail must begin with the same batches. Either
-     * may have extra batches at its end, because they were read at different times.
+     * Returns whether the page and the tail begin with the same batches. Their lengths may differ, because they were
+     * read at different times.
      */
     private boolean matchesTail(BatchReferencePage page) {
         List<BatchReference> tail = partition.head().tail();

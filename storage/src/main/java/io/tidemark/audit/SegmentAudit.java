@@ -11,10 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Checks the segments of one partition. Reads one block after the other, so that it needs little memory. Not
- * thread-safe.
- */
+/** Checks the segments of one partition. Streams each segment to save memory. Not thread-safe. */
 record SegmentAudit(
         ObjectStore objects,
         PartitionUnderAudit partition,
@@ -80,8 +77,8 @@ record SegmentAudit(
     }
 
     /**
-     * Returns whether an object has exactly the expected length, and reports a problem if not. Asks for two bytes,
-     * beginning with the last expected byte. If the length is right, the store returns only one byte.
+     * Returns whether an object has the expected length, and reports a problem if not. For length 100, it requests
+     * bytes 99 and 100, and expects to get only byte 99.
      */
     private boolean hasLength(String key, long sizeBytes, String where) {
         Optional<Bytes> end = objects.get(key, sizeBytes - 1, 2);

@@ -12,8 +12,8 @@ import java.util.List;
 /**
  * Finds wrong entries in the time index of a partition. Not thread-safe.
  *
- * <p>An entry says: no batch from offset {@code fromOffset} up to {@code offset - 1} has a timestamp above
- * {@code previousMaxMs}. The entry is wrong if there is such a batch.
+ * <p>Example: an entry has {@code fromOffset} 10, {@code offset} 20 and {@code previousMaxMs} 500. The entry is wrong
+ * if a batch at offsets 10 to 19 has a timestamp above 500.
  */
 final class TimeIndexAudit {
     /**
@@ -68,8 +68,7 @@ final class TimeIndexAudit {
     }
 
     /**
-     * Checks the time index against a range of batches. Reports later index entries whose {@code previousMaxMs} is
-     * below {@code maxTimestampMs}.
+     * Reports the index entries whose {@code previousMaxMs} is too low for the given range of batches.
      *
      * @param firstOffset base offset of the first batch
      * @param lastOffset base offset of the last batch; may also be a higher offset in the same range

@@ -89,9 +89,9 @@ final class TransactionAudit {
     }
 
     /**
-     * Checks that an aborted transaction starts before its marker, and not below {@code stableOffset}.
+     * Checks that {@code stableOffset <= firstOffset < markerOffset} holds for an aborted transaction.
      *
-     * @param stableOffset the highest last stable offset recorded in any earlier {@link AbortedTransaction}
+     * @param stableOffset the highest {@link AbortedTransaction#stableOffset} of the transactions aborted earlier
      */
     private void checkAborted(AbortedTransaction transaction, long stableOffset) {
         aborted.put(transaction.markerOffset(), transaction);

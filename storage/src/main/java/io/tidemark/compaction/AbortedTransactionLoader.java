@@ -35,10 +35,9 @@ final class AbortedTransactionLoader {
     }
 
     /**
-     * Loads the aborted transactions that overlap the offsets {@code from} to {@code to}, even if their abort markers
-     * come much later.
+     * Loads the aborted transactions that overlap the offset range from {@code from} to {@code to}.
      *
-     * @return the offset up to which all aborted transactions are loaded; at most {@code to}
+     * @return the offset up to which loading is complete: {@code to}, or less if {@link #MAX_LOADED} was reached
      */
     private long load(long from, long to) {
         ItemIterator entries = new ItemIterator(items, AbortedTransaction.from(partition, from, ITEMS_PER_QUERY));
@@ -62,7 +61,7 @@ final class AbortedTransactionLoader {
     }
 
     /**
-     * Creates a tracker that recognizes the batches of the loaded transactions. Feed it every batch in offset order.
+     * Creates a tracker that recognizes aborted batches. The caller must pass every batch to it, in offset order.
      *
      * @param openProducers ids of the producers with an open transaction at the first offset to read
      */
@@ -71,8 +70,8 @@ final class AbortedTransactionLoader {
     }
 
     /**
-     * Deletes the {@link AbortedTransaction} items that are obsolete, because compaction has removed their records and
-     * abort markers. Checks only markers from {@code firstOffset} to {@code lastOffset}.
+     * Deletes each {@link AbortedTransaction} item whose abort marker was removed by compaction. Checks only markers
+     * from {@code firstOffset} to {@code lastOffset}.
      */
     void deleteWithoutMarker(OutdatedRecordRemover filter, long firstOffset, long lastOffset) {
         if (isEmpty) {

@@ -10,7 +10,7 @@ public sealed interface CompactionOutcome {
     /**
      * The partition does not need a compaction now.
      *
-     * @param next when the partition may need a compaction even if no client appends; empty if this cannot happen
+     * @param next when to check again; empty if only new appends can make a compaction necessary
      */
     record NotDue(Optional<Instant> next) implements CompactionOutcome {}
 

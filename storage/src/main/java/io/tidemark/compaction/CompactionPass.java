@@ -162,9 +162,9 @@ final class CompactionPass {
     }
 
     /**
-     * Returns the exception for a segment whose object is missing. If the segment's item still points to that object,
-     * the segment is damaged. Otherwise another process has replaced or removed the segment, and this compaction just
-     * stops.
+     * Returns the exception to throw when a segment's object is missing. If another process has replaced or removed the
+     * segment, the exception only stops this compaction. Otherwise the segment is damaged, and the exception reports a
+     * store error.
      */
     private RuntimeException overtakenOrDamaged(LogSegment segment, DataMovedException missing) {
         boolean isUnchanged = items.get(key(segment))

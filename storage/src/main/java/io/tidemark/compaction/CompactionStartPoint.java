@@ -20,8 +20,8 @@ record CompactionStartPoint(long mapTo, long next, Set<Long> openProducers, bool
     /**
      * Returns where to resume an unfinished compaction, or else where to start a new one.
      *
-     * <p>A resumed compaction must keep its saved end offset. It does not revisit the segments that it has rewritten.
-     * With a higher end offset, outdated records would survive in those segments.
+     * <p>A resumed compaction must not raise {@link #mapTo}. Otherwise it would find newer records, but leave their old
+     * versions in the segments that it has already rewritten.
      *
      * @param cursor the saved progress; ignored if another compaction has completed since it was saved
      */

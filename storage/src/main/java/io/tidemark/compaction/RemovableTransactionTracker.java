@@ -45,8 +45,8 @@ final class RemovableTransactionTracker {
     }
 
     /**
-     * Records that the batch's transaction has data, so that this compaction keeps the transaction marker. Call it for
-     * every data batch, whether the batch is kept or removed.
+     * Marks the batch's transaction as non-empty, so that this compaction keeps its commit or abort marker. Call this
+     * method for every data batch, even if compaction removes the batch.
      */
     void addBatch(StoredBatch batch) {
         if (batch.isTransactional()) {
@@ -55,7 +55,7 @@ final class RemovableTransactionTracker {
     }
 
     /**
-     * Ends the marker's transaction, and returns whether it had batches. If it had, compaction must keep the marker.
+     * Handles a commit or abort marker. Returns true if the marker must be kept because its transaction has batches.
      */
     boolean endWithMarker(StoredBatch marker) {
         return marker.producerId().map(openProducers::remove).orElse(false);

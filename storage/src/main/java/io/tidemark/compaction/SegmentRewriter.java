@@ -24,7 +24,11 @@ final class SegmentRewriter implements AutoCloseable {
     private final ObjectId object;
     private Optional<SegmentWriter> writer = Optional.empty();
 
-    /** @param object id for the new object of the segment; not used if the filter changes nothing */
+    /**
+     * Prepares the rewrite of one segment.
+     *
+     * @param object id for the new object of the segment; not used if the filter changes nothing
+     */
     SegmentRewriter(
             ObjectStore objects, BatchLoader batches, PartitionId partition, LogSegment segment, ObjectId object) {
         this.objects = objects;

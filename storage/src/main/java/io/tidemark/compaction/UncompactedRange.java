@@ -18,16 +18,17 @@ import java.util.stream.Stream;
  * @param to end of the range, exclusive; equal to {@code from} if there is nothing to compact
  * @param cleanSizeBytes size of the segments that are already compacted
  * @param dirtySizeBytes size of the segments in the range
- * @param blockedUntil when the first segment after the range is old enough for {@code min.compaction.lag.ms}; empty if
- *     that config blocks no segment
+ * @param blockedUntil if the next segment is younger than {@code min.compaction.lag.ms}, the time when it is old
+ *     enough; otherwise empty
  */
 record UncompactedRange(long from, long to, long cleanSizeBytes, long dirtySizeBytes, Optional<Instant> blockedUntil) {
     /**
-     * Computes which offsets the next compaction pass must compact.
+     * Computes the range of offsets to compact next.
      *
      * @param segments all segments of the partition from the log start on, without gaps
      * @param from the first offset that is not compacted yet
-     * @param before exclusive upper bound: the first offset that is not in a segment yet, or is in an open transaction
+     * @param before compaction must stop before this offset: the end of the segments, or the last stable offset if that
+     *     is lower
      */
     static UncompactedRange of(
             List<SegmentStatistics> segments, long from, long before, TopicConfig config, Instant now) {

@@ -10,8 +10,7 @@ import java.util.Optional;
 /**
  * A record that is delivered to the function of a subscription.
  *
- * @param source the partition that is reported to the function. For a dead letter that is sent again, this is the
- *     partition from which the record came originally.
+ * @param source the partition that the function sees. For a redelivered dead letter, this is the original partition.
  * @param sourceOffset the offset in {@code source}
  * @param record the record to deliver, with its offset in the topic that the subscription reads
  */

@@ -21,7 +21,7 @@ import java.util.Optional;
 record DeliveryRetryPolicy(Subscription subscription) {
     /**
      * Maximum number of consecutive records sent to the dead-letter topic. At this limit, the function itself is
-     * probably broken, so delivery keeps retrying the next failing record.
+     * probably broken. If one more record fails, delivery blocks and keeps retrying that record.
      */
     static final int MAX_DEAD_IN_A_ROW = 10;
 
@@ -32,7 +32,7 @@ record DeliveryRetryPolicy(Subscription subscription) {
      * Retry delays after the first, second, … failure of a record. The last delay is also used after all later
      * failures.
      */
-    private static final List<Duration> PAUSES = List.of(
+    private static final List<Duration> RETRY_DELAYS = List.of(
             Duration.ofSeconds(1),
             Duration.ofSeconds(2),
             Duration.ofMinutes(1),
@@ -73,7 +73,7 @@ record DeliveryRetryPolicy(Subscription subscription) {
     Decision forTooLarge(SubscriptionCursor cursor, DeliveredRecord record, Instant now) {
         String error = "the record at offset " + record.record().offset() + " is too large for an event";
         return subscription.deadLetters().isEmpty()
-                ? givenUp(cursor, record, cursor.attempts().tries(), error, now)
+                ? giveUp(cursor, record, cursor.attempts().tries(), error, now)
                 : deadLetter(cursor, record, cursor.attempts().deadInARow(), error);
     }
 
@@ -113,7 +113,7 @@ record DeliveryRetryPolicy(Subscription subscription) {
         int tries = atRecord.attempts().tries() + 1;
         if (atRecord.state() == State.WAITING
                 || tries >= subscription.settings().tries()) {
-            return givenUp(atRecord, record, tries, failed.error(), now);
+            return giveUp(atRecord, record, tries, failed.error(), now);
         }
         return Decision.goOn(
                 atRecord.with(State.ACTIVE, failedAlone(atRecord, tries, now.plus(pauseAfter(tries)), failed.error())));
@@ -122,7 +122,7 @@ record DeliveryRetryPolicy(Subscription subscription) {
     /**
      * Handles a record that has no retries left. The record either goes to the dead-letter topic or blocks delivery.
      */
-    private Decision givenUp(SubscriptionCursor cursor, DeliveredRecord record, int tries, String error, Instant now) {
+    private Decision giveUp(SubscriptionCursor cursor, DeliveredRecord record, int tries, String error, Instant now) {
         int inARow = cursor.attempts().deadInARow();
         boolean waits =
                 cursor.state() == State.WAITING || subscription.deadLetters().isEmpty() || inARow >= MAX_DEAD_IN_A_ROW;
@@ -145,7 +145,7 @@ record DeliveryRetryPolicy(Subscription subscription) {
     }
 
     private static Duration pauseAfter(int failures) {
-        return PAUSES.get(Math.min(failures, PAUSES.size()) - 1);
+        return RETRY_DELAYS.get(Math.min(failures, RETRY_DELAYS.size()) - 1);
     }
 
     /** Shortens an error message, so that the cursor stays small and cheap to write. */

@@ -26,8 +26,8 @@ final class DeliveryRetryTimerStore {
     }
 
     /**
-     * Schedules a retry in one to two minutes, in case the asynchronous invocation that starts the delivery is lost.
-     * Lambda discards that invocation if it is still queued after one minute.
+     * Stores a retry timer that fires in one to two minutes. A delivery starts with an asynchronous invocation, which
+     * Lambda drops after one minute in its queue. In that case, the timer starts the delivery.
      */
     void putForStart(SubscribedPartition partition, Instant now) {
         put(DeliveryRetryTimer.notBefore(now.plus(DeliveryRetryTimer.STEP), partition), now);

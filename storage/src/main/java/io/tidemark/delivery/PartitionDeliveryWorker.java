@@ -92,7 +92,8 @@ final class PartitionDeliveryWorker {
             return;
         }
         if (subscription.get().paused()) {
-            // Pause the cursor too. The pause request may have missed a partition that was added concurrently.
+            // The subscription is paused, so its cursors must be paused too. The pause request can miss the cursor of a
+            // partition that is added at the same time.
             SubscriptionCursor paused =
                     cursor.get().with(State.PAUSED, cursor.get().attempts());
             subscriptions.replace(id, cursor, paused);
@@ -142,7 +143,7 @@ final class PartitionDeliveryWorker {
         void from(Optional<SubscriptionCursor> first) {
             Optional<SubscriptionCursor> cursor = first;
             while (cursor.isPresent()) {
-                cursor = step(cursor.get());
+                cursor = deliverNext(cursor.get());
             }
         }
 
@@ -152,18 +153,18 @@ final class PartitionDeliveryWorker {
          *
          * @param cursor the cursor as it was last read; another process may have changed it since
          */
-        private Optional<SubscriptionCursor> step(SubscriptionCursor cursor) {
+        private Optional<SubscriptionCursor> deliverNext(SubscriptionCursor cursor) {
             Instant now = now();
             if (cursor.subscription() != subscription.incarnationId() || cursor.isLeasedToOther(holder, now)) {
                 return Optional.empty();
             }
             Instant notBefore = cursor.attempts().notBefore();
             if (cursor.state() == State.PAUSED || notBefore.isAfter(now.plus(MAX_PAUSE))) {
-                return ended(cursor);
+                return releaseLease(cursor);
             }
             if (deadline.hasPassed(environment.clock())) {
                 retryTimers.put(DeliveryRetryTimer.notBefore(now, id), now);
-                return ended(cursor);
+                return releaseLease(cursor);
             }
             if (notBefore.isAfter(now)) {
                 environment.sleeper().sleep(Duration.between(now, notBefore));
@@ -182,7 +183,7 @@ final class PartitionDeliveryWorker {
                 if (fetched instanceof FetchResult.FailedFetch failed) {
                     String error =
                             "cannot read the records: " + failed.details().message();
-                    return goOn(cursor, rules.afterRefusal(cursor, new Answer.Unavailable(error, false), now()), true);
+                    return save(cursor, rules.afterRefusal(cursor, new Answer.Unavailable(error, false), now()), true);
                 }
                 ahead = Optional.of((FetchedBatches) fetched);
             }
@@ -192,13 +193,10 @@ final class PartitionDeliveryWorker {
             }
             return next.end() > cursor.next()
                     ? replace(cursor, cursor.at(next.end()).with(Optional.empty()))
-                    : ended(cursor);
+                    : releaseLease(cursor);
         }
 
-        /**
-         * Returns whether the fetched batches contain this offset. If so, the next call of the function needs no new
-         * fetch.
-         */
+        /** Returns whether the fetched batches contain this offset. */
         private static boolean contains(FetchedBatches fetched, long offset) {
             return !fetched.batches().isEmpty()
                     && fetched.batches().get(0).baseOffset() <= offset
@@ -254,17 +252,17 @@ final class PartitionDeliveryWorker {
                 if (stored instanceof ResultOrError.Failure<BatchAppendResult> refused) {
                     String error =
                             "cannot store a dead letter: " + refused.details().message();
-                    return goOn(leased, rules.afterRefusal(leased, new Answer.Unavailable(error, false), now()), true);
+                    return save(leased, rules.afterRefusal(leased, new Answer.Unavailable(error, false), now()), true);
                 }
             }
-            return goOn(leased, after, after.next() < sent.stable());
+            return save(leased, after, after.next() < sent.stable());
         }
 
         /**
          * Stores the new cursor. Keeps the lease only if more records can be delivered within {@link #MAX_PAUSE}. For a
          * longer backoff, schedules the retry with a {@link DeliveryRetryTimer}.
          */
-        private Optional<SubscriptionCursor> goOn(
+        private Optional<SubscriptionCursor> save(
                 SubscriptionCursor expected, SubscriptionCursor next, boolean hasMore) {
             Instant notBefore = next.attempts().notBefore();
             boolean mustWait = notBefore.isAfter(now().plus(MAX_PAUSE));
@@ -279,7 +277,7 @@ final class PartitionDeliveryWorker {
          *
          * @return empty if delivery must stop; or the cursor to continue with, if another process has changed it
          */
-        private Optional<SubscriptionCursor> ended(SubscriptionCursor cursor) {
+        private Optional<SubscriptionCursor> releaseLease(SubscriptionCursor cursor) {
             boolean hasLease =
                     cursor.lease().filter(held -> held.holder() == holder).isPresent();
             if (!hasLease) {
@@ -291,8 +289,8 @@ final class PartitionDeliveryWorker {
         }
 
         /**
-         * Replaces the stored cursor, and returns the new cursor. If another process has changed the stored cursor,
-         * returns the changed cursor instead. This happens, for example, if a user moves the cursor to another offset.
+         * Replaces the cursor with compare-and-set, and returns the cursor that is now stored. A conflict occurs, for
+         * example, if a user has moved the cursor to another offset.
          */
         private Optional<SubscriptionCursor> replace(SubscriptionCursor expected, SubscriptionCursor next) {
             ConditionalWriteResult<SubscriptionCursor> outcome = subscriptions.replace(id, Optional.of(expected), next);

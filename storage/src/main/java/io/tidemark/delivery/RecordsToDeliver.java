@@ -14,9 +14,10 @@ import java.util.Optional;
 /**
  * The records for one invocation of a subscriber function.
  *
- * @param records empty if the offsets up to {@code end} have no committed records
- * @param end the offset after these records. Delivery continues there.
- * @param stable exclusive limit for delivery: the last stable offset, or {@link SubscriptionCursor#until} if lower
+ * @param records the committed records to send; may be empty
+ * @param end the offset at which the next delivery starts
+ * @param stable delivery stops before this offset: the last stable offset, or {@link SubscriptionCursor#until} if that
+ *     is lower
  * @param isTooLarge true if the only record is too large to send to the function
  */
 record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, boolean isTooLarge) {

@@ -7,7 +7,7 @@ import java.util.Optional;
 /** Invokes the functions that subscribe to topics. Thread-safe. */
 @FunctionalInterface
 public interface SubscriberInvoker {
-    /** How long a function may run. */
+    /** Maximum run time of one invocation of a subscribed function. */
     Duration CALL_LIMIT = Duration.ofMinutes(5);
 
     /**

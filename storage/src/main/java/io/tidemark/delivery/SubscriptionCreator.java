@@ -108,8 +108,8 @@ final class SubscriptionCreator {
     }
 
     /**
-     * Rejects a new subscription if the total number of subscribed partitions would exceed the limit. Each subscribed
-     * partition can tie up Lambda concurrency if its subscriber hangs.
+     * Rejects a new subscription if the total number of subscribed partitions would exceed the limit. The limit
+     * protects the Lambda concurrency quota: a hanging subscriber can block an invocation for each partition.
      */
     private ResultOrError<Settings> checkTotal(Settings settings, Topic topic, int maxPartitions) {
         long partitions = topic.partitionCount();
@@ -144,7 +144,7 @@ final class SubscriptionCreator {
                 .map(created -> Optional.of(created.name()));
     }
 
-    /** Stores the subscription and its missing cursors, and starts delivery in all partitions. */
+    /** Stores the subscription, creates a cursor for each partition that has none, and starts delivery. */
     ResultOrError<Subscription> complete(Optional<Subscription> existing, Subscription wanted, Topic topic) {
         Optional<Subscription> saved =
                 existing.equals(Optional.of(wanted)) ? existing : save(wanted, existing.isEmpty());

@@ -5,7 +5,7 @@ import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;
 import io.tidemark.store.ItemValue;
 
-/** The layout version: the version of the format of stored items. Each item contains it in the attribute {@code v}. */
+/** The format version of stored items, also called layout version. Each item has it in the attribute {@code v}. */
 public final class ItemFormatVersion {
     public static final long CURRENT = 2;
 

@@ -15,12 +15,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Many consecutive batches of one partition, stored in one object. The item with the sort key {@code S#<begin offset>}
- * describes the object {@code segments/<topic id>/<partition>/<ulid>/<base offset>.log}, which has the format of a
- * Kafka log file.
+ * Many consecutive batches of one partition, stored in one object in the format of a Kafka log file.
  *
- * <p>A compaction writes a new object, and then changes the item to refer to it. This change fails if another process
- * has changed the item since it was read.
+ * <p>The object key is {@code segments/<topic id>/<partition>/<ulid>/<base offset>.log}. The metadata is in an item
+ * with the sort key {@code S#<begin offset>}.
+ *
+ * <p>Compaction writes a new object, and then points the item to it with a conditional write.
  *
  * @param beginOffset the first offset of the segment. After a compaction, the first batch may begin at a higher offset.
  * @param lastOffset the last offset of the segment. After a compaction, the last batch may end at a lower offset.

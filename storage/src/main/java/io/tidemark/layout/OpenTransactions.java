@@ -30,10 +30,7 @@ public record OpenTransactions(Map<ProducerTransaction, Long> open, Map<Producer
         return Optional.ofNullable(open.get(transaction));
     }
 
-    /**
-     * Returns the offset of the transaction's abort marker. Returns empty if the marker is not written yet, or if the
-     * abort is already complete.
-     */
+    /** Returns the offset of the transaction's abort marker; empty unless the transaction is in {@link #aborting}. */
     public Optional<Long> abortMarker(ProducerTransaction transaction) {
         return Optional.ofNullable(aborting.get(transaction));
     }

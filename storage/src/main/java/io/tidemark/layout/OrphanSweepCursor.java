@@ -47,8 +47,8 @@ public record OrphanSweepCursor(Instant begunAt, int fromPrefix, int toPrefix, S
     }
 
     /**
-     * Returns a cursor for a shorter range of key prefixes, which ends before {@code prefixNumber}. Use
-     * it if the ids of the referenced objects do not fit into memory.
+     * Returns a copy whose {@link #toPrefix} is lowered to {@code prefixNumber}. The sweep then keeps fewer object ids
+     * in memory.
      */
     public OrphanSweepCursor narrowedTo(int prefixNumber) {
         return new OrphanSweepCursor(begunAt, fromPrefix, prefixNumber, after, done);

@@ -86,12 +86,12 @@ public record PartitionHead(
      * Fencing values, which make stale appends fail. An append checks them in its conditional update of the head. The
      * numbers never decrease.
      *
-     * @param objectCutoffMs cutoff time in epoch milliseconds. Older batch objects cannot be committed, because
-     *     maintenance may have deleted them as orphans.
-     * @param fencingCounter a counter. Incrementing it fences all appends in flight, such as one that timed out but
-     *     may still arrive.
-     * @param offloadedBelow every producer offloaded to an {@link OffloadedProducerItem} wrote its last batch below
-     *     this offset; 0 if no producer was ever offloaded
+     * @param objectCutoffMs batch objects older than this time are rejected, because maintenance may have deleted them
+     *     as orphans
+     * @param fencingCounter incremented to make all in-flight appends fail, such as one that timed out but may still
+     *     arrive
+     * @param offloadedBelow an offset above the last batch of every offloaded producer; 0 if there never was one. An
+     *     offloaded producer was moved from the head to an {@link OffloadedProducerItem}.
      * @param leaderToken token of the leader, the only server that may append. Each new leader writes a unique token.
      *     Empty for client topics, which have no leader.
      */
@@ -145,7 +145,7 @@ public record PartitionHead(
         return OpenTransactions.openPath(transaction);
     }
 
-    /** Returns the path of the attribute that holds an abort marker's offset until the abort is complete. */
+    /** Returns the attribute path of this transaction's entry in {@link OpenTransactions#aborting}. */
     public static AttributePath abortingTransaction(ProducerTransaction transaction) {
         return OpenTransactions.abortingPath(transaction);
     }

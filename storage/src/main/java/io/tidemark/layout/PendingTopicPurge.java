@@ -44,8 +44,8 @@ public record PendingTopicPurge(TopicId topic, TopicName name, int partitionCoun
         /** The topic is being deleted. */
         DELETING,
         /**
-         * Maintenance has deleted all items of the topic id, at the time {@code writtenAt}. It repeats the cleanup
-         * later, because a very slow process may have written another item in the meantime.
+         * Maintenance has deleted the topic's items. It repeats the cleanup later, in case a delayed write has added
+         * another item.
          */
         PURGED;
 
@@ -68,10 +68,7 @@ public record PendingTopicPurge(TopicId topic, TopicName name, int partitionCoun
         return ItemRangeQuery.ascending(PARTITION_KEY, SORT_PREFIX, SORT_PREFIX + HIGHEST_SUFFIX, limit);
     }
 
-    /**
-     * Returns conditions that fail if the stored item has changed, for example because another process deleted the
-     * topic.
-     */
+    /** Returns write conditions that fail if another process has changed this item. */
     public List<ItemCondition> unchangedConditions() {
         return List.of(
                 ItemFormatVersion.currentCondition(),

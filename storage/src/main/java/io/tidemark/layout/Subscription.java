@@ -85,7 +85,7 @@ public record Subscription(
                 ItemFormatVersion.currentCondition(), ItemCondition.equal(INCARNATION_ID, ItemValue.of(incarnationId)));
     }
 
-    /** Returns the update that stores only the function, batch size, number of tries and dead-letter topic. */
+    /** Returns the update that saves these settings: function, batch size, tries and dead-letter topic. */
     public ItemUpdate settingsUpdate() {
         ItemUpdate.Builder update = ItemUpdate.builder()
                 .set(FUNCTION, ItemValue.of(settings.function()))

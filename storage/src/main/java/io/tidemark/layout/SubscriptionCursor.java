@@ -101,8 +101,8 @@ public record SubscriptionCursor(
     /**
      * Returns the cursor of a new subscription, positioned at the offset {@code next}.
      *
-     * <p>A subscription that redelivers dead letters starts with an empty range ({@code until == next}). It delivers
-     * nothing until a user requests a redrive.
+     * <p>A subscription that redelivers dead letters starts with nothing to deliver. A user must request the redelivery
+     * first.
      */
     public static SubscriptionCursor first(Subscription subscription, long next) {
         return new SubscriptionCursor(

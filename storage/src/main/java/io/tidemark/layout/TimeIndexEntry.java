@@ -10,12 +10,14 @@ import io.tidemark.topic.PartitionId;
 import java.util.List;
 
 /**
- * An entry of the time index: a hint that tells a timestamp search where to start reading records. The item has the
- * sort key {@code I<index version>#<timestamp>}.
+ * An entry of the time index, which tells a timestamp search where to start reading. Its sort key is
+ * {@code I<index version>#<timestamp>}.
  *
- * <p>The entry guarantees: <b>no batch in {@code [fromOffset, offset)} has a timestamp above
- * {@code previousMaxMs}.</b> This stays true for ever. So searches stay correct even if an entry is missing, or if a
- * slow process writes it again much later.
+ * <p>Guarantee: <b>no batch in {@code [fromOffset, offset)} has a timestamp above {@code previousMaxMs}.</b> So a
+ * search for a larger timestamp can skip these offsets.
+ *
+ * <p>The guarantee never expires, so a delayed write of an old entry is harmless. A missing entry only makes searches
+ * slower.
  *
  * @param timestampMs the largest timestamp of the page or segment that contains {@code offset}; 0 or above
  * @param offset the base offset of the first batch with a timestamp above {@code previousMaxMs}

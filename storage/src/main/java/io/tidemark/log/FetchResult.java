@@ -2,12 +2,11 @@ package io.tidemark.log;
 
 import io.tidemark.record.KafkaErrorDetails;
 
-/** The answer to a fetch. */
+/** The result of a fetch: batches or an error. */
 public sealed interface FetchResult permits FetchedBatches, FetchResult.OutOfRange, FetchResult.FailedFetch {
 
     /**
-     * The requested offset is outside the log (Kafka's OFFSET_OUT_OF_RANGE). The answer says at which offsets the log
-     * begins and ends.
+     * The requested offset is outside the log (Kafka's OFFSET_OUT_OF_RANGE). Contains the valid offset range.
      *
      * @param highWatermark the offset that the next new record will get
      */

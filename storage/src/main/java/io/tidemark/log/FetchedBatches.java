@@ -13,12 +13,10 @@ import java.util.Set;
 /**
  * The result of a successful fetch.
  *
- * @param nextOffset the offset at which the next fetch must start. This is the offset after the last batch. If
- *     {@code batches} is empty, the reader can skip all offsets below {@code nextOffset}.
+ * @param nextOffset where the next fetch must start. It can advance even if {@code batches} is empty.
  * @param batches complete batches in offset order. The first batch may begin before the requested offset, as in Kafka.
- * @param abortedTransactions the aborted transactions with records in these batches; empty for READ_UNCOMMITTED. The
- *     consumer must skip the transactional batches of each listed producer, from {@code firstOffset} to the producer's
- *     next abort marker.
+ * @param abortedTransactions the aborted transactions with records in these batches, as in Kafka's Fetch response;
+ *     empty for READ_UNCOMMITTED. {@link #visibleBatches} filters out their batches.
  */
 public record FetchedBatches(
         long highWatermark,

@@ -40,12 +40,12 @@ public final class ListOffsetsService {
     static final int MAX_TIMESTAMP = -3;
 
     /**
-     * Asks for the earliest local offset (KIP-405). Segments count as tiered storage, so this is the first offset after
-     * them.
+     * Asks for the earliest local offset (KIP-405). Tidemark treats all segments as tiered storage, so it returns the
+     * first offset after the last segment.
      */
     static final int EARLIEST_LOCAL = -4;
 
-    /** Asks for the last offset that is in a segment (KIP-1005). */
+    /** Asks for the last offset in tiered storage (KIP-1005). Tidemark treats all segments as tiered storage. */
     static final int LATEST_TIERED = -5;
 
     /** Asks for the first offset that is not in tiered storage yet (KIP-1023). Segments count as tiered storage. */
@@ -67,7 +67,7 @@ public final class ListOffsetsService {
         this.executor = executor;
     }
 
-    /** Returns one result for each entry, in the order of the request. */
+    /** Returns one result for each requested partition, in request order. */
     public List<ResultOrError<OffsetLookupResult>> list(ListOffsetsRequest request) {
         return list(
                 request,
@@ -143,8 +143,8 @@ public final class ListOffsetsService {
         }
 
         /**
-         * Returns {@code found}. Throws to force a retry if the search may have missed a record because of concurrent
-         * compaction. See {@link PartitionSnapshot#requireNoneCompactedAbove} for an example.
+         * Throws to force a retry if concurrent compaction may have hidden a record from the search. Otherwise returns
+         * {@code found}. See {@link PartitionSnapshot#requireNoneCompactedAbove} for an example.
          *
          * <p>Do not skip this check for uncompacted topics: the cached {@code cleanup.policy} may be stale.
          */

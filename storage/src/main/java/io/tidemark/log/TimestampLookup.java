@@ -72,11 +72,8 @@ final class TimestampLookup {
     }
 
     /**
-     * Scans the whole partition for the first record with the largest timestamp. Used when the maximum in the partition
-     * head belongs to a deleted record.
-     *
-     * <p>Uses the stored maximum of each {@link BatchRange}. If a batch range is partly deleted, reads its records
-     * instead.
+     * Scans the whole partition for the first record with the largest timestamp. Needed when the maximum timestamp in
+     * the partition head belongs to a deleted record.
      */
     private Optional<OffsetAndTimestamp> maximumOfAllRanges() {
         Optional<OffsetAndTimestamp> inFirstRange = Optional.empty();

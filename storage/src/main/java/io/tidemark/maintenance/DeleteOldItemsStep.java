@@ -110,7 +110,8 @@ final class DeleteOldItemsStep implements MaintenanceStep {
     /**
      * Deletes the time-index entries at or below the log start offset.
      *
-     * <p>The index is sorted by timestamp, so the scan continues past the largest timestamp of the deleted records.
+     * <p>The index is sorted by timestamp, not by offset. So the scan stops only at a live entry with a higher
+     * timestamp than all deleted records.
      */
     private void removeIndexEntries(PartitionId partition, PartitionHead head, Removed removed) {
         int limit = Math.min(removed.count() + 1, ITEMS_PER_QUERY);

@@ -72,8 +72,9 @@ final class MaintenanceReportBuilder {
     }
 
     /**
-     * Reports that the maintenance of a partition failed before its first step. If {@code partition} is -1, no
-     * partition of the topic could be handled.
+     * Reports a failure that happened before the partition's first {@link MaintenanceStep}.
+     *
+     * @param partition the partition number, or -1 if the failure affects the whole topic
      */
     synchronized void failed(TopicName topic, int partition, RuntimeException e) {
         failed(topic, partition, Optional.empty(), e);
@@ -109,7 +110,7 @@ final class MaintenanceReportBuilder {
         swept = Optional.of(result);
     }
 
-    /** Reports the time at which a partition began to wait for a merge. The report keeps the earliest time. */
+    /** Reports since when a partition has had batches to merge into a segment. Keeps only the earliest time. */
     synchronized void unmergedSince(Instant time) {
         if (oldestUnmerged.isEmpty() || time.isBefore(oldestUnmerged.get())) {
             oldestUnmerged = Optional.of(time);

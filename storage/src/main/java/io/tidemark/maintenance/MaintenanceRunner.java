@@ -144,8 +144,8 @@ public final class MaintenanceRunner {
     }
 
     /**
-     * Splits the partition entries of the maintenance queue into one list per thread. All entries of a partition go to
-     * the same thread.
+     * Distributes the queued partitions over the threads, one list per thread. Queue entries for the same partition go
+     * to the same thread.
      */
     private List<List<PartitionMaintenanceEntry>> groups(List<MaintenanceQueueEntry> due) {
         Map<Integer, List<PartitionMaintenanceEntry>> groups = new TreeMap<>();

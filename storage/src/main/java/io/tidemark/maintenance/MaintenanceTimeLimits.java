@@ -42,7 +42,7 @@ final class MaintenanceTimeLimits {
         return partitionsEnd;
     }
 
-    /** Returns the deadline for writes to partitions. After the deadline, data that maintenance read may be stale. */
+    /** Returns the deadline for writes to partitions. A later write could be based on stale data. */
     WriteStartDeadline writeDeadline() {
         return new WriteStartDeadline(start.plus(MaintenanceRunner.MAX_RUN_TIME));
     }

@@ -125,8 +125,8 @@ final class MergePagesStep implements MaintenanceStep {
     }
 
     /**
-     * Returns how long a merge may wait for enough pages to fill a segment. On a compacted topic, it waits no longer
-     * than {@code segment.ms} and {@code max.compaction.lag.ms}, because only segments can be compacted.
+     * Returns how long to wait for enough pages to fill a segment. Compacted topics may get a shorter wait, because
+     * records can be compacted only after the merge.
      */
     private Duration maxWait(TopicConfig config) {
         if (!config.isCompacted()) {

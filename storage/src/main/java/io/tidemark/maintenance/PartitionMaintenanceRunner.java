@@ -24,8 +24,8 @@ final class PartitionMaintenanceRunner {
     private static final int MAX_ROUNDS = 1_000;
 
     /**
-     * Maintenance steps that delete segments or pages. {@link RebuildTimeIndexStep} needs that data, so it always runs
-     * before these steps, even if it was not requested.
+     * Maintenance steps that delete segments or pages, which {@link RebuildTimeIndexStep} must read first. Requesting
+     * one of these steps therefore also runs the index rebuild.
      */
     private static final Set<MaintenanceStepName> AFTER_INDEX =
             Set.of(MaintenanceStepName.REMOVE, MaintenanceStepName.MERGE);
@@ -88,7 +88,7 @@ final class PartitionMaintenanceRunner {
     private void maintain(PartitionMaintenanceEntry entry, MaintenanceReportBuilder report) {
         Optional<MaintenanceStepInput> job = read(entry);
         if (job.isEmpty()) {
-            // the topic was deleted, so remove the partition from the queue; the purge deletes the partition's items
+            // The topic was deleted, so only remove the queue entry. The PURGE step deletes the partition's data.
             queue.replace(entry, Optional.empty());
             return;
         }

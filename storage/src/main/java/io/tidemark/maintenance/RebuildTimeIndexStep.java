@@ -29,11 +29,11 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Runs if there is no index yet, or before the record with the largest timestamp is deleted.
  *
- * <p>The index lists only pages that raise the maximum timestamp. So after a record from the year 2100, no normal page
- * is indexed. Once that record is deleted, lookups need a new index to stay fast.
+ * <p>A page is indexed only if it has a larger timestamp than all earlier pages. For example, one record dated 2100
+ * keeps all later pages with normal timestamps out of the index. After that record is deleted, lookups would be slow
+ * without a rebuild.
  *
- * <p>Compaction never triggers a rebuild, even if it removes such a record. Detecting the removal would need a full
- * scan.
+ * <p>If compaction removes such a record, the index is not rebuilt. Detecting the removal would need a full scan.
  */
 final class RebuildTimeIndexStep implements MaintenanceStep {
     /**
@@ -134,8 +134,8 @@ final class RebuildTimeIndexStep implements MaintenanceStep {
     }
 
     /**
-     * Returns the largest timestamp of the segments or pages in {@code range} that are below the log start. Ignores
-     * data from before the start of the current time index.
+     * Returns the largest timestamp of the segments or pages in {@code range}. Counts only those that the current time
+     * index covers and that end below the log start.
      */
     private long maxTimestamp(
             ItemRangeQuery range, BiFunction<ItemKey, Item, SegmentOrPage> decoder, PartitionHead head) {

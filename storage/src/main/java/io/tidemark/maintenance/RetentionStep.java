@@ -87,10 +87,7 @@ final class RetentionStep implements MaintenanceStep {
         return new TimePlan(low, Optional.empty());
     }
 
-    /**
-     * Returns when a segment, page or batch becomes older than {@code retention.ms} allows. Returns empty if this time
-     * is too large for a {@code long}.
-     */
+    /** Returns when the data expires under {@code retention.ms}, or empty if that time overflows a {@code long}. */
     private static Optional<Instant> expiry(SegmentOrPage part, Duration limit) {
         try {
             return Optional.of(Instant.ofEpochMilli(Math.addExact(timeMs(part), limit.toMillis())));

@@ -8,11 +8,11 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * Maintenance step that "seals" a low-traffic partition: it moves the newest batch references (the tail) into a page.
- * Only pages can be merged into segments. Thread-safe.
+ * Maintenance step that moves batch references from the head of a low-traffic partition into a separate item (a page).
+ * This is called "sealing the tail". Batches can be merged into segments only after they are in a page. Thread-safe.
  */
 final class SealTailStep implements MaintenanceStep {
-    /** Maintenance moves the tail into a page when the tail's oldest batch reaches this age. */
+    /** The batch references are moved into a page when the oldest one reaches this age. */
     static final Duration MAX_AGE = Duration.ofMinutes(10);
 
     private final TailSealer sealer;

@@ -47,8 +47,8 @@ final class TimeIndexBuilder {
     }
 
     /**
-     * Returns the index entry at which an interrupted build can resume: the last one written. Returns empty if there is
-     * none, or if the log start has reached its offset.
+     * Returns the last index entry that an interrupted build wrote, so that this build can resume there. Returns empty
+     * unless the entry's offset is between the log start and the tail.
      */
     private Optional<TimeIndexEntry> highestEntry(PartitionHead head) {
         return ItemIterator.first(items, TimeIndexEntry.atOrBelow(partition, newVersion, Long.MAX_VALUE, 1))

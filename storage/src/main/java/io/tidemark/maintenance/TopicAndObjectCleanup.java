@@ -37,8 +37,8 @@ final class TopicAndObjectCleanup {
     private volatile Instant nextCheck = Instant.MIN;
 
     /**
-     * Number of upcoming maintenance runs that must delete orphan objects. Set after a topic deletion or a merge, but
-     * only in single-process mode. One run is not enough, because it skips recent objects.
+     * Number of extra orphan sweeps still to run, to free space after a topic deletion or a merge. One sweep is not
+     * enough, because it skips recent objects. Used only if no other process shares the stores.
      */
     private volatile int sweepsLeft;
 

@@ -17,12 +17,16 @@ import java.util.stream.Collectors;
  * The aborted transactions that a READ_COMMITTED reader must skip, from a given offset on.
  *
  * <p>Load the partition head first, then this list, then the segments and pages. Otherwise, aborted records could be
- * returned as committed. This order is safe because maintenance deletes an {@link AbortedTransaction} only after the
- * segment or page with its marker. If this list is incomplete, reading that segment or page fails, and the reader
- * retries.
+ * returned as committed.
  *
- * <p>The tail (the newest batch references) is part of the head, so it is loaded before this list. So this class checks
- * that the list has a transaction for each abort marker in the tail.
+ * <p>Maintenance can delete an {@link AbortedTransaction} during a read. The reader notices and retries in both
+ * possible cases:
+ *
+ * <ul>
+ *   <li>The abort marker is in a segment or page. Maintenance deletes that segment or page first, so reading it fails.
+ *   <li>The abort marker is in the head's tail. This class checks that each such marker has its transaction in the
+ *       list.
+ * </ul>
  *
  * @param transactions the aborted transactions that end at or above the reader's offset and begin below {@code end}, in
  *     the order of their markers
@@ -45,8 +49,8 @@ public record AbortedTransactionList(List<AbortedTransaction> transactions, long
             stored.nextPage().forEach(entry -> found.add(AbortedTransaction.decode(entry.key(), entry.item())));
             if (stored.hasNextPage() && !found.isEmpty()) {
                 AbortedTransaction last = found.get(found.size() - 1);
-                // The list is already complete for records below last.stableOffset(). End the fetch there, to avoid
-                // more queries.
+                // All aborted transactions that begin below last.stableOffset() are now loaded. End the fetch at that
+                // offset, to avoid more queries.
                 if (last.stableOffset() > offset) {
                     checkTail(head, found, offset, last.markerOffset());
                     return new AbortedTransactionList(found, Math.min(lastStable, last.stableOffset()));
@@ -58,8 +62,10 @@ public record AbortedTransactionList(List<AbortedTransaction> transactions, long
     }
 
     /**
-     * Checks that {@code found} has a transaction for each abort marker in the tail, within the given offset range.
-     * Ignores transactions that are still being aborted, because the reader stops before their records.
+     * Checks that no aborted transaction of the tail is missing from {@code found}. Only checks abort markers from
+     * offset {@code from} to {@code to}.
+     *
+     * <p>Ignores aborts that are still in progress, because the reader stops before their records.
      *
      * @throws DataMovedException if an aborted transaction is missing
      */

@@ -16,16 +16,10 @@ import java.util.Optional;
 
 /** Reads batches from their objects, and checks the length, checksum and offsets of each batch. Thread-safe. */
 public final class BatchLoader {
-    /**
-     * Approximate maximum size of one read request. One request reads several batches or blocks if they follow each
-     * other in an object. Larger reads are split into several requests, which run in parallel.
-     */
+    /** Approximate maximum size of one ranged GET. Larger reads are split into parallel requests. */
     private static final int RANGE_SIZE_BYTES = 1 << 20;
 
-    /**
-     * Maximum total size of the batches and blocks in one chunk of {@link #chunks}. A larger batch or block becomes a
-     * chunk of its own.
-     */
+    /** Maximum size of a chunk that {@link #chunks} returns. A larger {@link BatchRange} gets its own chunk. */
     static final int CHUNK_SIZE_BYTES = 8 << 20;
 
     private static final int BASE_OFFSET_SIZE_BYTES = Long.BYTES;
@@ -38,7 +32,7 @@ public final class BatchLoader {
 
     /**
      * Splits segments or pages into chunks, so that the caller can {@link #load} one chunk at a time to save memory.
-     * Skips batches and blocks that end below the offset {@code from}.
+     * Skips each {@link BatchRange} that ends below the offset {@code from}.
      */
     public static List<List<BatchRange>> chunks(PartitionId partition, List<? extends SegmentOrPage> parts, long from) {
         List<List<BatchRange>> chunks = new ArrayList<>();
@@ -134,8 +128,8 @@ public final class BatchLoader {
     }
 
     /**
-     * Adds all batches of a block to the list. If only the beginning of the block was read, leaves out an incomplete
-     * batch at its end.
+     * Parses consecutive batches of a segment, and adds them to {@code batches}. After a partial read, ignores a
+     * truncated last batch.
      */
     private static void addBatches(List<StoredBatch> batches, BatchRange range, Bytes block) {
         boolean isCut = ((Source.Stored) range.source()).content() == BatchRange.Content.CUT_BLOCK;

@@ -13,10 +13,9 @@ import java.util.List;
 /**
  * The smallest unit in which the log is read: a single batch, a block of batches in a segment, or a transaction marker.
  *
- * @param lastOffset the last offset that belongs to this batch range. After a compaction, the last batch may end at a
- *     lower offset.
- * @param maxTimestampMs an upper limit for the timestamps of the records; -1 if no record has a timestamp. Compaction
- *     may have deleted the record that had this timestamp.
+ * @param lastOffset end of the range, inclusive. Compaction may have removed the record at this offset.
+ * @param maxTimestampMs upper bound for the record timestamps, not always exact after compaction; -1 if no record has a
+ *     timestamp
  */
 public record BatchRange(Source source, int sizeBytes, long baseOffset, long lastOffset, long maxTimestampMs) {
 

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes entries into the maintenance queue, which tell maintenance when to check a partition. To save requests, a
- * process does not write the same entry twice. If an entry is lost, the daily sweep writes it again. Thread-safe.
+ * Adds partitions to the maintenance queue. To save requests, a process does not write the same queue entry twice.
+ * Maintenance restores lost entries once a day. Thread-safe.
  */
 final class MaintenanceScheduler {
     /**

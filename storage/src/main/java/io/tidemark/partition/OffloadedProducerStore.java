@@ -25,11 +25,12 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /**
- * Offloads idle producers from the {@link PartitionHead}, each into its own {@link OffloadedProducerItem}.
- * Otherwise the head would grow with every client restart, and appends would cost more. Thread-safe.
+ * Moves the state of idle producers out of the {@link PartitionHead} ("offloads" them). Otherwise the head would grow
+ * with every client restart, and appends would cost more. Thread-safe.
  *
- * <p>When an offloaded producer appends again, its state is read from its item. A concurrent offload can make that read
- * stale; {@link PartitionHead.Fencing#offloadedBelow} is used to detect this race.
+ * <p>Each offloaded producer gets an {@link OffloadedProducerItem}, which is read when the producer appends again. A
+ * concurrent offload can overwrite the item after that read. Appends detect this race with
+ * {@link PartitionHead.Fencing#offloadedBelow}.
  */
 public final class OffloadedProducerStore {
     /** Idle producers are moved out of the head when it holds more than this many producers. */
@@ -56,7 +57,7 @@ public final class OffloadedProducerStore {
         this(heads, executor, OFFLOAD_ANY_ABOVE);
     }
 
-    /** @param offloadAnyAbove maximum number of producers in the head; used instead of {@link #OFFLOAD_ANY_ABOVE} */
+    /** Creates a store that uses {@code offloadAnyAbove} instead of the default {@link #OFFLOAD_ANY_ABOVE}. */
     public OffloadedProducerStore(PartitionHeadStore heads, Executor executor, int offloadAnyAbove) {
         this.offloadAnyAbove = offloadAnyAbove;
         this.heads = heads;
@@ -100,7 +101,7 @@ public final class OffloadedProducerStore {
                 .map(item -> OffloadedProducerItem.decode(key, item).state());
     }
 
-    /** Returns whether the head holds so many producers that idle ones must be offloaded, now or later. */
+    /** Returns whether the head holds enough producers to offload those that become idle. */
     public static boolean mayBecomeIdle(PartitionHead head) {
         return head.producers().size()
                 > OFFLOAD_IDLE_ABOVE + head.transactions().open().size();

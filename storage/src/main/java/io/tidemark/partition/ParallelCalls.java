@@ -22,8 +22,7 @@ public final class ParallelCalls {
      * Calls the function for each element, in parallel.
      *
      * @return the results in the order of the elements
-     * @throws RuntimeException if a call fails. It is thrown after all calls have ended. If several calls fail, only
-     *     the exception for the first of their elements is thrown.
+     * @throws RuntimeException the first failure in list order, thrown after all calls have ended
      */
     public static <T, R> List<R> map(Executor executor, List<T> elements, Function<T, R> call) {
         if (elements.size() == 1) {

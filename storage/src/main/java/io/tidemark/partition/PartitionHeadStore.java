@@ -37,11 +37,10 @@ public final class PartitionHeadStore {
     /**
      * A partition head in the cache.
      *
-     * @param requestedAt value of the counter {@link PartitionHeadStore#nextLogicalTime} when the head was requested
-     *     from the store
+     * @param requestedAt when the head was requested from the store, see {@link PartitionHeadStore#nextLogicalTime}
      */
     public record CachedHead(PartitionHead head, long requestedAt) {
-        /** Returns whether this head was requested after {@code logicalTime}, and so reflects all earlier writes. */
+        /** Returns true if this head was requested after {@code logicalTime}. It then includes all earlier writes. */
         public boolean isNewerThan(long logicalTime) {
             return requestedAt > logicalTime;
         }
@@ -58,8 +57,8 @@ public final class PartitionHeadStore {
     }
 
     /**
-     * Returns the highest object cutoff in all heads that this process has seen, in epoch milliseconds. A
-     * partition rejects batch objects that were created before its cutoff time.
+     * Returns the latest cutoff time of all partitions that this process has seen, in epoch milliseconds. A partition
+     * rejects batches that were uploaded before its cutoff time.
      */
     public long highestObjectCutoffMs() {
         return highestObjectCutoffMs.get();

@@ -47,7 +47,7 @@ public final class PartitionSnapshot {
         return head.offsets().high();
     }
 
-    /** Returns the offset at which the segments end and the pages begin. */
+    /** Returns the offset below which all batches have been merged into segments. */
     public long mergedOffset() {
         return head.offsets().merged();
     }
@@ -81,10 +81,7 @@ public final class PartitionSnapshot {
         }
     }
 
-    /**
-     * Iterates lazily over the {@link BatchRange}s (batches or segment blocks), starting with the one that contains
-     * {@code offset}.
-     */
+    /** Iterates lazily over the {@link BatchRange}s, starting with the one that contains {@code offset}. */
     public Iterator<BatchRange> batchRangesFrom(long offset) {
         return ranges(LogIterator.of(items, partition, head, offset), offset);
     }

@@ -28,11 +28,11 @@ import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 
 /**
- * Object store that keeps small batch objects in the item store, and all other objects in another object store. The key
- * of an object shows where it is stored ({@link SmallObjectItem}). Thread-safe.
+ * Object store that keeps small batch objects in the item store (DynamoDB). All other objects go to the wrapped object
+ * store (S3). The object key determines the store; see {@link SmallObjectItem}. Thread-safe.
  */
 public final class SizeRoutingObjectStore implements ObjectStore {
-    /** Maximum number of tries to store a small object, if the item store does not answer. */
+    /** Maximum number of attempts to store a small object while the item store is unavailable. */
     private static final int MAX_PUTS = 3;
 
     private static final String HIGHEST = "~";
@@ -91,7 +91,7 @@ public final class SizeRoutingObjectStore implements ObjectStore {
     /**
      * Starts to write an object in parts.
      *
-     * @throws IllegalArgumentException if the key belongs to a small object; use {@link #putIfAbsent} instead
+     * @throws IllegalArgumentException if the key is for a {@link SmallObjectItem}; use {@link #putIfAbsent} instead
      */
     @Override
     public ObjectWriter write(String key) {
@@ -116,8 +116,8 @@ public final class SizeRoutingObjectStore implements ObjectStore {
     }
 
     /**
-     * Reads the byte ranges in parallel, unless the store is local. One request reads up to {@link ItemStore#MAX_KEYS}
-     * small objects.
+     * Reads the byte ranges, in parallel unless {@link #isLocal} is true. Reads of small objects are batched, up to
+     * {@link ItemStore#MAX_KEYS} per request.
      */
     @Override
     public List<Optional<Bytes>> getAll(List<ObjectRange> ranges) {
@@ -170,7 +170,7 @@ public final class SizeRoutingObjectStore implements ObjectStore {
     @Override
     public List<StoredObject> list(String prefix, String after, int limit) {
         List<StoredObject> found = new ArrayList<>(objects.list(prefix, after, limit));
-        // if the bucket already returned `limit` keys, list small objects only up to the last of those keys
+        // If `found` already has `limit` keys, no key after its last one can be part of the result.
         String last = found.size() == limit ? found.get(limit - 1).key() : prefix + HIGHEST;
         found.addAll(listSmall(prefix, after, last, limit));
         found.sort(Comparator.comparing(StoredObject::key));

@@ -80,8 +80,8 @@ public final class TailSealer {
     }
 
     /**
-     * Returns the time-index entry for a page. Returns empty if the partition has no time index, or if the page sets no
-     * new maximum timestamp.
+     * Returns the time-index entry for a page. Returns empty if the partition has no time index, or if no timestamp
+     * exceeds the previous maximum.
      */
     static Optional<TimeIndexEntry> indexEntry(PartitionHead head, BatchReferencePage page) {
         PartitionHead.SealedMax sealedMax = head.sealedMax();

@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class TailWriter {
     /**
-     * Number of batches in the tail at which an append moves them into a page. After a failure, appends retry at 32,
-     * 48, and so on. A smaller number would make concurrent appends race more often.
+     * An append moves the tail into a page when the tail's length reaches a multiple of this number. A smaller number
+     * would cause more conflicts between concurrent appends.
      */
     static final int SEAL_LENGTH = 16;
 

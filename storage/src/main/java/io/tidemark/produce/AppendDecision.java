@@ -17,7 +17,7 @@ import java.util.Optional;
 
 /** The next action for a batch, such as append or reject, given the state of its partition head. */
 sealed interface AppendDecision {
-    /** Maximum number of batches in the tail. Further appends wait until the batches have moved to a page. */
+    /** Maximum number of batches listed in a partition head. Further appends wait until the batches move to a page. */
     int MAX_TAIL_LENGTH = BatchReferencePage.MAX_REFERENCES;
 
     /** Maximum number of idempotent producers in a head. */
@@ -26,8 +26,8 @@ sealed interface AppendDecision {
     /**
      * Retriable error for a batch that reuses a sequence number of an earlier transaction.
      *
-     * <p>Such a batch is either new or a delayed duplicate. The client retries only a new batch. So Tidemark rejects
-     * the first attempt and accepts the retry.
+     * <p>Tidemark cannot tell whether the batch is new or a delayed duplicate, so it rejects the first attempt. If the
+     * client retries, the batch must be new, and Tidemark accepts it.
      */
     KafkaErrorDetails USED_SEQUENCE = new KafkaErrorDetails(
             KafkaError.NOT_LEADER_OR_FOLLOWER,
@@ -85,21 +85,21 @@ sealed interface AppendDecision {
         /** Read the head again, because the cached one may be stale. */
         NEWER_HEAD,
         /**
-         * Read the {@link io.tidemark.layout.OffloadedProducerItem}: the producer may have been offloaded from the
-         * head.
+         * Read the producer's {@link io.tidemark.layout.OffloadedProducerItem}, because the head does not contain the
+         * producer.
          */
         OFFLOADED_STATE,
-        /** Tell the coordinator that the transaction writes to this partition. */
+        /** Add this partition to the producer's transaction, or verify that it was added. */
         TRANSACTION,
         /** Store the batch again, because its object is so old that maintenance may have deleted it as an orphan. */
         NEW_OBJECT,
-        /** Offload idle producers, because the head has reached its producer limit. */
+        /** Move idle producers from the head to separate items, because the head has reached its producer limit. */
         FEWER_PRODUCERS
     }
 
     /**
-     * Decides what to do next with a batch. Before rejecting a batch, asks for a fresh partition head if the cached
-     * head is older than the request.
+     * Decides what to do next with a batch. If the cached head may be stale, returns {@link Prerequisite#NEWER_HEAD}
+     * instead of rejecting the batch.
      */
     static AppendDecision decide(CachedHead seen, PendingBatch batch) {
         boolean hasOtherLeader = batch.leaderToken().isPresent()
@@ -162,8 +162,8 @@ sealed interface AppendDecision {
     }
 
     /**
-     * Returns the sequence state for a batch that reuses a sequence number of an earlier transaction. Some older
-     * clients send such batches. Returns empty for any other batch.
+     * Returns the producer's next sequence state if the batch reuses a sequence number of an earlier transaction.
+     * Otherwise returns empty. Some older clients reuse sequence numbers.
      */
     private static Optional<SequenceRules.Verdict.Next> reuse(
             ProducerState known, PendingBatch batch, PartitionHead head) {

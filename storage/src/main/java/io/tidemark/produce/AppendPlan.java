@@ -130,13 +130,14 @@ final class AppendPlan {
                 .setFrom(PartitionHead.producerOffset(id), PartitionHead.HIGH, newest.offsetsBefore()));
         long high = seen.head().offsets().high();
         if (mayBeOffloaded) {
-            // A producer was not in the head, so it was treated as new. Fail if another process may have added and
-            // offloaded that producer meanwhile. Otherwise its stored sequence numbers would be ignored.
+            // A producer is treated as new, because the head does not list it. Meanwhile, another process may have
+            // added the producer and moved it to an OffloadedProducerItem. The update must then fail. Otherwise the
+            // producer's stored sequence numbers would be ignored.
             update.when(ItemCondition.atMost(PartitionHead.OFFLOADED_BELOW, high));
         }
         if (needsExactOffsets) {
-            // If a producer has several batches, its new state contains absolute offsets. Fail if the high watermark
-            // has moved. Otherwise these offsets would be wrong.
+            // The new state of a producer with several batches contains offsets computed from this high watermark. Fail
+            // if the high watermark has moved. Otherwise wrong offsets would be stored.
             update.when(ItemCondition.atMost(PartitionHead.HIGH, high));
         }
         // Fence a server that has lost leadership. All batches in the plan carry the same leader token.

@@ -36,8 +36,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the I/O stages of an append; {@link BatchProduceService} lists all stages. Each stage skips the batches that
- * already have a result. Thread-safe.
+ * Performs the I/O of an append: checks the producers, uploads the batches, and commits them. Each stage skips batches
+ * that already have a result. See {@link BatchProduceService} for an overview. Thread-safe.
  */
 final class AppendStages {
     private static final Logger LOG = LoggerFactory.getLogger(AppendStages.class);
@@ -54,7 +54,7 @@ final class AppendStages {
                     + " limit. Try again when some of them have ended, or use fewer producers.");
 
     /** Maximum attempts to append one batch, for example after conflicts with concurrent appends. */
-    private static final int MAX_DECISIONS = 20;
+    private static final int MAX_ATTEMPTS = 20;
 
     private static final int MAX_USED_SEQUENCES = 1_000;
 
@@ -66,7 +66,7 @@ final class AppendStages {
     private final TransactionPartitionAdder partitionAdder;
     private final RuntimeEnvironment environment;
 
-    /** Batches that were rejected for reusing a sequence number. Used to detect when a client resends one. */
+    /** Batches rejected for reusing a sequence number. If such a batch arrives again, it is marked as a retry. */
     private final LruCache<UsedSequence, Boolean> usedSequences = new LruCache<>(MAX_USED_SEQUENCES);
 
     private record UsedSequence(PartitionId partition, Optional<ProducerIdAndSequence> idAndSequence) {
@@ -119,11 +119,10 @@ final class AppendStages {
     }
 
     /**
-     * Filters out duplicates and batches with invalid sequence numbers, before anything is stored. Also adds partitions
-     * to transactions, like AddPartitionsToTxn.
+     * Detects duplicates and invalid sequence numbers before anything is stored. Also adds partitions to transactions,
+     * like AddPartitionsToTxn.
      *
-     * <p>Checks only each producer's first pending batch. Whether later batches are valid depends on the first batch's
-     * result.
+     * <p>Checks only the first pending batch of each producer, because later batches depend on its result.
      */
     private void checkProducers(List<PendingBatch> batches) {
         List<PendingBatch> first = new ArrayList<>(batches);
@@ -150,7 +149,7 @@ final class AppendStages {
      * @return the transaction to which the partition must be added before the append, if any
      */
     private Optional<BegunTransaction> prepare(PendingBatch batch) {
-        for (int i = 0; i < MAX_DECISIONS && batch.answer().isEmpty(); i++) {
+        for (int i = 0; i < MAX_ATTEMPTS && batch.answer().isEmpty(); i++) {
             Optional<CachedHead> seen = heads.cachedOrRead(batch.partition());
             if (seen.isEmpty()) {
                 batch.answer(ResultOrError.failure(
@@ -232,8 +231,8 @@ final class AppendStages {
     }
 
     /**
-     * Tries once to append the batches that have the same partition as {@code stored.get(0)}. Any batch left without a
-     * result is appended later, by its own request thread.
+     * Tries once to append the first batch together with the other batches of its partition. Each unfinished batch is
+     * appended later by its own request thread.
      */
     private void appendTogether(List<PendingBatch> stored) {
         PartitionId partition = stored.get(0).partition();
@@ -263,8 +262,8 @@ final class AppendStages {
     }
 
     /**
-     * Commits batches of one partition. First tries all batches in one group commit. If some get no result, commits the
-     * oldest of those alone, and repeats.
+     * Commits batches of one partition. Each round tries all unfinished batches in one group commit. It then commits
+     * the oldest unfinished batch alone, so that every round makes progress.
      */
     private void commit(List<PendingBatch> batches) {
         for (PendingBatch batch : batches) {
@@ -281,7 +280,7 @@ final class AppendStages {
     }
 
     private void commitAlone(PendingBatch batch) {
-        for (int i = 0; i < MAX_DECISIONS && batch.answer().isEmpty(); i++) {
+        for (int i = 0; i < MAX_ATTEMPTS && batch.answer().isEmpty(); i++) {
             Outcome outcome = appender.append(List.of(batch)).get(0).get();
             if (outcome == Outcome.NotConfirmed.DECIDE_AGAIN) {
                 decideAgain(batch);
@@ -322,15 +321,18 @@ final class AppendStages {
         }
     }
 
-    /** Schedules maintenance, and moves a long tail into a page. Runs once per group commit, for its first batch. */
+    /**
+     * Schedules maintenance. If the partition head has many batch references, moves them into a page. Runs once per
+     * group commit.
+     */
     private void finishAppend(Outcome.Appended appended, PendingBatch batch) {
         if (appended.added() == 0) {
             return;
         }
         TopicName topic = batch.name().topic();
         if (isLate(batch)) {
-            // The deadline has passed, so skip moving the tail into a page. Still schedule maintenance: later appends
-            // see a non-empty tail and assume that maintenance is already scheduled.
+            // Schedule maintenance even after the deadline. Later appends will not schedule it, because the head
+            // already contains batch references.
             tails.scheduleIfBegun(topic, batch.partition(), appended.head(), appended.added());
         } else {
             tails.appended(topic, batch.partition(), appended.head(), appended.added());

@@ -67,8 +67,8 @@ final class BatchGroupAppender {
         /**
          * The batch is in the log, and its produce result is set.
          *
-         * @param added how many batches the head update appended. Only the update's first batch has this count; later
-         *     batches have 0.
+         * @param added number of batches in the head update, reported only once. For example, an update with three
+         *     batches gives outcomes with 3, 0 and 0.
          */
         record Appended(PartitionHead head, int added) implements Outcome {}
 
@@ -134,8 +134,9 @@ final class BatchGroupAppender {
         private int fullTails;
 
         /**
-         * Maximum number of batches per producer in one head update. With more than one batch, any concurrent append
-         * makes the update fail. So the limit drops to 1 after the first conflict.
+         * Maximum number of batches per producer in one head update. Drops to 1 after the first write conflict. An
+         * update with several batches of one producer needs exact offsets, so it conflicts with every concurrent
+         * append.
          */
         private int maxPerProducer = ProducerState.MAX_BATCHES;
 
@@ -144,7 +145,7 @@ final class BatchGroupAppender {
             this.left = batches;
         }
 
-        /** Tries at most {@code maxRounds} head updates. Returns the outcomes of the finished batches. */
+        /** Appends the batches in at most {@code maxRounds} attempts. Batches still pending then get no map entry. */
         Map<PendingBatch, Supplier<Outcome>> run(int maxRounds) {
             try {
                 for (int round = 0; !left.isEmpty() && round < maxRounds && failures < MAX_FAILURES; round++) {

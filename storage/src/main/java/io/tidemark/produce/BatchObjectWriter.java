@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * object. Thread-safe.
  */
 final class BatchObjectWriter {
-    /** Maximum number of concurrent writes to S3. A local store writes one object at a time, to save fsyncs. */
+    /** Maximum number of concurrent writes to S3. For a local store the limit is 1, which saves fsyncs. */
     private static final int MAX_PARALLEL = 3;
 
     private static final int MAX_SIZE_BYTES = 8 << 20;
@@ -46,8 +46,8 @@ final class BatchObjectWriter {
     /**
      * Creates the writer.
      *
-     * @param appendTogether commits batches of several requests right after their shared object is written. Only used
-     *     with a local store.
+     * @param appendTogether appends batches to their partitions. Called after several requests were written to one
+     *     object, and only if the store is local.
      */
     BatchObjectWriter(
             ObjectStore objects,
@@ -99,10 +99,10 @@ final class BatchObjectWriter {
     }
 
     /**
-     * Returns a new object id, which contains the current time.
+     * Returns a new object id with the current time, or with a later time if the local clock is behind.
      *
-     * <p>Partitions reject objects older than their cutoff time, {@code objectCutoffMs}. If the local clock is behind
-     * a known cutoff, the id uses the highest cutoff plus 1 ms.
+     * <p>The time must be after every known {@code objectCutoffMs}. Otherwise a partition could reject the object as
+     * too old.
      */
     private ObjectId newId() {
         long timeMs = Math.max(environment.clock().millis(), heads.highestObjectCutoffMs() + 1);

@@ -123,10 +123,10 @@ public final class BatchProduceService {
     }
 
     /**
-     * Adds the valid batches to the queues of their producers, so that the batches of each producer keep their order.
+     * Queues the valid batches in the {@link ProducerBatchOrderEnforcer}, but does not append them yet.
      *
-     * @return a function that appends the batches, and returns the results in the order of the request. It must be
-     *     called, because later batches of the same producers wait for these batches.
+     * @return a supplier that appends the batches, and returns the results in request order. Always call it. Otherwise
+     *     the queued batches block later ones.
      */
     Supplier<List<ResultOrError<BatchAppendResult>>> begin(
             List<ResultOrError<PendingBatch>> validated, Optional<Object> source) {

@@ -14,13 +14,13 @@ import java.time.Duration;
  * seal the tail, so most processes wait a moment.
  */
 final class FullTailBackoff {
-    /** Phase 1 of the backoff: a process seals the tail with a chance of 1 in this number, and otherwise sleeps. */
+    /** In the first attempts, a process seals the tail with a chance of 1 in this number. Otherwise it sleeps. */
     private static final int ONE_SEALS_IN = 10;
 
-    /** Phase 2 starts after this many attempts: a process always tries to seal the tail. */
+    /** After this many attempts, a process stops sleeping and tries to seal the tail. */
     private static final int TRIES_BEFORE_ALL_SEAL = 2;
 
-    /** Phase 3 starts after this many attempts: a process seals with a 50% chance, to avoid repeated conflicts. */
+    /** After this many attempts, a process seals with a chance of only 50%, to avoid repeated conflicts. */
     private static final int TRIES_BEFORE_HALF_SEAL = 6;
 
     private static final int MAX_PAUSE_DOUBLINGS = 5;

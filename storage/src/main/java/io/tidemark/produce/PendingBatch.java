@@ -48,12 +48,7 @@ final class PendingBatch {
         this.firstMet = client.leader().flatMap(ProduceRequest.Leader::transaction);
     }
 
-    /**
-     * What the request says about its client.
-     *
-     * @param addsPartitions see {@link ProduceRequest#addsPartitions}
-     * @param leader see {@link ProduceRequest#leader}
-     */
+    /** The fields of the {@link ProduceRequest} that apply to all its batches. */
     record Client(
             Optional<String> transactionalId,
             boolean addsPartitions,
@@ -61,7 +56,7 @@ final class PendingBatch {
             Optional<ProduceRequest.Leader> leader) {}
 
     /**
-     * Cached state of a producer that was offloaded from the partition head.
+     * Cached state of an offloaded producer: a producer that was moved from the partition head to its own item.
      *
      * @param validUpTo the state may be stale once {@link PartitionHead.Fencing#offloadedBelow} exceeds this offset
      */
@@ -77,8 +72,9 @@ final class PendingBatch {
         /**
          * Returns whether the transaction may have ended in this partition since the coordinator confirmed it.
          *
-         * <p>A transaction ends with a new fencing counter or a new producer epoch. The new epoch can be lost if the
-         * producer is offloaded from the head. So this method also returns true after a recent offload.
+         * <p>Ending a transaction changes the fencing counter or the producer's epoch. But the head no longer shows the
+         * epoch of an offloaded producer. So this method also returns true if the producer may have been offloaded
+         * meanwhile.
          */
         boolean mayHaveEnded(PartitionHead now) {
             return now.fencing().fencingCounter() != fencingCounter
@@ -137,10 +133,11 @@ final class PendingBatch {
     }
 
     /**
-     * Returns the logical time at which the batch arrived, or at which the coordinator last confirmed its transaction.
+     * Returns the time up to which a read of the partition head counts as stale for this batch. Never use a stale head
+     * to reject the batch or to report a duplicate.
      *
-     * <p>A partition head that was read before this time may be stale. Never use such a head to reject the batch or to
-     * report a duplicate.
+     * <p>The time comes from the logical clock ({@code PartitionHeadStore.nextLogicalTime}). It is set when the batch
+     * arrives, and again when the coordinator confirms its transaction.
      */
     long staleUntil() {
         return staleUntil;
@@ -170,8 +167,8 @@ final class PendingBatch {
     }
 
     /**
-     * Returns whether the cached state of the offloaded producer is still valid. Call this only if the producer is not
-     * in the head.
+     * Returns whether the cached {@link OffloadedState} is still valid. Call this only if the head does not list the
+     * producer.
      */
     boolean knowsOffloadedState(PartitionHead head) {
         return head.fencing().offloadedBelow() <= offloaded.validUpTo();
@@ -201,11 +198,12 @@ final class PendingBatch {
     /**
      * Returns whether the batch may be appended to this transaction.
      *
-     * <p>The batch is bound to the first transaction that is seen open after the batch arrived. Otherwise a delayed
-     * batch could join the producer's next transaction. The epoch cannot prevent that: clients before Kafka 4.0 keep
-     * their epoch across transactions.
+     * <p>The batch remembers the first open transaction that it sees, and may join only that one. Otherwise a delayed
+     * batch could join the producer's next transaction. Checking the epoch is not enough: clients before Kafka 4.0 use
+     * one epoch for many transactions.
      *
-     * @param isCurrent whether the transaction was open after the batch arrived
+     * @param isCurrent true if the transaction is known to have been open after the batch arrived. Only then does the
+     *     batch remember it.
      */
     boolean mayJoin(ProducerTransaction transaction, boolean isCurrent) {
         if (firstMet.isEmpty() && isCurrent) {
@@ -226,7 +224,10 @@ final class PendingBatch {
         staleUntil = logicalTime;
     }
 
-    /** Returns whether this batch is the client's retry after the error {@link AppendDecision#USED_SEQUENCE}. */
+    /**
+     * Returns whether the client is retrying this batch after it was rejected for reusing a sequence number. See
+     * {@link AppendDecision#USED_SEQUENCE}.
+     */
     boolean isSentAgain() {
         return isSentAgain;
     }

@@ -15,8 +15,7 @@ import java.util.Optional;
  *     go to one partition. A repeated request must use the same partition.
  * @param transactionalId the transactional id of the producer, if the records belong to a transaction. If it is set,
  *     {@code producer} must also be set.
- * @param idempotencyKey if a request with the same key was appended during the last 24 hours, its records are not
- *     appended again. If it is set, {@code producer} must be empty.
+ * @param idempotencyKey deduplicates retries of the request for 24 hours. Cannot be combined with {@code producer}.
  * @param deadline after this time, the request starts no new work. If the request is rejected for this reason, nothing
  *     was appended.
  */

@@ -43,7 +43,7 @@ public record ProduceRequest(
         this(transactionalId, batches, addsPartitions, deadline, Optional.empty());
     }
 
-    /** Creates a request that adds its partitions to the transaction. */
+    /** Creates a client request with {@code addsPartitions} set to true. */
     public ProduceRequest(Optional<String> transactionalId, List<PartitionBatch> batches, WriteStartDeadline deadline) {
         this(transactionalId, batches, true, deadline);
     }

@@ -77,8 +77,8 @@ final class ProducerBatchOrderEnforcer {
         }
 
         /**
-         * Returns whether this batch can be appended together with {@code batches}. The previous batch must have
-         * finished without a retriable error, or still be pending in {@code batches}.
+         * Returns whether this batch can be appended after {@code batches} without overtaking its predecessor. An
+         * unfinished predecessor must be in {@code batches}. A finished one must not have a retriable error.
          */
         boolean mayFollow(List<PendingBatch> batches) {
             if (isFirst()) {
@@ -109,12 +109,12 @@ final class ProducerBatchOrderEnforcer {
             return previous.flatMap(before -> before.end().join());
         }
 
-        /** Marks this batch as finished, which unblocks the next batch in the queue. Only the first call counts. */
+        /** Marks this batch as finished, which unblocks the next batch in the queue. Idempotent. */
         void leave(Optional<KafkaErrorDetails> refusal) {
             if (isFirst()) {
                 remove(this);
             } else {
-                // Stay in the queue until the previous batch ends, so that a new batch cannot overtake it.
+                // Stay queued until the previous batch ends. Otherwise a new batch could overtake that batch.
                 CompletableFuture<?> unused = previous.get().end().whenComplete((error, failure) -> remove(this));
             }
             own.ready().complete(true);

@@ -101,8 +101,8 @@ public final class RecordProduceService {
     }
 
     /**
-     * Returns the originally stored timestamps of a duplicate batch, by offset. Omits deleted records. Returns an empty
-     * map for a new batch.
+     * Returns the record timestamps of the original batch, by offset, if {@code batch} is a duplicate. Otherwise
+     * returns an empty map. Omits deleted records.
      */
     private ResultOrError<Map<Long, Long>> storedTimestamps(PendingBatch batch, BatchAppendResult produced) {
         if (!batch.isDuplicate()) {

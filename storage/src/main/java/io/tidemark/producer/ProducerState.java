@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * What a partition knows about one idempotent producer.
  *
- * @param epoch the newest epoch that has appended
+ * @param epoch the newest producer epoch that the partition knows
  * @param nextSequence the sequence number of the next batch
  * @param minute the minute of the last append, as {@link #minuteOf} returns it. This value is only used to find idle
  *     producers.
@@ -86,10 +86,7 @@ public record ProducerState(short epoch, int nextSequence, int minute, List<Batc
         return batches.subList(0, Math.min(batches.size(), MAX_BATCHES - 1));
     }
 
-    /**
-     * Returns a copy with one more batch, which is now the newest. If there are too many batches, leaves out the
-     * oldest.
-     */
+    /** Returns a copy with the batch added. Keeps only the newest {@link #MAX_BATCHES} batches. */
     public ProducerState withNewest(Batch newest) {
         List<Batch> all = new ArrayList<>(MAX_BATCHES);
         all.add(newest);

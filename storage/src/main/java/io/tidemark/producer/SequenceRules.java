@@ -80,7 +80,7 @@ public final class SequenceRules {
      * which does not advance its sequence number after a lost response.
      *
      * @param transactionStart the first offset of the open transaction
-     * @return the verdict to append the batch; empty if it reuses no such sequence number
+     * @return the verdict to append the batch; empty if the workaround does not apply
      */
     public static Optional<Verdict.Next> reuse(
             ProducerState known, ProducerIdAndSequence idAndSequence, int recordCount, long transactionStart) {

@@ -25,8 +25,8 @@ import org.apache.kafka.common.utils.BufferSupplier;
  */
 public final class BatchValidator {
     /**
-     * Upper bound for {@code maxInflatedBytes}. It is well below the read limit of {@link StoredBatch}, because
-     * re-encoding can triple the size of a tiny record.
+     * Upper bound for {@code maxInflatedBytes}. Re-encoding can triple the size of tiny records, and the result must
+     * still fit into {@link StoredBatch#MAX_READ_INFLATED_BYTES}.
      */
     public static final int HIGHEST_LIMIT_BYTES = StoredBatch.MAX_READ_INFLATED_BYTES / 4;
 

@@ -155,8 +155,8 @@ final class RecordReader implements AutoCloseable {
     }
 
     /**
-     * Reads {@code size} bytes into the buffer, from the position {@code start} on. The size comes from the batch and
-     * can be much too large. So the buffer grows step by step, and only while there are more bytes to read.
+     * Reads {@code size} bytes into the buffer at index {@code start}. Grows the buffer only as bytes arrive, so that a
+     * corrupt {@code size} cannot cause a huge allocation.
      */
     private void fill(int start, int size) throws IOException {
         if (size < 0) {

@@ -19,7 +19,7 @@ public record WriteStartDeadline(Instant lastBegin, BooleanSupplier isWanted) {
         this(lastBegin, () -> true);
     }
 
-    /** Returns a deadline without a time limit. It expires when {@code isWanted} returns false. */
+    /** Returns a deadline that expires only when {@code isWanted} returns false. */
     public static WriteStartDeadline whileWanted(BooleanSupplier isWanted) {
         return new WriteStartDeadline(Instant.MAX, isWanted);
     }

@@ -53,8 +53,8 @@ public final class ItemIterator implements Iterator<ItemQueryResult.Entry> {
     }
 
     /**
-     * Sends the next query, and returns the items that it has found. The list can be empty. Do not use this method
-     * together with {@link #next}, because the items would come in the wrong order.
+     * Queries the next page of items, which may be empty. Do not mix this method with {@link #next}. Otherwise items
+     * are returned out of order.
      */
     public List<ItemQueryResult.Entry> nextPage() {
         ItemQueryResult found = items.query(unread.orElseThrow());

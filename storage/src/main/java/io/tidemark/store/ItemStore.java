@@ -37,8 +37,8 @@ public interface ItemStore {
     ItemQueryResult query(ItemRangeQuery range);
 
     /**
-     * Stores an item, if the current item with this key meets all conditions. The new item replaces the old one. If
-     * there is no old item, the conditions are checked for an item without attributes.
+     * Creates or replaces an item, if the stored item meets all conditions. The conditions treat a missing item as an
+     * item without attributes.
      *
      * @throws IllegalArgumentException if the new item is larger than {@link ItemSize#MAX_ITEM_BYTES}
      */
@@ -57,15 +57,14 @@ public interface ItemStore {
      * <p>If the item does not exist, the update creates it. To prevent this, add any condition other than
      * {@link ItemCondition.Absent}.
      *
-     * @throws IllegalArgumentException if an action does not fit the item, for example if it adds a number to a list;
-     *     or if the new item would be larger than {@link ItemSize#MAX_ITEM_BYTES}. The item stays unchanged. This
-     *     exception shows a bug in the caller.
+     * @throws IllegalArgumentException if the new item would exceed {@link ItemSize#MAX_ITEM_BYTES}, or if an action is
+     *     invalid for the item. An example is adding a number to a list. The item stays unchanged.
      */
     ConditionalWriteResult<Item> update(ItemKey key, ItemUpdate update);
 
     /**
-     * Returns the current time of the store. All processes share the store's clock, while their own clocks may be
-     * wrong. Use the store's time to decide whether data is old enough to be deleted.
+     * Returns the store's current time. Use it to decide whether data is old enough to delete, because a process's own
+     * clock may be wrong.
      *
      * @param processClock the clock of the calling process. A store that only one process can use returns the time of
      *     this clock.
@@ -74,10 +73,7 @@ public interface ItemStore {
         return processClock.instant();
     }
 
-    /**
-     * Checks the keys that a caller passes to {@link #getAll}, and throws an exception if there are too many. Every
-     * item store calls this first.
-     */
+    /** Throws if there are more than {@link #MAX_KEYS} keys. Implementations of {@link #getAll} call this first. */
     static void checkKeys(Set<ItemKey> keys) {
         if (keys.size() > MAX_KEYS) {
             throw new IllegalArgumentException("one request can read " + MAX_KEYS + " items, but not " + keys.size());

@@ -5,10 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A change of one stored item. It is applied only if its conditions are true.
+ * A conditional update of one stored item.
  *
- * @param conditions the update changes the item only if all of these conditions are true
- * @param actions the changes, at least one. They are applied together. Two actions must not change the same value.
+ * @param conditions must all be true, or the item stays unchanged
+ * @param actions one or more changes, applied atomically. Two actions must not change the same value.
  */
 public record ItemUpdate(List<ItemCondition> conditions, List<ItemUpdateAction> actions) {
     public ItemUpdate {

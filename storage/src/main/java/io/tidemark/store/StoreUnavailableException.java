@@ -1,8 +1,8 @@
 package io.tidemark.store;
 
 /**
- * Thrown if a call to the item store or the object store has failed. {@link #effect()} says whether the call may have
- * changed stored data, although it has failed.
+ * Thrown if a call to the item store or the object store fails. A failed write may still take effect; see
+ * {@link #effect()}.
  */
 public final class StoreUnavailableException extends RuntimeException {
     private static final long serialVersionUID = 1L;

@@ -19,6 +19,8 @@ public final class ChangeNotifyingItemStore extends ForwardingItemStore {
     private final Consumer<PartitionId> listener;
 
     /**
+     * Wraps an item store.
+     *
      * @param listener is called with each changed partition that has subscriptions. It must be fast, and must not throw
      *     exceptions.
      */

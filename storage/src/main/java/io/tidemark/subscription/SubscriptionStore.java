@@ -29,10 +29,7 @@ import java.util.function.UnaryOperator;
 
 /** Reads and writes subscriptions and their cursors. Thread-safe. */
 public final class SubscriptionStore {
-    /**
-     * Maximum number of times that a request tries to change a cursor. A try fails if a running delivery changes the
-     * cursor first.
-     */
+    /** Maximum number of attempts to update a cursor. An attempt fails if a concurrent delivery updates it first. */
     private static final int MAX_TRIES = 50;
 
     private static final int MAX_SENDS = 3;

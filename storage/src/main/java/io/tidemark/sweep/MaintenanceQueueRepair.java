@@ -70,10 +70,7 @@ final class MaintenanceQueueRepair {
         }
     }
 
-    /**
-     * Marks the partition or transactional id of a queue entry as already queued. An unreadable entry counts as
-     * missing.
-     */
+    /** Remembers which partition or transactional id this queue entry is for. Skips an unreadable entry. */
     private void readEntry(ItemQueryResult.Entry stored) {
         MaintenanceQueueEntry entry;
         try {

@@ -28,17 +28,20 @@ import org.slf4j.LoggerFactory;
  * may sweep at the same time. Thread-safe.
  */
 public final class OrphanObjectSweep {
-    /** With shared stores, the sweep keeps younger objects, because a running request may still commit them. */
+    /**
+     * Minimum grace period for unreferenced objects if several processes share the stores. A running request may still
+     * commit an object during this period.
+     */
     public static final Duration MIN_GRACE = Duration.ofHours(1);
 
     /**
-     * Extra grace period for unreferenced segment objects, which a slow merge may still commit. Objects of produce
-     * requests need no extra time, because an append fails if it commits too late.
+     * Extra grace period for unreferenced segment objects, because a slow merge may still commit them. Objects of
+     * produce requests do not need it: an append that commits too late fails.
      */
     public static final Duration SEGMENT_GRACE = Duration.ofHours(24);
 
     /**
-     * Grace period for unreferenced objects in {@link #ofOnlyProcess}. An append that takes longer may have to upload
+     * Grace period that {@link #ofOnlyProcess} uses. An append that takes longer than this period may have to upload
      * its object again.
      */
     static final Duration GRACE_OF_ONLY_PROCESS = Duration.ofSeconds(10);
@@ -87,8 +90,8 @@ public final class OrphanObjectSweep {
     }
 
     /**
-     * Returns a sweep that deletes orphan objects after a few seconds. Use it only if no other process uses the stores.
-     * Never run it during a merge or compaction: the sweep would delete their new segments.
+     * Returns a sweep with a grace period of only a few seconds. Use it only if no other process uses the stores. Never
+     * run it during a merge or compaction. Otherwise it deletes new segments that are not committed yet.
      */
     public static OrphanObjectSweep ofOnlyProcess(
             ObjectStore objects, ItemStore items, RuntimeEnvironment environment) {
@@ -116,8 +119,8 @@ public final class OrphanObjectSweep {
     }
 
     /**
-     * Returns whether a new sweep is due, because the last sweep began long ago. Also returns true if the stored start
-     * time is far in the future, because it then comes from a wrong clock.
+     * Returns whether the last sweep started at least {@link #EVERY} ago. Also returns true if its start time is far in
+     * the future, which indicates a wrong clock.
      */
     private static boolean isDue(Instant lastBegin, Instant now) {
         return !now.isBefore(lastBegin.plus(EVERY)) || lastBegin.isAfter(now.plus(EVERY));
@@ -142,17 +145,14 @@ public final class OrphanObjectSweep {
             this.isOver = isOver;
         }
 
-        /**
-         * Deletes unreferenced objects, one range of object ids at a time. The ids of all referenced objects may not
-         * fit into memory at once.
-         */
+        /** Deletes unreferenced objects. Handles one range of object ids at a time, to limit memory use. */
         OrphanSweepResult sweep(OrphanSweepCursor begin) {
             OrphanSweepCursor cursor = begin;
             while (!cursor.done() && !isOver.getAsBoolean()) {
                 ReferencedObjectIds referenced =
                         new ReferencedObjectIds(maxIds, cursor.fromPrefix(), cursor.toPrefix());
                 if (!finder.findAll(objectCutoffMs, referenced, onChecked(cursor), isOver)) {
-                    // The next maintenance run must read all partitions again, because findAll saves no progress.
+                    // The deadline has passed. findAll saves no progress, so the next maintenance run repeats the scan.
                     LOG.warn(
                             "no time to read all partitions, so the sweep deletes nothing, partitions={}",
                             partitionsRead);

@@ -40,7 +40,7 @@ public final class ReferencedObjectIds {
     }
 
     /**
-     * Adds the id. No-op if {@link #covers} returns false for it.
+     * Adds the id. No-op if the id is outside the range that this set tracks (see {@link #covers}).
      *
      * @throws IllegalStateException if the set is full and its range cannot be narrowed further
      */

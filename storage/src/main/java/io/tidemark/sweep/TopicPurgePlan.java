@@ -34,8 +34,8 @@ enum TopicPurgePlan {
         boolean settled = !now.isBefore(entry.writtenAt().plus(SETTLE_TIME));
         Optional<Topic> same = topic.filter(found -> found.id().equals(entry.topic()));
         if (same.isPresent() && !same.get().deleting()) {
-            // Keep a recent purge entry, because a DeleteTopics request may still be running. That request writes the
-            // entry before it marks the topic as deleting.
+            // Keep a recent purge entry: a running DeleteTopics request may have written it, and not yet marked the
+            // topic as deleting. Without the entry, the topic's items would never be purged.
             return settled ? DELETE_ENTRY : WAIT;
         }
         return switch (entry.cause()) {

@@ -3,17 +3,17 @@ package io.tidemark.sweep;
 import java.util.List;
 
 /**
- * Result of one cleanup of deleted topics.
+ * Result of removing the remaining items of deleted topics.
  *
- * @param entries number of topics whose cleanup request was handled
+ * @param entries number of topics that were processed
  * @param itemsRemoved number of items that were deleted
- * @param failures topics whose cleanup has failed; the next run tries them again
+ * @param failures topics whose cleanup has failed; the next maintenance run retries them
  */
 public record TopicPurgeResult(int entries, long itemsRemoved, List<Failure> failures) {
     /**
      * Failure to remove the remaining items of one deleted topic.
      *
-     * @param entry sort key of the stored cleanup request, which contains the topic id
+     * @param entry sort key of the topic's {@code PendingTopicPurge} item; contains the topic id
      */
     public record Failure(String entry, RuntimeException cause) {}
 

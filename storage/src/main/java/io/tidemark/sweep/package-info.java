@@ -7,12 +7,12 @@
  * <ol>
  *   <li>Write a cutoff time ({@code objectCutoffMs}) into each partition head. The partition then rejects batches
  *       uploaded before the cutoff. With shared stores, the cutoff is at least one hour ago.
- *   <li>Collect the ids of all referenced objects. Read the heads first, then the pages and segments. If any read
+ *   <li>Mark all referenced objects. Read the heads first, then the pages and segments. If any read
  *       fails, delete nothing.
- *   <li>Delete the objects that are older than the cutoff and were not collected.
+ *   <li>Delete the objects that are older than the cutoff and were not marked.
  * </ol>
  *
- * <p>Concurrent changes are safe. If maintenance moves a reference, the object is already collected or newer than the
+ * <p>Concurrent changes are safe. If maintenance moves a reference, the object is already marked or newer than the
  * cutoff. A partition that is created during the sweep starts with a later cutoff.
  */
 @NullMarked

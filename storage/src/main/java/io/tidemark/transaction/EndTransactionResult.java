@@ -3,10 +3,10 @@ package io.tidemark.transaction;
 import io.tidemark.producer.ProducerEpoch;
 
 /**
- * Answer to an EndTxn request. The decision to commit or abort is durable and does not change.
+ * Response to an EndTxn request. The decision to commit or abort is durable and does not change.
  *
- * @param state Kafka's name of the transaction's state, for example {@code CompleteCommit}. If markers are still
- *     missing, it begins with {@code Prepare}, and maintenance writes them later.
+ * @param state Kafka's name of the transaction's state, for example {@code CompleteCommit}. A {@code Prepare...} state
+ *     means that maintenance will write the missing markers.
  * @param next producer id and epoch for the next transaction; its sequence numbers start at 0
  */
 public record EndTransactionResult(String state, ProducerEpoch next) {}

@@ -54,7 +54,7 @@ final class ProducerIdAllocator {
                 instanceof ConditionalWriteResult.Applied) {
             return first;
         }
-        // another process has created the counter at the same time, so reserve the next block of ids from it
+        // Another process created the counter first, so retry the update.
         if (items.update(ProducerIdBlock.key(), ProducerIdBlock.take())
                 instanceof ConditionalWriteResult.Applied<Item> applied) {
             return ProducerIdBlock.decode(applied.item());

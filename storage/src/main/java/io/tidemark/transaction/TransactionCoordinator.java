@@ -64,7 +64,7 @@ public final class TransactionCoordinator {
 
     /**
      * Handles Kafka's InitProducerId. Without a transactional id, returns a new producer id. With a transactional id,
-     * returns the next epoch of its producer. Batches of older producers with this transactional id are then rejected.
+     * returns the next epoch of its producer. The new epoch fences older producers.
      *
      * @return the producer id and epoch. If a transaction is still open, returns CONCURRENT_TRANSACTIONS: the
      *     coordinator aborts the transaction, and the producer must send the request again.

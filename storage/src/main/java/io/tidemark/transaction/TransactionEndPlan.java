@@ -24,7 +24,7 @@ import java.util.Optional;
  *
  * <ul>
  *   <li>Normally, the update that writes the marker also stores the producer's new epoch.
- *   <li>Clients before Kafka 4.0 keep their epoch. The update increments the fencing counter
+ *   <li>Clients before Kafka 4.0 keep their epoch. For these clients, the update increments
  *       {@link PartitionHead.Fencing#fencingCounter} instead, which fails all appends in flight.
  *   <li>If the transaction is not open in the partition, the update increments the counter and writes no marker.
  * </ul>
@@ -136,8 +136,8 @@ record TransactionEndPlan(ProducerTransaction transaction, BatchReference.Marker
                 throw new IllegalStateException("cannot commit transaction " + transaction
                         + ": its abort marker is at offset " + markerOffset.get());
             }
-            // Pass 0 (unknown) as the last stable offset at the time of the marker. The head's current value may be too
-            // high, because other transactions may have ended since then.
+            // The last stable offset at the time of the abort is unknown, so pass 0. The current value may be too high,
+            // because other transactions may have ended since the abort.
             return closeAborted(head, markerOffset.get(), 0);
         }
         if (head.transactions().firstOffset(transaction).isEmpty()) {

@@ -24,7 +24,7 @@ final class TransactionExpiryRules {
     static final Duration EXPIRATION = Duration.ofDays(7);
 
     /**
-     * Expiry checks of one transactional id are scheduled whole days apart. Otherwise a busy id would flood the
+     * Each transactional id gets at most one expiry check per day. Otherwise a busy producer would flood the
      * maintenance queue.
      */
     private static final Duration EXPIRY_STEP = Duration.ofDays(1);

@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
  */
 final class TransactionTimeoutScheduler {
     /**
-     * A new transaction must not rely on a timeout check that will run within this time. Otherwise the check could run
-     * before the transaction is stored, and miss it.
+     * A new transaction reuses a scheduled timeout check only if it is more than this time away. An earlier check
+     * could run before the transaction is stored, and miss it.
      */
     static final Duration MIN_AHEAD = Duration.ofSeconds(30);
 
@@ -59,9 +59,9 @@ final class TransactionTimeoutScheduler {
 
     /**
      * Schedules a new timeout check if the previous check may already have run. Call this after storing the
-     * transaction. Otherwise the check could miss the transaction, which would then not be aborted on time.
+     * transaction. Otherwise the check could miss the transaction, and not abort it on time.
      *
-     * <p>The new queue entry must have a later time than the old entry. Otherwise, both have the same key, and
+     * <p>The time of a queue entry is part of its key, so the new entry needs a later time. With the old key,
      * maintenance could delete the new entry as already handled.
      */
     void rescheduleIfDue(TransactionalId id) {
@@ -76,7 +76,9 @@ final class TransactionTimeoutScheduler {
         tryToPut(id, environment.clock().instant());
     }
 
-    /** Adds an entry to the maintenance queue. Ignores a failure, because the daily sweep adds missing entries. */
+    /**
+     * Adds an entry to the maintenance queue. Only logs a failure, because maintenance restores missing entries daily.
+     */
     private void tryToPut(TransactionalId id, Instant time) {
         try {
             put(id, time);

@@ -158,6 +158,6 @@ final class TransactionalIdStore {
         current.ifPresentOrElse(item -> cache.put(id, item), () -> cache.remove(id));
     }
 
-    /** One sorted input of the merge in {@link TransactionalIdStore#list}. */
+    /** The remaining results of one query. {@link TransactionalIdStore#list} merges several sorted queries. */
     private record MergeInput(ItemQueryResult.Entry next, ItemIterator rest) {}
 }

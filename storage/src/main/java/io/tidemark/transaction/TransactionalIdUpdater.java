@@ -50,8 +50,8 @@ final class TransactionalIdUpdater {
     }
 
     /**
-     * Applies {@code rule} to the cached item first, to save a read. A stale cache is safe, because writes are
-     * conditional. If the rule decides not to write, it is applied again to a freshly read item.
+     * Applies {@code rule}, starting with the cached item to save a read. If the cached item is stale, the conditional
+     * write fails. A decision without a write has no such check, so it is made again with a freshly read item.
      */
     private ResultOrError<TransactionItem> tryToApply(
             TransactionalId id, Function<Optional<TransactionItem>, TransactionUpdateDecision> rule) {

@@ -74,9 +74,8 @@ final class PartitionCreatorTest {
             if (call == GROW_CALLS && stop == Stop.AFTER) {
                 assertThat(error(again)).as(description).isEqualTo(KafkaError.INVALID_PARTITIONS);
             } else {
-                // The retry must update objectCutoffMs (the oldest accepted upload time) in the heads left by the
-                // crash.
-                // Maintenance does not update those heads.
+                // Maintenance skips the partition heads that the crash left behind. So the retry itself must refresh
+                // their objectCutoffMs (the oldest accepted upload time).
                 long objectCutoffMs = crashed.now().minusSeconds(300).toEpochMilli();
                 assertThat(crashed.head(given(again).partition(2)).objectCutoffMs())
                         .as(description)

@@ -48,8 +48,8 @@ final class TopicAdminEnvironment extends TestEnvironment {
     }
 
     /**
-     * Simulates a new Tidemark process with an empty cache, and returns its operations on topics. The interceptor can
-     * watch each store call, or make it fail.
+     * Returns the {@link TopicAdmin} of a new simulated process with an empty cache. The interceptor can watch each
+     * store call, or make it fail.
      */
     TopicAdmin topics(StoreInterceptor interceptor) {
         ItemStore seen = new WrittenHeads(items(interceptor));

@@ -42,7 +42,7 @@ final class TopicByIdFinderTest {
     }
 
     @Test
-    void lookupsOfUnknownTopicIdsListAllTopicsAtMostOnceASecond() {
+    void unknownIdsTriggerAtMostOneTopicScanPerSecond() {
         FaultInjector calls = new FaultInjector();
         TopicAdmin counted = env.topics(calls);
         for (int i = 0; i < 100; i++) {

@@ -37,8 +37,8 @@ final class TopicCrashTest {
 
     /**
      * Number of store calls that delete a topic: 1. Read the topic. 2. Schedule its purge. 3. Mark the topic as
-     * deleting. 4. Delete the head of each partition. 5. Look for a leftover head above the partition count. 6. Look
-     * for subscriptions. 7. Delete the topic.
+     * deleting. 4. Delete the head of each partition. 5. Check that no further partition has a head. 6. Look for
+     * subscriptions. 7. Delete the topic.
      */
     private static final int DELETE_CALLS = 6 + PARTITIONS;
 
@@ -88,7 +88,7 @@ final class TopicCrashTest {
 
     @ParameterizedTest
     @EnumSource(Stop.class)
-    void crashedDeletionFreesTheNameOnlyIfTopicWasMarkedDeleting(Stop stop) {
+    void topicCanBeRecreatedOnlyIfMarkedDeletingBeforeTheCrash(Stop stop) {
         for (int call = 1; call <= DELETE_CALLS; call++) {
             TopicAdminEnvironment env = new TopicAdminEnvironment(call);
             Topic old = given(env.topics().create(REQUEST));
@@ -135,7 +135,7 @@ final class TopicCrashTest {
         }
     }
 
-    /** Returns the number of the last store call at which a crash still prevents the topic's creation. */
+    /** Returns the last crash point (a store call number) at which the topic is not created yet. */
     private static int commitOfCreate(Stop stop) {
         int commit = CREATE_CALLS - 1;
         return stop == Stop.BEFORE ? commit : commit - 1;

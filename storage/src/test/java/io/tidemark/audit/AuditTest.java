@@ -125,7 +125,7 @@ final class AuditTest extends AuditTestLog {
     }
 
     @Test
-    void auditAcceptsUncommittedPageOnlyIfItMatchesTheTail() {
+    void auditAcceptsPageOfUnfinishedSealOnlyIfItMatchesTheTail() {
         List<BatchReference> tail = env.head(partition).tail();
         items.put(
                 BatchReferencePage.key(partition, SEALED),
@@ -169,7 +169,7 @@ final class AuditTest extends AuditTestLog {
     }
 
     @Test
-    void auditAcceptsTransactionEntryInMaintenanceQueue() {
+    void auditAcceptsTransactionsThatAreQueuedForMaintenance() {
         TransactionMaintenanceEntry due =
                 new TransactionMaintenanceEntry(new TransactionalId("payments"), Instant.EPOCH);
         items.put(due.key(), due.encode(), List.of());

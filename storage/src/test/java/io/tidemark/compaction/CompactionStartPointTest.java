@@ -44,8 +44,8 @@ final class CompactionStartPointTest {
     }
 
     /**
-     * Computes the offsets of a compaction that follows an interrupted one. The interrupted compaction read the keys at
-     * offsets 100 to 199, and stopped rewriting at offset 150.
+     * Returns where compaction starts after an interruption. The interrupted compaction had read the keys at offsets
+     * 100 to 199, and had rewritten the log up to offset 150.
      */
     private static CompactionStartPoint start(long low, long cleaned, long to) {
         CompactionInput task = task(low, cleaned);

@@ -14,8 +14,9 @@ final class NewestRecordFilterTest {
 
     @ParameterizedTest(name = "offset {0} of key {1}, {2}: {3}")
     @CsvSource({
-        // Columns: offset, key, description, expected decision. Compaction has scanned the keys below offset 100, and
-        // last saw the key "mapped" at offset 50. A "mapped batch" lies completely in the scanned range.
+        // Columns: offset, key, description, expected decision.
+        // Compaction's offset map covers the offsets below 100. It has the key "mapped", with the newest offset 50.
+        // A "mapped batch" is a batch that the offset map covers completely.
         "49, mapped, value in a mapped batch, DROP",
         "50, mapped, value in a mapped batch, KEEP",
         "51, mapped, value in a mapped batch, KEEP",

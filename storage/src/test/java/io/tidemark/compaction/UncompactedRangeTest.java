@@ -101,7 +101,7 @@ final class UncompactedRangeTest {
     }
 
     @Test
-    void compactionIsRecheckedWhenMinOrMaxLagExpires() {
+    void nextCompactionCheckIsScheduledWhenMinOrMaxLagExpires() {
         TopicConfig config = config("max.compaction.lag.ms", "5000");
         UncompactedRange range = new UncompactedRange(10, 20, 1_000, 1, Optional.of(Instant.ofEpochMilli(7_000)));
         assertThat(range.nextCheck(config, Optional.of(1_000L))).contains(Instant.ofEpochMilli(6_001));

@@ -122,7 +122,7 @@ final class DeliveryEnvironment {
         }
     }
 
-    /** Simulates the loss of the invocations that should start delivery for the changed partitions. */
+    /** Handles the pending stream events, but starts no delivery. This simulates lost Lambda invocations. */
     void loseStarts() {
         process.subscriptions().wake(changed.stream().distinct().toList(), lost -> {});
         changed.clear();

@@ -134,7 +134,7 @@ final class PartitionDeliveryWorkerTest {
     }
 
     @Test
-    void recordThatTheFunctionReportsAsBadIsSentAgainAlone() {
+    void onlyTheRecordReportedAsFailedIsRetried() {
         env.subscribe();
         env.answer(values -> values.contains("bad")
                 ? new Answer.Failed(Optional.of(values.indexOf("bad")), "no such account")
@@ -187,7 +187,7 @@ final class PartitionDeliveryWorkerTest {
     }
 
     @Test
-    void throttledFunctionCallsDoNotCountTowardsTheRetryLimit() {
+    void throttlingDoesNotCountTowardsTheRetryLimit() {
         env.subscribe();
         env.answer(values -> new Answer.Unavailable("throttled", false));
         env.append(0, "a", "b");

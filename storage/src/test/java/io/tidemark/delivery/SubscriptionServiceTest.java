@@ -155,7 +155,7 @@ final class SubscriptionServiceTest {
     }
 
     @Test
-    void newPartitionIsDeliveredFromItsFirstRecord() {
+    void subscriberReceivesTheFirstRecordOfANewPartition() {
         env.subscribe();
         value(env.process.topics().grow(TOPIC, 4, false));
         env.append(3, "a");
@@ -191,7 +191,7 @@ final class SubscriptionServiceTest {
     }
 
     @Test
-    void newPartitionIsDeliveredIfItsCreationIsRetriedAfterResume() {
+    void partitionIsNotPausedIfItsCreationIsRetriedAfterResume() {
         env.subscribe();
         value(subscriptions.pause(TOPIC, NAME));
         FaultInjector crash = new FaultInjector()

@@ -63,7 +63,7 @@ final class PartitionHeadTest {
     }
 
     @Test
-    void maximumTimestampOfPartitionIncludesTailAndPages() {
+    void maximumTimestampIncludesBatchesInHeadAndInPages() {
         assertThat(HEAD.maxTimestampMs()).isEqualTo(1_700_000_005_456L);
         assertThat(PartitionHead.decode(GOLDEN.key(), GOLDEN.with("maxTs", ItemValue.of(1_800_000_000_000L)))
                         .maxTimestampMs())
@@ -126,7 +126,7 @@ final class PartitionHeadTest {
     }
 
     @Test
-    void partitionHeadIsRejectedIfTailDoesNotEndAtHighWatermark() {
+    void headIsRejectedUnlessItsBatchesEndAtHighWatermark() {
         assertUnreadable(GOLDEN.with("high", ItemValue.of(1_046)), "tail");
         assertUnreadable(GOLDEN.with("sealed", ItemValue.of(41)), "tail");
         assertUnreadable(GOLDEN.with("tail", ItemValue.Sequence.EMPTY), "tail");

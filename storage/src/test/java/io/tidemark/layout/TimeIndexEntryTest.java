@@ -25,7 +25,7 @@ final class TimeIndexEntryTest {
     }
 
     @Test
-    void searchMayStartAtAnEntryOnlyIfEarlierRecordsAreTooOld() {
+    void lookupSkipsToIndexEntryOnlyIfNoEarlierRecordCanMatch() {
         TimeIndexEntry entry = new TimeIndexEntry(1_000, 70, 500, 20);
 
         assertThat(entry.allowsSearchFromOffset(500, 30)).isFalse();
@@ -48,7 +48,7 @@ final class TimeIndexEntryTest {
     }
 
     @Test
-    void atOrBelowExcludesLaterTimestampsAndOtherIndexVersions() {
+    void descendingQueryExcludesLaterTimestampsAndOtherIndexVersions() {
         ItemRangeQuery range = TimeIndexEntry.atOrBelow(PARTITION, 3, 1_000, 7);
 
         assertThat(range.direction()).isEqualTo(Direction.DESCENDING);

@@ -123,7 +123,7 @@ final class DeleteRecordsTest {
     }
 
     @Test
-    void deleteRecordsReturnsNewLogStartIfConcurrentRequestDeletedMore() {
+    void deleteRecordsReturnsTheHigherLogStartOfAConcurrentRequest() {
         append(5);
         FaultInjector faults = new FaultInjector().beforeFirst(StoreCall::isHeadUpdate, () -> delete(process, 5));
 

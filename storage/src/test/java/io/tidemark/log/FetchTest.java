@@ -93,7 +93,7 @@ final class FetchTest {
         }
         int twoPages = 32 * fetched(0, 1).sizeBytes();
 
-        // The larger fetch reads 2 more pages to fill its size limit, plus 4 pages of read-ahead.
+        // Compared with a 1-byte fetch, this fetch reads 2 more pages for its data and 4 more as read-ahead.
         assertThat(itemReads(1, twoPages).returned() - itemReads(1, 1).returned())
                 .isEqualTo(2 + 4);
         assertThat(fetched(15, Integer.MIN_VALUE).batches()).hasSize(1);
@@ -155,7 +155,7 @@ final class FetchTest {
     }
 
     @Test
-    void emptyFetchWaitsAsRequestedUpToTheServerLimit() {
+    void fetchOnEmptyLogWaitsUntilClientOrServerTimeout() {
         List<Duration> pauses = new ArrayList<>();
         Tidemark waiting = env.process(StoreInterceptor.NONE, environment(pauses, Integer.MAX_VALUE));
 
@@ -265,7 +265,7 @@ final class FetchTest {
     /**
      * Returns an environment that records each sleep in {@code pauses} instead of sleeping.
      *
-     * @param appendDuringPause which sleep appends a new batch, counting from 1
+     * @param appendDuringPause for example, 2 appends a batch during the second sleep
      */
     private RuntimeEnvironment environment(List<Duration> pauses, int appendDuringPause) {
         return new RuntimeEnvironment(

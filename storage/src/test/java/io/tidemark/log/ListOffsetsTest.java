@@ -71,10 +71,7 @@ final class ListOffsetsTest {
         }
     }
 
-    /**
-     * A segment block stores its maximum timestamp (900). After that record is deleted, the lookup must scan the block
-     * to find the new maximum (500).
-     */
+    /** The record with timestamp 900 is deleted, but the segment's metadata still has 900 as its maximum. */
     @Test
     void lookupOfMaxTimestampIgnoresDeletedRecord() {
         for (long time : new long[] {900, 500, 400, 500}) {

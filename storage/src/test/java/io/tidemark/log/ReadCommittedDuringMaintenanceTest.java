@@ -25,8 +25,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Tests that a READ_COMMITTED consumer never sees an aborted record while maintenance deletes data. Maintenance deletes
- * both the fetched records and the items that list the aborted transactions.
+ * Tests that a READ_COMMITTED consumer never sees an aborted record while maintenance deletes old records and their
+ * aborted-transaction items.
  */
 final class ReadCommittedDuringMaintenanceTest {
     @ParameterizedTest
@@ -94,9 +94,8 @@ final class ReadCommittedDuringMaintenanceTest {
     }
 
     /**
-     * One process deletes data below the log start. Meanwhile, a second process merges pages, so the first process has
-     * a stale partition head. An aborted record remains in the log. The item that marks this record as aborted must not
-     * be deleted.
+     * A concurrent merge makes the deleting process work with a stale partition head. That process must still keep the
+     * aborted-transaction item, because the aborted record is still in the log.
      */
     @Test
     void abortedRecordStaysHiddenIfPagesAreMergedDuringDeletion() {

@@ -48,7 +48,7 @@ final class ReadCommittedFetchTest {
     }
 
     @Test
-    void lastStableOffsetAdvancesToNextTransactionAfterAbort() {
+    void lastStableOffsetMovesPastAnAbortedTransaction() {
         value(process.write(0, ONE, 0)); // offset 0
         process.abort(0, ONE); // offset 1
         value(process.write(0, transaction(1, 1), 0)); // offset 2
@@ -59,7 +59,7 @@ final class ReadCommittedFetchTest {
     }
 
     @Test
-    void fetchListsAbortedTransactionThatOverlapsTheFetchedRange() {
+    void abortedTransactionIsReportedIfItOverlapsTheFetchedRange() {
         append("a"); // offset 0
         value(process.write(0, ONE, 0)); // offset 1
         append("b"); // offset 2
@@ -95,7 +95,7 @@ final class ReadCommittedFetchTest {
     }
 
     @Test
-    void fetchListsLongAbortedTransactionAmongManyShortOnes() {
+    void longAbortedTransactionIsReportedAmongManyShortOnes() {
         value(process.write(0, ONE, 0)); // offset 0
         for (int i = 0; i < 250; i++) {
             value(process.write(0, transaction(2, i), 0));
@@ -182,7 +182,7 @@ final class ReadCommittedFetchTest {
     }
 
     @Test
-    void readCommittedFetchReadsTwoItemsIfTopicIsCached() {
+    void repeatedFetchReadsOnlyHeadAndAbortedTransactionItems() {
         value(process.write(0, THREE, 0));
         process.abort(0, THREE);
         FaultInjector counted = new FaultInjector();

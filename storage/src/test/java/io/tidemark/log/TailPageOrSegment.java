@@ -1,6 +1,9 @@
 package io.tidemark.log;
 
-/** Part of the log in which a test stores its batches: the tail, a page or a segment. */
+/**
+ * Where a test keeps its batches. New batches are listed in the partition head (the tail). Later they move to a
+ * {@code BatchReferencePage}, and finally to a segment.
+ */
 enum TailPageOrSegment {
     TAIL,
     PAGE,

@@ -51,8 +51,8 @@ final class CompactionCostTest {
         assertThat(cost.itemWrites().puts()).isEqualTo(1);
         assertThat(cost.itemWrites().updates()).isEqualTo(1);
         assertThat(cost.itemWrites().deletes()).isZero();
-        // 4 gets: the topic (twice), the partition head and the CompactionCursor. 6 queries: five for segments, one for
-        // aborted transactions.
+        // The gets read the topic (twice), the partition head and the CompactionCursor.
+        // Five queries read segments, and one reads aborted transactions.
         assertThat(cost.itemReads().gets()).isEqualTo(4);
         assertThat(cost.itemReads().queries()).isEqualTo(6);
     }

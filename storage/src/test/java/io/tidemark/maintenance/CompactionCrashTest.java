@@ -203,7 +203,8 @@ final class CompactionCrashTest {
     }
 
     /**
-     * Checks that no record is missing or wrong. The audit is slow, so it runs only if {@code at} is a multiple of 4.
+     * Checks that no record is missing or wrong. If {@code at} is a multiple of 4, also runs the slow consistency audit
+     * of the stores.
      *
      * @param at index of the store call at which the test injected a crash or concurrent change
      */
@@ -237,7 +238,7 @@ final class CompactionCrashTest {
         }
     }
 
-    /** Returns how many store calls a maintenance run needs to seal, merge and compact the test log. */
+    /** Returns the number of store calls in one complete maintenance run on the test log. */
     private static int countCallsOfRun() {
         CompactedTopicEnvironment compacted = filled(1);
         FaultInjector watched = new FaultInjector();
@@ -247,7 +248,7 @@ final class CompactionCrashTest {
         return watched.count();
     }
 
-    /** Creates a log with three parts: a compacted segment, a segment that is not compacted yet, and a tail. */
+    /** Creates a log with a compacted segment, an uncompacted segment, and batches that are in no segment yet. */
     private static CompactedTopicEnvironment filled(long seed) {
         CompactedTopicEnvironment compacted =
                 new CompactedTopicEnvironment(seed, "min.cleanable.dirty.ratio", "0", "delete.retention.ms", "1000");
@@ -263,7 +264,7 @@ final class CompactionCrashTest {
             compacted.append("k" + random.nextInt(KEYS) + value + "@" + random.nextInt(1_000));
         }
         compacted.passes(CompactedTopicEnvironment.DAY.plusHours(1));
-        // runs the daily sweep now, so that the tested maintenance run does not include one
+        // Run the daily garbage collection now, so that the maintenance run under test skips it.
         compacted.swept();
         return compacted;
     }

@@ -22,7 +22,7 @@ final class CompactionOfTransactionsTest {
     private static final ProducerEpoch SECOND = new ProducerEpoch(8, (short) 0);
 
     @Test
-    void compactionRemovesAbortedRecordAndKeepsOlderRecordWithSameKey() {
+    void abortedRecordDoesNotReplaceOlderRecordWithSameKey() {
         CompactedTopicEnvironment compacted = env(1);
         compacted.append("k=a@100");
         compacted.append("j=b@101");
@@ -40,7 +40,7 @@ final class CompactionOfTransactionsTest {
      * Compaction must still remove the record.
      */
     @Test
-    void abortedRecordIsRemovedEvenIfNoSegmentHasItsMarker() {
+    void compactionRemovesAbortedRecordBeforeAbortMarkerReachesASegment() {
         CompactedTopicEnvironment compacted = env(2);
         compacted.append("k=a@100");
         compacted.appendIn(FIRST, "k=undone@102");

@@ -63,7 +63,7 @@ final class ConcurrentChangeDuringMaintenanceTest {
         }
     }
 
-    /** Maintenance may skip only the SEAL step, because an append can do the same work first. */
+    /** A skipped SEAL step is fine: an append may have already moved the batch references out of the head. */
     @ParameterizedTest
     @EnumSource(
             value = ConcurrentChange.class,

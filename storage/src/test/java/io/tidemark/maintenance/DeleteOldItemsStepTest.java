@@ -53,7 +53,7 @@ final class DeleteOldItemsStepTest {
 
         StoreUsage cost = log.costOf(new DeleteOldItemsStep(log.items()));
 
-        // At most 2 pages + 3 time-index entries + the first item that is kept.
+        // At most: 2 merged pages + 3 time-index entries + 1 item that ends the scan.
         assertThat(cost.itemReads().returned()).isLessThanOrEqualTo(2 + 3 + 1);
         assertThat(offsets(log)).isEqualTo(LogWithStoreCallCounter.begins(1, PARTS));
     }
@@ -63,7 +63,7 @@ final class DeleteOldItemsStepTest {
      * timestamp, so its old and new entries are mixed. Maintenance must delete only the old entries.
      */
     @Test
-    void timeIndexCleanupKeepsEntriesOfNewRecordsWithOldTimestamps() {
+    void cleanupKeepsNewIndexEntriesThatAreMixedWithOldOnes() {
         LogWithStoreCallCounter log = new LogWithStoreCallCounter(0, 5);
         log.set(LogStartUpdateBuilder.move(log.head(), LogWithStoreCallCounter.begin(5)));
         log.page(LogWithStoreCallCounter.timestampMs(1) + 1);
@@ -78,7 +78,6 @@ final class DeleteOldItemsStepTest {
         assertThat(offsets(log)).containsExactly(70L);
     }
 
-    /** A slow process can write such an index entry. Maintenance removes it the next time it deletes data. */
     @Test
     void cleanupRemovesIndexEntryWrittenAfterItsPageWasDeleted() {
         LogWithStoreCallCounter log = new LogWithStoreCallCounter(0, 5);

@@ -45,8 +45,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Maintenance aborts three transactions that have timed out. While it handles the second one, another process ends this
- * transaction, or the store fails. Maintenance must still abort the other two.
+ * Tests that a conflict or store failure while aborting one expired transaction does not stop other aborts. Each test
+ * has three expired transactions, and injects the problem into the second one.
  */
 final class EndTransactionsConflictTest {
     private static final int TRANSACTIONS = 3;

@@ -19,8 +19,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Freezes a maintenance process at different points until its time limit has passed. Checks that the process does not
- * write to any partition afterwards.
+ * Tests that maintenance writes to no partition after its time limit. The test freezes the process at different points,
+ * and resumes it after the limit.
  */
 final class ExpiredMaintenanceRunTest {
     private static final Duration TOO_LONG = MaintenanceRunner.MAX_RUN_TIME.plusMillis(1);
@@ -32,7 +32,7 @@ final class ExpiredMaintenanceRunTest {
     void maintenanceStopsWritingToPartitionsAfterItsTimeLimit(MaintenanceStepConflict conflict) {
         Paused whole = new Paused(conflict, Integer.MAX_VALUE);
         assertThat(whole.run().done()).containsEntry(conflict.step, ConcurrentChangeEnvironment.PARTITIONS);
-        // All partitions need the same work, so test only the clock reads for the first one, plus a few more.
+        // Freeze at each clock read until shortly after the first partition. All partitions need the same work.
         int last = whole.readings / ConcurrentChangeEnvironment.PARTITIONS + 4;
         int tooLate = 0;
         for (int at = 2; at <= last; at++) {

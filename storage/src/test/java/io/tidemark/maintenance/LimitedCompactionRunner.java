@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.function.IntConsumer;
 
 /**
- * Runs compactions with limited time and memory. At each store call, the test clock moves by one millisecond. So the
- * time limit is a number of store calls.
+ * Runs compactions with limited time and memory. Time is measured in store calls: each call advances the test clock by
+ * 1 ms.
  */
 record LimitedCompactionRunner(CompactedTopicEnvironment compacted, int mapSizeBytes) {
     static final int ENDLESS = 1_000_000_000;

@@ -16,15 +16,14 @@ import java.util.logging.Level;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests reading a log part by part: segments, pages and then the tail. In some tests a page is missing, because another
- * maintenance run has merged it or because data is damaged.
+ * Tests {@link LogIterator}, including logs in which a page is missing because of a concurrent merge or damaged data.
  */
 final class LogIteratorTest {
     private static final int PAGE = ConcurrentChangeEnvironment.PAGE;
 
     private final ConcurrentChangeEnvironment env = new ConcurrentChangeEnvironment();
 
-    /** Appends a page of old records, a page of new records, and a tail of old records. */
+    /** Appends old records (first page), new records (second page), and old records again (not in a page yet). */
     private MaintenanceStepInput appendThreeParts() {
         env.append(ConcurrentChangeEnvironment.CONTESTED, PAGE, 11);
         env.append(ConcurrentChangeEnvironment.CONTESTED, PAGE, 0);
@@ -91,7 +90,7 @@ final class LogIteratorTest {
 
     /** The iterator must not prefetch here, because most callers need only the first element. */
     @Test
-    void firstSegmentOrPageIsFoundWithOneRead() {
+    void iteratorReadsOnlyOneItemForItsFirstElement() {
         LogWithStoreCallCounter log = new LogWithStoreCallCounter(150, 150);
         for (int part : List.of(0, 7, 150, 151, 299)) {
             long from = LogWithStoreCallCounter.begin(part) + 3;
@@ -106,7 +105,7 @@ final class LogIteratorTest {
     }
 
     @Test
-    void iteratorReadsEachRemainingSegmentAndPageOnce() {
+    void iteratorReadsEachSegmentAndPageOnlyOnce() {
         LogWithStoreCallCounter log = new LogWithStoreCallCounter(150, 150);
         for (int part : List.of(0, 1, 99, 149, 150, 151, 298, 299)) {
             for (long from :

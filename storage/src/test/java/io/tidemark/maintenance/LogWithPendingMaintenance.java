@@ -26,10 +26,7 @@ final class LogWithPendingMaintenance {
     /** The first offset that is not deleted: the second record of the second segment. */
     static final long LOG_START = RECORDS_A_BATCH * BATCHES_A_SEGMENT + 1;
 
-    /**
-     * The first offset after the two segments, where the pages begin. If retention deletes the second segment, this is
-     * the new log start.
-     */
+    /** The first offset after the two segments. It becomes the log start if retention deletes both segments. */
     static final long PAGED = 2L * RECORDS_A_BATCH * BATCHES_A_SEGMENT;
 
     private static final Duration BUDGET = Duration.ofMinutes(10);
@@ -56,8 +53,8 @@ final class LogWithPendingMaintenance {
     }
 
     /**
-     * Appends {@code count} batches with unordered timestamps, about {@code daysAgo} days old. Exception: batch number
-     * {@link #LATEST_AT} contains the log's largest timestamp.
+     * Appends {@code count} batches with unordered timestamps, about {@code daysAgo} days old. One record in the log's
+     * batch {@link #LATEST_AT} gets the largest timestamp instead.
      */
     private void append(int count, int daysAgo) {
         long fromMs = SweepEnvironment.START.minus(Duration.ofDays(daysAgo)).toEpochMilli();

@@ -77,7 +77,7 @@ final class LogWithStoreCallCounter {
         env.update(update);
     }
 
-    /** Moves the log start offset to {@code begin(part)}, without deleting any data. */
+    /** Moves the log start to the base offset of this segment or page. Deletes no data. */
     void moveLow(int part) {
         set(ItemUpdate.builder().set(PartitionHead.LOW, ItemValue.of(begin(part))));
     }
@@ -135,7 +135,7 @@ final class LogWithStoreCallCounter {
                 .toList();
     }
 
-    /** Returns the base offset of each segment or page, from index {@code from} to {@code before} (exclusive). */
+    /** Returns the base offsets of the segments and pages numbered {@code from} to {@code before - 1}. */
     static List<Long> begins(int from, int before) {
         return LongStream.range(from, before)
                 .mapToObj(part -> begin((int) part))

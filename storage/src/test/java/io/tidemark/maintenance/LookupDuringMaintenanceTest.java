@@ -81,7 +81,7 @@ final class LookupDuringMaintenanceTest {
                     @Override
                     public <T> T intercept(StoreCall call, Supplier<T> action) {
                         if (!call.isWrite()) {
-                            // skip reads, because they cannot affect a lookup
+                            // only the writes of maintenance can affect a lookup, so let its reads pass through
                             return action.get();
                         }
                         OneTimeAction<T> write = new OneTimeAction<>(action);

@@ -24,7 +24,7 @@ import java.util.Optional;
  * it.
  */
 sealed interface LookupOrFetch {
-    /** Returns lookups and fetches that cover the segments, the pages and the tail. Some match no record. */
+    /** Returns lookups and fetches for each part of the log: the segments, the pages and the tail. */
     static List<LookupOrFetch> all(LogWithPendingMaintenance log) {
         long high = log.offsets().high();
         List<LookupOrFetch> requests = new ArrayList<>(List.of(

@@ -118,7 +118,7 @@ final class MaintenanceQueueHandlingTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 16})
-    void parallelMaintenanceReportsEveryPartitionAsVisited(int parallel) {
+    void parallelMaintenanceProcessesEveryPartition(int parallel) {
         appendEverywhere();
         ExecutorService threads = Executors.newFixedThreadPool(4);
         try {

@@ -26,7 +26,7 @@ import java.util.function.Predicate;
  */
 @SuppressWarnings("ImmutableEnumChecker") // the lambdas have no state
 enum MaintenanceStepConflict {
-    /** A producer fills the tail. Its last append seals the tail (moves it into a page) before maintenance can. */
+    /** A producer moves the batch references from the partition head into a page, just before maintenance does. */
     SEAL(
             MaintenanceStepName.SEAL,
             (env, partition) -> env.append(partition, 5, 1),
@@ -106,8 +106,8 @@ enum MaintenanceStepConflict {
             },
             MaintenanceStepConflict::isCompacted),
     /**
-     * Maintenance wants to move an idle producer out of the partition head. But this producer appends again, so it must
-     * stay there.
+     * An idle producer becomes active again while maintenance evicts its state from the partition head. The state must
+     * stay in the head.
      */
     PARK_PRODUCERS(
             MaintenanceStepName.PARK_PRODUCERS,
@@ -141,7 +141,7 @@ enum MaintenanceStepConflict {
         this.done = done;
     }
 
-    /** Creates three partitions that need {@link #step}, but no earlier maintenance step. */
+    /** Creates three partitions in which {@link #step} is the first maintenance step with work to do. */
     ConcurrentChangeEnvironment prepared() {
         ConcurrentChangeEnvironment env =
                 new ConcurrentChangeEnvironment(step == MaintenanceStepName.COMPACT ? "compact,delete" : "delete");
@@ -157,7 +157,7 @@ enum MaintenanceStepConflict {
         other.accept(env);
     }
 
-    /** Returns whether the maintenance step has no work left in the partition that the other process changes. */
+    /** Returns whether the maintenance step is complete in the partition with the conflict. */
     boolean isDone(ConcurrentChangeEnvironment env) {
         boolean removed = step != MaintenanceStepName.REMOVE
                 || env.items().get(LogSegment.key(env.contested, 0)).isEmpty();
@@ -168,8 +168,10 @@ enum MaintenanceStepConflict {
     }
 
     /**
-     * Returns whether {@code call} is the write that commits the maintenance step. For {@link #COMPACT_REMOVED_DATA},
-     * this is the put of the segment item: deleting the segment afterwards causes no conflict.
+     * Returns whether {@code call} is the write that commits the maintenance step.
+     *
+     * <p>For {@link #COMPACT_REMOVED_DATA}, writing the segment item counts as the commit. A conflict is possible only
+     * before that write.
      */
     boolean isCommit(StoreCall call, ConcurrentChangeEnvironment env) {
         String key = PartitionHead.key(env.contested).partitionKey();

@@ -52,7 +52,7 @@ final class MaintenanceStepConflictTest {
                 assertThat(skipped.topic()).isEqualTo("orders");
                 assertThat(skipped.partition()).isEqualTo(ConcurrentChangeEnvironment.CONTESTED);
             });
-            // The conflict can cause several skipped maintenance steps. The last must be the step under test.
+            // The conflict may also make maintenance skip earlier steps, so check only the last skipped step.
             assertThat(report.skipped())
                     .as(where)
                     .last()
@@ -150,7 +150,7 @@ final class MaintenanceStepConflictTest {
     }
 
     /**
-     * Returns the pages, segments and index entries of the partition that both processes change. Omits items below the
+     * Returns the stored pages, segments and index entries of the partition with the conflict. Omits items below the
      * log start, which maintenance may delete.
      */
     private static List<ItemQueryResult.Entry> readItems(ConcurrentChangeEnvironment env) {

@@ -182,7 +182,7 @@ final class MergePagesStepTest {
         env.assertSound("cut");
     }
 
-    /** Sets {@code segment.bytes} to the size of two pages plus {@code more} bytes. Each page has 16 offsets. */
+    /** Appends two pages of 16 offsets each. {@code segment.bytes} is their total size plus {@code more} bytes. */
     @ParameterizedTest
     @CsvSource({"-1, 16", "0, 32", "1, 0"})
     void newPagesAreMergedImmediatelyIfTheyFillASegment(int more, long merged) {

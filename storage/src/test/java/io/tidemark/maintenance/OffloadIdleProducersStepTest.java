@@ -95,7 +95,7 @@ final class OffloadIdleProducersStepTest {
     }
 
     @Test
-    void producerDerivedFromIdempotencyKeyIsOffloadedEvenIfNotIdle() {
+    void idempotencyKeyStateIsOffloadedWithoutWaitingForIdleTimeout() {
         long producerId = IdempotencyKey.idAndSequence(heads.partition.topic(), "payment 9")
                 .producerId();
         setProducer(producerId, heads.now());
@@ -234,8 +234,8 @@ final class OffloadIdleProducersStepTest {
     }
 
     /**
-     * Appends the batches, and makes maintenance move all producers out of the partition head. Maintenance leaves eight
-     * producers in the head, so this method temporarily adds eight dummy producers.
+     * Appends the batches, and offloads all their producers from the partition head. Maintenance keeps the eight most
+     * recent producers in the head, so this method temporarily adds eight newer dummies.
      */
     private void offloadAll(Bytes... batches) {
         for (Bytes batch : batches) {

@@ -121,8 +121,8 @@ final class PartitionWithWorkStaysQueuedTest {
     }
 
     /**
-     * A batch is appended while maintenance seals the tail. This append adds no queue entry, because the tail is not
-     * empty at this moment. So maintenance must keep the partition in the queue.
+     * Only an append to an empty tail schedules maintenance. During a seal the tail is not empty, so maintenance itself
+     * must keep the partition in the queue.
      */
     @Test
     void partitionStaysInMaintenanceQueueIfAppendRunsDuringSeal() {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
  * deleted.
  */
 final class PartlyDeletedDataTest {
-    /** Number of batches in a page. When the tail has this many batches, an append moves them into a page. */
+    /** Number of appended batches that fill one page of batch references. */
     private static final int PAGE = 16;
 
     private final OnePartitionEnvironment heads = new OnePartitionEnvironment(61);

@@ -91,7 +91,7 @@ final class PendingMaintenanceEnvironment extends SweepEnvironment {
                 .findFirst();
     }
 
-    /** Simulates several days with maintenance and sweeps, and then checks that no work is left. */
+    /** Runs maintenance for several simulated days, and then checks that no work is left. */
     void assertAllWorkCompleted(String where) {
         for (int run = 0; run < 3; run++) {
             passes(DAY);

@@ -151,8 +151,8 @@ final class RandomCompactionTest {
         /**
          * Runs scheduled maintenance for several days, and checks that no work is left.
          *
-         * <p>The daily sweep restores lost entries of the maintenance queue, which would hide bugs. So this method
-         * deletes the restored entries.
+         * <p>Deletes the queue entries that the daily orphan sweep adds. Otherwise the test would miss a bug that fails
+         * to schedule maintenance.
          */
         private void completeWithScheduledRuns() {
             for (int day = 0; day < 6; day++) {

@@ -60,7 +60,7 @@ final class RebuildTimeIndexStepTest {
     private static MaintenanceStepResult runWithTimeFor(LogWithStoreCallCounter log, int parts) {
         Instant end = log.env.now().plusSeconds(1);
         int[] readings = {0};
-        // the step checks the time once at its start, and then once per page
+        // The rebuild reads the clock once at its start, and then once per page.
         Clock clock = clock(() -> readings[0]++ > parts ? end : log.env.now());
         MaintenanceStepInput job =
                 new MaintenanceStepInput(log.env.topic, log.env.partition, log.head(), log.env.now(), end);
@@ -106,7 +106,7 @@ final class RebuildTimeIndexStepTest {
 
     /** After a rebuild, the pages below the log start still exist. These pages must not trigger a second rebuild. */
     @Test
-    void timeIndexIsNotRebuiltTwiceForTheSameDeletedData() {
+    void oneDeletionTriggersOnlyOneTimeIndexRebuild() {
         LogWithStoreCallCounter log = logWithLargestTimestampFirst();
         log.moveLow(1);
         log.env.run(rebuild(log), log.head());
@@ -118,8 +118,8 @@ final class RebuildTimeIndexStepTest {
     }
 
     /**
-     * Maintenance detects a stale index by reading the pages below the log start. So the second rebuild must start
-     * before these pages are deleted.
+     * The second rebuild must start before the pages below the log start are deleted. Without these pages, maintenance
+     * cannot detect that the index is stale.
      */
     @Test
     void timeIndexIsRebuiltAgainIfRecordsAreDeletedDuringRebuild() {
@@ -170,7 +170,7 @@ final class RebuildTimeIndexStepTest {
     }
 
     @Test
-    void checkingForAStaleIndexReadsOnlyBelowLogStart() {
+    void stalenessCheckReadsOnlyItemsBelowLogStart() {
         LogWithStoreCallCounter log = new LogWithStoreCallCounter(150, 150);
         log.moveLow(4);
 
@@ -181,7 +181,7 @@ final class RebuildTimeIndexStepTest {
     }
 
     @Test
-    void timeIndexRebuildAddsEntryForEachNewLargestTimestamp() {
+    void rebuiltIndexListsEachPageThatRaisesTheMaxTimestamp() {
         LogWithStoreCallCounter log = logWithLargestTimestampFirst();
         log.moveLow(1);
 
@@ -222,7 +222,7 @@ final class RebuildTimeIndexStepTest {
         LogWithStoreCallCounter log = logWithLargestTimestampFirst();
         log.moveLow(1);
         int runs = 0;
-        // Each maintenance run has time to read three pages. It first rereads the last page of the previous run.
+        // Each attempt times out after three pages. The next attempt starts by rereading the third page.
         while (runWithTimeFor(log, 3) instanceof MaintenanceStepResult.Unfinished) {
             runs++;
             assertThat(runs).isLessThan(PARTS);
@@ -255,7 +255,10 @@ final class RebuildTimeIndexStepTest {
                         expected(4, PARTS + 1, LogWithStoreCallCounter.begin(4)).subList(1, PARTS - 3));
     }
 
-    /** If the rebuild kept the maximum timestamp of the deleted records, it would skip pages with lower timestamps. */
+    /**
+     * The rebuild must forget the deleted records' maximum timestamp. Otherwise it would not index new records with
+     * lower timestamps.
+     */
     @Test
     void interruptedTimeIndexRebuildRestartsIfAllRecordsWereDeleted() {
         LogWithStoreCallCounter log = logWithLargestTimestampFirst();

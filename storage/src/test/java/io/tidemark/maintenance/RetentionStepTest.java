@@ -50,10 +50,7 @@ final class RetentionStepTest {
         return new RetentionStep(env.items()).run(job());
     }
 
-    /**
-     * Makes the log size in the head too large. The same happens after a DeleteRecords request, because it does not
-     * reduce this size.
-     */
+    /** Makes the log size stored in the head larger than the real size, as after a DeleteRecords request. */
     private void increaseSizeInHead(long sizeBytes) {
         ItemUpdate update = ItemUpdate.builder()
                 .when(ItemFormatVersion.currentCondition())
@@ -99,7 +96,7 @@ final class RetentionStepTest {
     }
 
     @Test
-    void concurrentRetentionRunsCorrectTheLogSizeOnlyOnce() {
+    void logSizeIsCorrectedOnlyOnceIfRetentionRunsConcurrently() {
         append(KEPT);
         increaseSizeInHead(10_000);
         MaintenanceStepInput seen = job();

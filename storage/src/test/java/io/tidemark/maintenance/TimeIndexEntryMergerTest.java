@@ -49,10 +49,7 @@ final class TimeIndexEntryMergerTest {
                 .delete(TimeIndexEntry.key(log.env.partition, 1, LogWithStoreCallCounter.timestampMs(page)), List.of());
     }
 
-    /**
-     * Returns the time index that is expected after the merge: the old entries of the other pages, and this entry for
-     * the merged pages.
-     */
+    /** Returns the original time index, with the entries of the merged pages replaced by {@code mergedEntry}. */
     private List<TimeIndexEntry> expectedWith(TimeIndexEntry mergedEntry) {
         List<TimeIndexEntry> expected = new ArrayList<>(before.subList(0, FIRST));
         expected.add(mergedEntry);
@@ -69,7 +66,7 @@ final class TimeIndexEntryMergerTest {
     }
 
     @Test
-    void mergeReplacesTimeIndexEntriesOfAllPagesByOne() {
+    void timeIndexEntriesOfMergedPagesBecomeOneEntry() {
         merge(log.plain());
 
         assertThat(log.entries(1)).isEqualTo(expectedWith(mergedEntry(LAST, FIRST)));
@@ -90,7 +87,7 @@ final class TimeIndexEntryMergerTest {
     }
 
     @Test
-    void mergeIgnoresTimestampOfPageWithoutIndexEntry() {
+    void mergedEntryIgnoresAPageWhoseIndexEntryIsMissing() {
         lose(LAST);
 
         merge(log.plain());
@@ -137,7 +134,7 @@ final class TimeIndexEntryMergerTest {
      * timestamps. The merge must not read those entries.
      */
     @Test
-    void mergeOfThreePagesReadsAtMostFourTimeIndexEntries() {
+    void mergingPagesDoesNotScanTheWholeTimeIndex() {
         LogWithStoreCallCounter longer = new LogWithStoreCallCounter(0, 300);
         List<BatchReferencePage> merged = List.of(
                 longer.page(LogWithStoreCallCounter.timestampMs(2)),

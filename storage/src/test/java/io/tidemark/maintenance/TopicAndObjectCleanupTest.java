@@ -59,7 +59,7 @@ final class TopicAndObjectCleanupTest {
     }
 
     @Test
-    void manuallyRequestedStepRunsAheadOfSchedule() {
+    void manuallyRequestedOrphanCleanupRunsAheadOfSchedule() {
         maintenance.run(MaintenanceRequest.due(BUDGET));
         Topic topic = env.create("orders", 1);
         env.append(topic, 0, 5);
@@ -80,7 +80,7 @@ final class TopicAndObjectCleanupTest {
     }
 
     @Test
-    void failedOrphanSweepDoesNotPreventTopicPurge() {
+    void deletedTopicIsCleanedUpEvenIfOrphanCleanupFails() {
         Topic topic = env.create("orders", 1);
         Topic deleted = env.create("others", 1);
         env.process().topics().delete(deleted.name());
@@ -160,7 +160,7 @@ final class TopicAndObjectCleanupTest {
     }
 
     @Test
-    void purgeWithSkewedClockKeepsTopicThatIsBeingCreated() {
+    void topicCleanupDoesNotBreakConcurrentCreationDespiteClockSkew() {
         TopicName name = new TopicName("new");
         MaintenanceRunner ahead = new MaintenanceRunner(env.objects(), env.items(), withClockAhead(24));
         FaultInjector creation = new FaultInjector()

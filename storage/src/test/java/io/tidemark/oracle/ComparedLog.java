@@ -8,12 +8,12 @@ import java.util.TreeMap;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Common interface of the logs whose answers tests compare: a Kafka broker, Tidemark, and a simple model in memory. If
- * an answer has no value for a field, the field is -1, as in Kafka.
+ * Common interface of a Kafka broker, Tidemark and an in-memory model, so that tests can compare their responses. As in
+ * Kafka, a response field without a value is -1.
  */
 interface ComparedLog {
 
-    /** Answer to a produce request, for one partition. */
+    /** Response to a produce request, for one partition. */
     record Appended(
             Errors error, long baseOffset, long logAppendTimeMs, long logStartOffset, List<Integer> recordErrors) {
         static Appended refused(Errors error) {
@@ -29,7 +29,7 @@ interface ComparedLog {
         }
     }
 
-    /** Answer to ListOffsets, for one partition. */
+    /** Response to ListOffsets, for one partition. */
     record Listed(Errors error, long offset, long timestampMs, int leaderEpoch) {
         static final Listed NO_MATCH = new Listed(Errors.NONE, -1, -1, -1);
 
@@ -42,17 +42,14 @@ interface ComparedLog {
         }
     }
 
-    /**
-     * Answer to a fetch from one partition. It contains only complete batches. If a broker cuts off the last batch,
-     * this batch is left out.
-     */
+    /** Response to a fetch from one partition. A truncated last batch is omitted. */
     record Read(Errors error, long highWatermark, long lastStableOffset, long logStartOffset, List<Bytes> batches) {
         static Read refused(Errors error) {
             return new Read(error, -1, -1, -1, List.of());
         }
     }
 
-    /** Answer to DeleteRecords, for one partition. */
+    /** Response to DeleteRecords, for one partition. */
     record Trimmed(Errors error, long lowWatermark) {}
 
     Errors createTopic(String topic, int partitions, Map<String, String> configs);

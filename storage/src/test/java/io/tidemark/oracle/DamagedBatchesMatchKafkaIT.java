@@ -26,7 +26,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class DamagedBatchesMatchKafkaIT {
     /** Turns off log messages about damaged batches, because these tests damage batches on purpose. */
     @RegisterExtension
-    static final SilencedLogger EDGE = SilencedLogger.of("io.tidemark.partition.PartitionErrorConverter");
+    static final SilencedLogger SILENCED = SilencedLogger.of("io.tidemark.partition.PartitionErrorConverter");
 
     private static final long MAX_TIMESTAMP = -3;
     private static final int MANY_BYTES = 100_000;

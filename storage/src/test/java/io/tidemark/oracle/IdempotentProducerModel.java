@@ -12,8 +12,8 @@ import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Decides for one partition whether it must accept a batch of an idempotent producer. Follows the rules in Kafka's
- * class {@code ProducerAppendInfo}, but never forgets a producer.
+ * Model of one partition's epoch and sequence checks for idempotent producers. Follows the rules in Kafka's class
+ * {@code ProducerAppendInfo}, but never expires producer state.
  */
 final class IdempotentProducerModel {
     private static final int WINDOW = 5;

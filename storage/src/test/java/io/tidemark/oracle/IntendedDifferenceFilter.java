@@ -21,15 +21,16 @@ final class IntendedDifferenceFilter {
      * Returns the ListOffsets result to expect from Tidemark. This is the broker's result, unless Tidemark differs from
      * Kafka on purpose.
      *
-     * @param asked the timestamp in the request
-     * @param answer the broker's result
-     * @param right the result to expect if Tidemark differs
+     * @param timestamp the timestamp in the request
+     * @param broker the broker's result
+     * @param intended the result to expect if Tidemark differs
      */
-    static Listed corrected(long asked, Listed answer, Listed right, long logStartOffset) {
-        boolean belowLogStart = asked == MAX_TIMESTAMP && answer.offset() >= 0 && answer.offset() < logStartOffset;
-        boolean missesTimeless = asked == MAX_TIMESTAMP && answer.equals(Listed.NO_MATCH) && right.timestampMs() == -1;
-        boolean noTiers = asked == EARLIEST_PENDING_UPLOAD && answer.equals(Listed.NO_MATCH);
-        return belowLogStart || missesTimeless || noTiers ? right : answer;
+    static Listed corrected(long timestamp, Listed broker, Listed intended, long logStartOffset) {
+        boolean belowLogStart = timestamp == MAX_TIMESTAMP && broker.offset() >= 0 && broker.offset() < logStartOffset;
+        boolean missesTimeless =
+                timestamp == MAX_TIMESTAMP && broker.equals(Listed.NO_MATCH) && intended.timestampMs() == -1;
+        boolean noTiers = timestamp == EARLIEST_PENDING_UPLOAD && broker.equals(Listed.NO_MATCH);
+        return belowLogStart || missesTimeless || noTiers ? intended : broker;
     }
 
     /**

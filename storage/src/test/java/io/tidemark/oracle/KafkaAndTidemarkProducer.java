@@ -165,8 +165,8 @@ final class KafkaAndTidemarkProducer {
     }
 
     /**
-     * Returns a copy of Kafka's transaction marker with {@code timeMs} as base timestamp. This hides a known difference
-     * on LogAppendTime topics. Kafka's base timestamp can be earlier than the append time, but Tidemark's cannot.
+     * Returns a copy of the marker with {@code timeMs} as base timestamp. Needed to compare markers on LogAppendTime
+     * topics, where Kafka's base timestamp can be earlier than Tidemark's.
      */
     private static Bytes madeAt(Bytes marker, long timeMs) {
         byte[] batch = marker.toByteArray();

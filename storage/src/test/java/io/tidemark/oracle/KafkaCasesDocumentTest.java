@@ -11,10 +11,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/**
- * Checks that docs/kafka-cases.md fits the tests in this package. Each documented case must have a test, or be marked
- * as not tested. Each case number in the tag of a test must be documented.
- */
+/** Checks that docs/kafka-cases.md and the tests in this package refer to the same case numbers, such as D34. */
 class KafkaCasesDocumentTest {
     private static final Path PAGE = Path.of("..", "docs", "kafka-cases.md");
     private static final Path TESTS = Path.of("src/test/java/io/tidemark/oracle");

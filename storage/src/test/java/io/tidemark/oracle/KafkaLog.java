@@ -215,7 +215,7 @@ final class KafkaLog implements ComparedLog, AutoCloseable {
     /**
      * Waits until the broker has ended a transaction in partition 0, and returns the marker.
      *
-     * <p>Sends DescribeProducers only to wait until the broker has updated the last stable offset.
+     * <p>The DescribeProducers request is only a barrier: the broker responds after updating the last stable offset.
      *
      * @param offset offset of the marker: the high watermark before the transaction ended
      */

@@ -57,7 +57,7 @@ class ListOffsetsMatchesKafkaIT {
 
     @Tag("D02")
     @Test
-    void earliestPendingUploadIsZeroForAnEmptyLog_differsFromKafka() {
+    void earliestPendingUploadOffsetOfEmptyLogIsZero_differsFromKafka() {
         String topic = both.topic();
         assertThat(both.broker().listOffset(topic, EARLIEST_PENDING_UPLOAD)).isEqualTo(Listed.NO_MATCH);
         assertThat(both.tidemark().listOffset(topic, EARLIEST_PENDING_UPLOAD)).isEqualTo(Listed.of(0, -1));
@@ -74,7 +74,7 @@ class ListOffsetsMatchesKafkaIT {
 
     @Tag("D06")
     @Test
-    void lookupFailsUnlessLeaderEpochIsZero() {
+    void lookupWithNonZeroLeaderEpochIsRejected() {
         String topic = both.topic();
         assertThat(withLeaderEpoch(topic, 0)).isEqualTo(Listed.of(0, -1));
         assertThat(withLeaderEpoch(topic, 5)).isEqualTo(Listed.refused(Errors.UNKNOWN_LEADER_EPOCH));
@@ -236,7 +236,7 @@ class ListOffsetsMatchesKafkaIT {
 
     @Tag("D27")
     @Test
-    void lookupContinuesPastADeletedMatch_differsFromKafka() {
+    void lookupReturnsNextMatchIfFirstMatchWasDeleted_differsFromKafka() {
         // Batches of 800 kB and segments of 1 MiB make the broker put each batch in its own segment.
         String topic = both.topic("segment.bytes", "1048576");
         String large = "v".repeat(400_000);

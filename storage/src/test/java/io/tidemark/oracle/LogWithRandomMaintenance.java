@@ -24,11 +24,11 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * Log that runs random maintenance between requests, to test that maintenance changes no response.
  *
- * <p>Merging does change the ListOffsets results for tiered storage (timestamps -4, -5 and -6). This class checks those
- * results itself, and then responds as if nothing was merged.
+ * <p>One exception: merging pages into segments changes the tiered-storage offsets (ListOffsets -4, -5 and -6). This
+ * class verifies these offsets, and then returns the values for a log without segments.
  */
 final class LogWithRandomMaintenance implements ComparedLog {
-    /** Maintenance steps that run with the clock two days ahead. Otherwise they would skip the data as too new. */
+    /** The steps that run with the clock set two days into the future. */
     private static final List<MaintenanceStepName> STEPS = List.of(
             MaintenanceStepName.SEAL,
             MaintenanceStepName.RETENTION,
@@ -43,7 +43,7 @@ final class LogWithRandomMaintenance implements ComparedLog {
     private int merges;
     private long objectsSwept;
 
-    /** Creates the log. Maintenance gets a clock that runs ahead, or it would skip the test's data as too new. */
+    /** Creates the log. Maintenance skips recent data, so its clock is set into the future. */
     static LogWithRandomMaintenance over(TestStores stores, ManualClock clock, long seed) {
         MaintenanceRunner late = maintenance(stores, Clock.offset(clock, Duration.ofDays(2)), seed);
         MaintenanceRunner sweeping = maintenance(stores, Clock.offset(clock, OrphanObjectSweep.MIN_GRACE), seed + 1);

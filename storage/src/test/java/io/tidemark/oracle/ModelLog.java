@@ -81,7 +81,7 @@ final class ModelLog implements ComparedLog {
                 .reduce(-1, Math::max);
     }
 
-    /** Returns all timestamps that records of the topic have, without repetitions. Deleted records count, too. */
+    /** Returns the distinct timestamps of the topic's records, including deleted records. */
     List<Long> timestamps(String topic) {
         return partitions(topic).stream()
                 .flatMap(partition -> partition.records.stream())
@@ -139,8 +139,7 @@ final class ModelLog implements ComparedLog {
         Listed list(long timestamp) {
             return switch ((int) Math.max(-7, Math.min(0, timestamp))) {
                 case -1 -> Listed.of(highWatermark, -1);
-                // This model has no tiered storage. So the earliest local offset (-4) and the earliest pending upload
-                // offset (-6) are the log start.
+                // EARLIEST, EARLIEST_LOCAL and EARLIEST_PENDING_UPLOAD are equal, because there is no tiered storage.
                 case -2, -4, -6 -> Listed.of(logStartOffset, -1);
                 case -3 -> maxTimestamp();
                 case -5 -> Listed.NO_MATCH;

@@ -71,7 +71,7 @@ class ProduceMatchesKafkaIT {
     }
 
     @Test
-    void batchWithLongZeroPaddingIsRejectedAsCorrupt() {
+    void batchFollowedByManyZeroBytesIsRejectedAsCorrupt() {
         Bytes sent = Bytes.concat(List.of(RawBatch.of(2).bytes(), Bytes.wrap(new byte[80])));
         rejects(both.topic(), sent, Errors.CORRUPT_MESSAGE);
     }
@@ -276,7 +276,7 @@ class ProduceMatchesKafkaIT {
     }
 
     @Test
-    void batchWithNegativeTimestampIsRejectedIfItMustBeRecompressed_differsFromKafka() {
+    void recompressionRejectsNegativeTimestamp_differsFromKafka() {
         String topic = both.topic("compression.type", "gzip");
         Bytes sent = RawBatch.of(-5).bytes();
         assertThat(both.broker().produce(topic, sent).error()).isEqualTo(Errors.UNKNOWN_SERVER_ERROR);

@@ -11,8 +11,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /**
- * Sends random calls to Tidemark, and runs maintenance between them. Maintenance must not change any result. To repeat
- * a failed test, see {@link SeededTestRunner}.
+ * Sends random requests to Tidemark, and runs maintenance between them. Maintenance must not change any result. To
+ * repeat a failed test, see {@link SeededTestRunner}.
  */
 class RandomRequestsAndMaintenanceTest {
     @Test

@@ -11,12 +11,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Sends random calls to Tidemark. The answers must equal those of a simple model, which scans all records. To repeat a
- * failed test, see {@link SeededTestRunner}.
+ * Sends random requests to Tidemark and to a simple in-memory model, and compares the responses. To repeat a failed
+ * test, see {@link SeededTestRunner}.
  */
 class RandomRequestsTest {
     @Test
-    void randomRequestsGetTheSameResultsAsFromTheModel() throws InterruptedException {
+    void responsesToRandomRequestsMatchTheModel() throws InterruptedException {
         SeededTestRunner.forEach(
                 30, 100, seed -> new RandomRequestsCheck(seed, TestStores.inMemory(), Optional.empty()).run());
     }

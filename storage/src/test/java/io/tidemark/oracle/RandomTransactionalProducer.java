@@ -66,8 +66,8 @@ final class RandomTransactionalProducer {
     }
 
     /**
-     * Sends InitProducerId to Kafka and Tidemark. Sometimes uses a stale epoch, but never during a transaction: only
-     * Kafka would abort the transaction.
+     * Sends InitProducerId to Kafka and Tidemark, sometimes with a stale epoch. Never sends a stale epoch during a
+     * transaction, because Kafka would abort the transaction and Tidemark would not.
      *
      * @param named whether the request contains a producer id and an epoch
      */

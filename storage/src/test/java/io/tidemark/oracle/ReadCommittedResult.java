@@ -3,7 +3,7 @@ package io.tidemark.oracle;
 import io.tidemark.oracle.ComparedLog.Read;
 import java.util.List;
 
-/** Answer to a READ_COMMITTED fetch: the batches, and the aborted transactions whose records a consumer must skip. */
+/** Response to a READ_COMMITTED fetch: the batches, and the aborted transactions whose records a consumer must skip. */
 record ReadCommittedResult(Read read, List<Aborted> aborted) {
     record Aborted(long producerId, long firstOffset) {}
 }

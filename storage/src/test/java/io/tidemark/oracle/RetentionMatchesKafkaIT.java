@@ -96,10 +96,7 @@ class RetentionMatchesKafkaIT {
         assertThat(pair.retain()).as("second run").isEqualTo(4 - kept);
     }
 
-    /**
-     * Runs retention on random batches with random limits. Tidemark must delete the same batches as the broker, whether
-     * they are in segments or in the tail.
-     */
+    /** Tidemark must delete the same batches as the broker, even if they are not merged into segments yet. */
     @Test
     void retentionMatchesKafkaForRandomBatches() {
         List<Long> cut = new ArrayList<>();

@@ -52,7 +52,7 @@ record TestStores(ObjectStore objects, ItemStore items, Function<Tidemark, Compa
         return new TestStores(objects, items, newAccess);
     }
 
-    /** Returns stores with the same data, but their calls go through the interceptor. So a test can make calls fail. */
+    /** Returns a view of these stores that sends each call through the interceptor, for example to inject faults. */
     TestStores behind(StoreInterceptor interceptor) {
         return new TestStores(
                 new InterceptedObjectStore(objects, interceptor), new InterceptedItemStore(items, interceptor));

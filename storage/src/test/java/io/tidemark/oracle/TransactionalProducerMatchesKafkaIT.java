@@ -111,8 +111,8 @@ class TransactionalProducerMatchesKafkaIT {
         sends(Errors.NONE, 0, 1);
         sends(Errors.NONE, 0, 0);
         ends("same id, epoch 1", 0, true);
-        // The broker rejects epoch 0 only after it has written the commit marker. A send with epoch 1 waits for that
-        // marker, so it comes first.
+        // Send with epoch 1 first, to wait for the commit marker. The broker rejects epoch 0 only after it has written
+        // that marker.
         sends(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, 1, 2);
         sends(Errors.INVALID_PRODUCER_EPOCH, 0, 2);
         sends(Errors.NONE, 1, 0);

@@ -49,7 +49,7 @@ final class BackgroundSealTest {
             new TidemarkSettings(MaintenanceSettings.USUAL, Duration.ofMinutes(1), 0, /* sealsInBackground= */ true));
 
     @Test
-    void appendsDoNotWaitForBackgroundSealing() {
+    void appendsDoNotWaitForBackgroundPageWrite() {
         append(40);
         assertThat(env.head(0).offsets().sealed()).isZero();
         assertThat(tasks).hasSize(1);
@@ -61,7 +61,7 @@ final class BackgroundSealTest {
     }
 
     @Test
-    void appendWaitsForBackgroundSealingIfTheHeadIsFull() {
+    void appendWaitsForBackgroundPageWriteIfTheHeadIsFull() {
         append(BatchReferencePage.MAX_REFERENCES + 1);
 
         assertThat(tasks).isEmpty();
@@ -69,7 +69,7 @@ final class BackgroundSealTest {
     }
 
     @Test
-    void laterAppendRetriesFailedBackgroundSealing() {
+    void failedPageWriteIsRetriedByALaterAppend() {
         append(TailWriter.SEAL_LENGTH);
         faults.fail(StoreCall::isWrite);
         runTasks();

@@ -73,7 +73,7 @@ final class OffloadedProducerStoreTest {
     }
 
     @Test
-    void slowOffloadKeepsNewerStateIfProducerWasOffloadedBefore() {
+    void slowSecondOffloadDoesNotOverwriteNewerProducerState() {
         append(0);
         offloadAll(StoreInterceptor.NONE);
         append(1);
@@ -90,7 +90,7 @@ final class OffloadedProducerStoreTest {
     }
 
     @Test
-    void concurrentOffloadsNeverLowerTheFencingOffsetInTheHead() {
+    void slowOffloadDoesNotLowerTheOffloadWatermark() {
         append(0);
         ItemUpdate raise = ItemUpdate.builder()
                 .set(PartitionHead.OFFLOADED_BELOW, ItemValue.of(100))

@@ -112,7 +112,7 @@ final class TailSealerTest {
     }
 
     @Test
-    void sealerReusesLeftoverPageThatCoversPartOfTheTail() {
+    void sealerReusesShorterPageLeftByACrash() {
         append(300);
         PartitionHead shorter = env.head(0);
         append(100);
@@ -144,7 +144,7 @@ final class TailSealerTest {
     }
 
     @Test
-    void sealerWithStaleHeadReusesLeftoverPageWithNewerBatches() {
+    void sealerWithStaleHeadReusesLongerPageLeftByACrash() {
         append(300);
         PartitionHead shorter = env.head(0);
         append(100);
@@ -204,7 +204,7 @@ final class TailSealerTest {
     }
 
     @Test
-    void timeIndexStaysCorrectIfRecordsAreDeletedAfterSealingCrashed() {
+    void deletingRecordsAfterACrashedSealKeepsTheTimeIndexCorrect() {
         append(900);
         seal.seal(partition, env.head(0));
         append(500);
@@ -221,7 +221,7 @@ final class TailSealerTest {
     }
 
     @Test
-    void storedMaxTimestampIsKeptAfterItsBatchIsDeleted() {
+    void deletingABatchDoesNotLowerTheStoredMaxTimestamp() {
         append(900);
         append(500);
         PartitionHead seen = env.head(0);

@@ -97,12 +97,12 @@ final class AppendDecisionTest {
     }
 
     @Test
-    void producerStateIsNotLoadedIfNoProducerWasOffloaded() {
+    void appendSkipsProducerLookupIfNothingWasOffloaded() {
         assertThat(change(decide(head(Map.of()), batch(0, 40))).before()).isEmpty();
     }
 
     @Test
-    void firstTransactionalBatchNeedsConfirmationFromCoordinator() {
+    void firstBatchOfATransactionIsVerifiedWithTheCoordinator() {
         PartitionHead head = head(Map.of());
         PendingBatch batch = transactional(0, 0);
         assertThat(decide(head, batch)).isEqualTo(Prerequisite.TRANSACTION);
@@ -113,7 +113,7 @@ final class AppendDecisionTest {
     }
 
     @Test
-    void coordinatorIsAskedAgainIfTheTransactionMayHaveEnded() {
+    void transactionIsVerifiedAgainIfItMayHaveEnded() {
         PartitionHead head = head(Map.of());
         PendingBatch batch = transactional(0, 0);
         batch.transactionConfirmed(TRANSACTION, head, ARRIVED);
@@ -154,7 +154,7 @@ final class AppendDecisionTest {
     }
 
     @Test
-    void batchIsUploadedAgainIfItsObjectIsTooOld() {
+    void batchIsUploadedAgainIfItsUploadHasExpired() {
         PendingBatch batch = plain();
         assertThat(decide(headWithObjectCutoff(OBJECT_MS + 1), batch))
                 .as("the batch has no object yet")
@@ -167,7 +167,7 @@ final class AppendDecisionTest {
     }
 
     @Test
-    void newProducerNeedsAnOffloadIfProducerLimitIsReached() {
+    void newProducerMustWaitIfHeadHasTooManyProducers() {
         Map<Long, ProducerState> producers = new HashMap<>();
         for (long id = 1_000; id < 1_000 + AppendDecision.MAX_PRODUCERS; id++) {
             producers.put(id, KNOWN);

@@ -51,7 +51,7 @@ final class AppendRecordsTest {
     }
 
     @Test
-    void recordWithKeyGoesToThePartitionThatKafkasClientWouldChoose() {
+    void keyedRecordIsPartitionedAsByKafkaProducer() {
         List<ProduceRecordsRequest.Entry> entries = new ArrayList<>();
         for (int i = 0; i < 50; i++) {
             entries.add(keyed("key-" + i));

@@ -193,7 +193,7 @@ final class AppendTest {
     }
 
     @Test
-    void appendToAFullTailIsRejectedUntilTheTailCanBeSealed() {
+    void fullPartitionHeadRejectsAppendsUntilAPageIsWritten() {
         FaultInjector gate = new FaultInjector().fail(call -> call.kind() == Kind.PUT);
         Tidemark process = env.process(gate);
         for (int i = 0; i < AppendDecision.MAX_TAIL_LENGTH; i++) {
@@ -221,7 +221,7 @@ final class AppendTest {
     }
 
     @Test
-    void tailMovesIntoAPageWhenItReaches16Batches() {
+    void sixteenthAppendMovesBatchReferencesFromHeadToPage() {
         Tidemark process = env.process();
         for (int i = 0; i < 15; i++) {
             value(produce(process, 0, plain("a" + i, i)));
@@ -250,7 +250,7 @@ final class AppendTest {
     }
 
     @Test
-    void appendToAHeadWithNewerLayoutVersionIsRejected() {
+    void appendIsRejectedIfPartitionHeadHasNewerFormatVersion() {
         env.items()
                 .update(
                         PartitionHead.key(env.topic().partition(0)),
@@ -264,7 +264,7 @@ final class AppendTest {
     }
 
     @Test
-    void errorOfARejectedBatchListsItsInvalidRecords() {
+    void appendErrorListsTheInvalidRecords() {
         TopicName compacted = new TopicName("compacted");
         value(env.process()
                 .topics()

@@ -67,10 +67,10 @@ final class BatchGroupAppenderTest {
         assertThat(values()).containsExactly("a.0", "b.0", "b.1", "c.0", "d.0", "d.1");
     }
 
-    /** Local stores have their own code path: one thread writes the object and appends for several requests. */
+    /** Local stores have their own code path: the thread that writes a shared object also appends all its batches. */
     @ParameterizedTest
     @EnumSource(Loss.class)
-    void localStoreAppendsEachBatchOnceIfTheReplyIsLost(Loss loss) throws InterruptedException {
+    void lostResponseCausesNoDuplicatesInALocalStore(Loss loss) throws InterruptedException {
         FaultInjector local = new FaultInjector()
                 .local()
                 .beforeFirst(call -> call.kind() == Kind.PUT_OBJECT, () -> time.sleep(SLOW_CALL))
@@ -110,7 +110,7 @@ final class BatchGroupAppenderTest {
     }
 
     @Test
-    void duplicateGetsOriginalOffsetAfterCombinedAppend() throws InterruptedException {
+    void resentBatchGetsItsOriginalOffsetAfterACombinedAppend() throws InterruptedException {
         Bytes batch = idempotent(idAndSequence(7, 0, 0), "c", 5);
 
         assertThat(append(plain("a", 1), plain("b", 2, 3, 4), batch)).containsExactly(0L, 1L, 4L);
@@ -149,7 +149,7 @@ final class BatchGroupAppenderTest {
     }
 
     @Test
-    void batchesOfAProducerAreAppendedDespiteCompetingAppends() throws InterruptedException {
+    void idempotentAppendsSucceedWhileAnotherProcessKeepsAppending() throws InterruptedException {
         faults.beforeEach((call, number) -> {
             if (call.isHeadUpdate()) {
                 value(produce(env.process(), 0, plain("other", 1)));
@@ -206,7 +206,7 @@ final class BatchGroupAppenderTest {
     }
 
     @Test
-    void transactionStartsAtItsFirstBatchWhenAppendedWithNonTransactionalBatches() throws InterruptedException {
+    void transactionStartsAtItsOwnFirstBatchInACombinedAppend() throws InterruptedException {
         ProducerEpoch producer =
                 value(process.initProducer(InitProducerRequest.begin(Optional.of("t"), Duration.ofMinutes(1))));
         Bytes first = transactional(idAndSequence(producer.producerId(), producer.epoch(), 0), "c", 5);
@@ -219,7 +219,7 @@ final class BatchGroupAppenderTest {
     }
 
     @Test
-    void batchesMoveToAPageIfManyAreAppendedTogether() throws InterruptedException {
+    void appendingManyBatchesAtOnceSealsTheTail() throws InterruptedException {
         List<Bytes> batches = new ArrayList<>();
         for (int i = 0; i < 21; i++) {
             batches.add(plain("a" + i, i));
@@ -231,7 +231,7 @@ final class BatchGroupAppenderTest {
     }
 
     @Test
-    void combinedAppendSchedulesMaintenanceIfTailWasEmpty() throws InterruptedException {
+    void appendingSeveralBatchesToAnEmptyTailSchedulesMaintenance() throws InterruptedException {
         beforeSecondUpdate(() -> {
             PartitionHead head = env.head(0);
             new TailSealer(new PartitionHeadStore(env.items()), Runnable::run)

@@ -47,7 +47,7 @@ final class IdempotencyKeyTest {
     }
 
     @Test
-    void repeatedRequestWithIdempotencyKeyAppendsOnlyMissingRecords() {
+    void partlyFailedRequestCanBeRetriedWithoutDuplicates() {
         ProduceRecordsRequest request =
                 request(TopicEnvironment.TOPIC, List.of(entry(Optional.of(0), NO_KEY), entry(Optional.of(1), NO_KEY)));
         String second = PartitionHead.key(env.topic().partition(1)).partitionKey();

@@ -59,7 +59,7 @@ final class LostReplyTest {
 
     @Test
     void appendWithUnknownOutcomeIsFencedBeforeItIsRetried() {
-        // A "fence" is a head update that prevents a delayed append from taking effect.
+        // To fence an append, Tidemark sends an extra head update. The append then fails if it arrives late.
         for (Bytes batch : List.of(PLAIN, IDEMPOTENT)) {
             assertThat(updates(batch, Loss.NO_EFFECT)).as("append, retry").isEqualTo(2);
             assertThat(updates(batch, Loss.LOST_REPLY))
@@ -137,7 +137,7 @@ final class LostReplyTest {
         }
     }
 
-    /** Appends the batch, injects {@code loss} into the first head update, and returns the number of head updates. */
+    /** Appends the batch, and makes the first head update fail. Returns how many head updates were sent. */
     private static long updates(Bytes batch, Loss loss) {
         Trial trial = new Trial(3, true);
         FaultInjector gate = new FaultInjector().lose(StoreCall::isHeadUpdate, 1, loss);

@@ -85,7 +85,7 @@ final class ProduceDeadlineTest {
     }
 
     @Test
-    void maintenanceIsScheduledEvenAfterTheDeadline() {
+    void produceSchedulesMaintenanceEvenAfterTheRequestDeadline() {
         FaultInjector gate = new FaultInjector();
         StoreInterceptor slow = passingTheDeadlineAt(StoreCall::isHeadUpdate);
 

@@ -14,11 +14,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class TransactionalBatchRulesTest {
     private static final String NONE = "-";
 
-    /** If the partition knows the producer, its last batch has epoch 3, sequence numbers 8 and 9, and offset 40. */
+    /** A known producer has already appended a batch with epoch 3 and sequence numbers 8 and 9, at offset 40. */
     @ParameterizedTest
     @CsvSource({
-        // Columns: whether the producer is known; epoch and sequence number of the batch; whether the batch is
-        // transactional; epoch of the open transaction; expected result.
+        // known producer?, batch epoch/sequence, transactional?, epoch of open transaction, result (next = accepted)
         "false, 3/0, true,  -, next",
         "false, 3/57, true, -, next",
         "false, 3/1, false, -, next",

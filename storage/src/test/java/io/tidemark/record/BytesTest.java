@@ -12,7 +12,7 @@ class BytesTest {
     private static final Bytes HELLO = Bytes.utf8("hello");
 
     @Test
-    void onlyWrappedBytesShareTheOriginalArray() {
+    void wrappingSharesTheArrayButCopyingDoesNot() {
         byte[] array = {1, 2, 3};
         Bytes copy = Bytes.copyOf(array);
         Bytes wrapped = Bytes.wrap(array);

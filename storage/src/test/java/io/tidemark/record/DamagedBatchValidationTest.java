@@ -22,8 +22,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.xerial.snappy.Snappy;
 
 /**
- * Validates damaged and malicious batches. The validator must reject each batch, unless its records can still be read.
- * The validator must not use more memory than its limit.
+ * Tests the validator with damaged and malicious batches. It must reject every unreadable batch, and stay within its
+ * memory limit.
  */
 class DamagedBatchValidationTest {
     private static final long SEED = Long.getLong("tidemark.seed", 4711L);

@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * A random batch, and random rules of its topic, such as the maximum size. Many values of the batch are just below or
- * above the limits in these rules.
+ * A random batch, and random topic limits to validate it against, such as the maximum batch size. The batch is often
+ * just below or above a limit.
  */
 record RandomBatch(Bytes raw, TopicBatchRules rules) {
     static final long NOW_MS = 1_800_000_000_000L;

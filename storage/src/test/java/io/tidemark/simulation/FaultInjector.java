@@ -303,7 +303,7 @@ public final class FaultInjector implements StoreInterceptor {
             try {
                 Object unused = call.action().get();
             } catch (StoreUnavailableException lostAgain) {
-                // A second FaultInjector behind this one has failed the delayed call. Drop the call.
+                // Another FaultInjector in the interceptor chain failed the delayed call. Ignore the failure.
             }
         }
     }

@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The stored head, batches and time index of one partition. Needs all batches from offset 0, so use it only before
- * maintenance deletes a page.
+ * The stored head, batches and time index of one partition. {@link #read} fails if maintenance has already deleted a
+ * page.
  */
 public record StoredPartition(PartitionHead head, List<BatchReferenceAtOffset> batches, List<TimeIndexEntry> entries) {
     private static final int ANY_NUMBER = 1_000_000;

@@ -76,7 +76,7 @@ public class TestEnvironment {
         this.environment = new RuntimeEnvironment(clock, random, pause -> {}, executor);
     }
 
-    /** Item store with its own clock. All processes get the same time from it, even if their clocks are skewed. */
+    /** Item store whose {@code now} returns the same time to all processes, even if their clocks are skewed. */
     private static final class SharedClockItemStore extends ForwardingItemStore {
         private final Clock clock;
 
@@ -211,8 +211,8 @@ public class TestEnvironment {
     }
 
     /**
-     * Audits all stored data, and checks that the audit finds no error. Objects that no item refers to are allowed,
-     * because the next sweep deletes them.
+     * Checks that an audit of all stored data finds no error. Ignores unreferenced objects, because maintenance deletes
+     * them later.
      */
     public final void assertAudited(String where) {
         assertThat(audit().findings())

@@ -14,8 +14,8 @@ public final class SeededTestRunner {
     public static final boolean THOROUGH = Boolean.getBoolean("tidemark.thorough");
 
     /**
-     * Loop increment for tests that make each store call fail in turn. They try every call in CI, and every third call
-     * on a developer's machine.
+     * Loop increment for tests that inject a fault at one store call after another. CI tests every call. A developer's
+     * machine tests every third call.
      */
     public static final int CALL_STEP = THOROUGH ? 1 : 3;
 

@@ -30,9 +30,7 @@ final class ConcurrentChangeDuringSweepTest {
     enum ConcurrentChange {
         APPEND((env, topic) -> env.append(topic, 0, 1_000)),
         APPEND_TO_ANOTHER((env, topic) -> env.append(topic, 1, 2_000)),
-        /**
-         * Appends until the tail is full. The last append then moves the batch references from the tail into a page.
-         */
+        /** Appends enough batches to move the batch references from the partition head into a page. */
         SEAL((env, topic) -> {
             for (int i = 0; i < 16; i++) {
                 env.append(topic, 0, 500 + i);

@@ -98,7 +98,7 @@ final class DeletedTopicPurgeTest {
         assertThat(env.audit().findings()).isEmpty();
     }
 
-    /** A crash during topic creation or deletion can leave a {@link PendingTopicPurge} for a live topic. */
+    /** A crash during topic creation or deletion can leave a purge request for a topic that still exists. */
     @Test
     void pendingPurgeIsDroppedAfterOneHourIfTopicStillExists() {
         Topic topic = filled("orders");
@@ -192,7 +192,7 @@ final class DeletedTopicPurgeTest {
     }
 
     @Test
-    void pendingPurgeIsKeptIfOverwrittenConcurrently() {
+    void purgeKeepsANewerPurgeRequestForTheSameTopic() {
         Topic topic = filled("orders");
         env.process().topics().delete(topic.name());
         purge();

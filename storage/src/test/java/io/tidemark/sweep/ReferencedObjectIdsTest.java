@@ -39,7 +39,7 @@ final class ReferencedObjectIdsTest {
     }
 
     @Test
-    void fullSetNarrowsTheRangeOfIdsThatItTracks() {
+    void addingTooManyIdsShrinksTheTrackedPrefixRange() {
         ReferencedObjectIds marks = new ReferencedObjectIds(1_000, 0, ObjectId.PREFIX_COUNT);
         List<ObjectId> marked = ids(5_000);
         marked.forEach(marks::add);
@@ -64,7 +64,7 @@ final class ReferencedObjectIdsTest {
     }
 
     @Test
-    void addingToFullSetFailsIfTrackedRangeIsAlreadyMinimal() {
+    void addingTooManyIdsWithTheSamePrefixFails() {
         ReferencedObjectIds marks = new ReferencedObjectIds(100, 7, 8);
         for (int i = 0; i < 100; i++) {
             marks.add(withPrefix(7, i));

@@ -40,7 +40,7 @@ final class TopicPurgePlanTest {
         "PURGED,   other,    3600000, DELETE_ITEMS_AND_ENTRY",
         "PURGED,   live,     3600000, DELETE_ENTRY",
     })
-    void purgeActionDependsOnTopicStateAndAgeOfRequest(Cause cause, String topic, long ageMs, TopicPurgePlan expected) {
+    void purgePlanDependsOnTopicStateAndElapsedTime(Cause cause, String topic, long ageMs, TopicPurgePlan expected) {
         PendingTopicPurge entry = new PendingTopicPurge(ID, NAME, 3, cause, WRITTEN_AT);
 
         assertThat(TopicPurgePlan.of(entry, topic(topic), WRITTEN_AT.plusMillis(ageMs)))

@@ -97,7 +97,7 @@ final class TopicConfigTest {
     }
 
     @Test
-    void describeNormalizesConfigValuesWithoutChangingTheStoredOnes() {
+    void configValuesAreNormalizedOnlyWhenDescribed() {
         TopicConfig config = config(Map.of("retention.ms", " +5 ", "cleanup.policy", "delete ,delete"));
 
         assertThat(config.overrides()).isEqualTo(Map.of("retention.ms", " +5 ", "cleanup.policy", "delete ,delete"));
@@ -109,7 +109,7 @@ final class TopicConfigTest {
     }
 
     @Test
-    void explicitConfigCountsAsOverrideEvenWithTheDefaultValue() {
+    void settingAConfigToItsDefaultValueCountsAsAnOverride() {
         TopicConfig config = config(Map.of("retention.ms", "604800000"));
 
         assertThat(config.described())

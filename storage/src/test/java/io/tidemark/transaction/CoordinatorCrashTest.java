@@ -23,8 +23,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Injects a failure at each store call of a two-partition transaction, followed by a client retry or a crash. Readers
- * must see all records of the transaction or none, and the next transaction must succeed.
+ * Fails each store call of a two-partition transaction in turn. The client then retries or crashes. Readers must see
+ * all records of the transaction or none, and the next transaction must succeed.
  */
 final class CoordinatorCrashTest {
     private static final Duration TICK = Duration.ofMinutes(1);

@@ -156,7 +156,7 @@ final class ExpiredTransactionCleanerTest {
         assertThat(visible(process, 0)).containsExactly("a.0", "b.0");
     }
 
-    /** Ten transactions share two maintenance queue entries. Only the last transaction stays open. */
+    /** Transactions that start within seconds of each other can share one maintenance queue entry. */
     @Test
     void transactionThatSharesAQueueEntryIsAbortedAtItsOwnTimeout() {
         FaultInjector faults = new FaultInjector();
@@ -199,7 +199,7 @@ final class ExpiredTransactionCleanerTest {
     }
 
     @Test
-    void orphanSweepRequeuesTransactionIfItIsScheduledTooLate() {
+    void sweepRequeuesTransactionIfItsTimeoutCheckIsScheduledTooLate() {
         TestTransactionalProducer dead = TestTransactionalProducer.started(process);
         value(dead.send(0, "a"));
         queued().forEach(entry -> env.items().delete(entry.key(), List.of()));

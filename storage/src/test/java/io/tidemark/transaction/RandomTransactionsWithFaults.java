@@ -126,10 +126,10 @@ final class RandomTransactionsWithFaults {
         String name = transaction + "/" + sequences[producer];
         long[] times =
                 random.longs(1 + random.nextInt(3), 0, 9).map(any -> time()).toArray();
-        ResultOrError<BatchAppendResult> answer = sent(transaction, sequences[producer], name, times);
+        ResultOrError<BatchAppendResult> answer = send(transaction, sequences[producer], name, times);
         assertThat(TopicEnvironment.value(answer).baseOffset()).as(name).isEqualTo(high);
         if (random.nextInt(4) == 0) {
-            assertThat(TopicEnvironment.value(sent(transaction, sequences[producer], name, times))
+            assertThat(TopicEnvironment.value(send(transaction, sequences[producer], name, times))
                             .baseOffset())
                     .as("%s again", name)
                     .isEqualTo(high);
@@ -144,7 +144,7 @@ final class RandomTransactionsWithFaults {
     private void zombie(int producer) {
         if (epochs[producer] > 0) {
             ProducerEpoch old = new ProducerEpoch(producer, (short) (epochs[producer] - 1));
-            ResultOrError<BatchAppendResult> answer = sent(old, random.nextInt(2), "zombie", time());
+            ResultOrError<BatchAppendResult> answer = send(old, random.nextInt(2), "zombie", time());
             assertThat(answer).isInstanceOf(ResultOrError.Failure.class);
             assertThat(((ResultOrError.Failure<BatchAppendResult>) answer)
                             .details()
@@ -157,7 +157,7 @@ final class RandomTransactionsWithFaults {
      * Sends a batch to a process whose store calls sometimes fail. Retries until the batch is accepted, or rejected
      * with an error that a retry cannot fix.
      */
-    private ResultOrError<BatchAppendResult> sent(ProducerEpoch transaction, int sequence, String name, long... times) {
+    private ResultOrError<BatchAppendResult> send(ProducerEpoch transaction, int sequence, String name, long... times) {
         for (int tries = 0; ; tries++) {
             ResultOrError<BatchAppendResult> answer = anyUnreliable()
                     .produce(
@@ -226,10 +226,7 @@ final class RandomTransactionsWithFaults {
                 .get(0));
     }
 
-    /**
-     * Returns a random timestamp for a new record. It is at most 162 hours old, because retention would delete a record
-     * after 168 hours.
-     */
+    /** Returns a random timestamp within the retention time (7 days), so that retention keeps the record. */
     private long time() {
         return env.clock().millis() - random.nextInt(10) * Duration.ofHours(18).toMillis();
     }

@@ -216,7 +216,7 @@ final class TransactionCoordinatorTest {
     }
 
     @Test
-    void secondTransactionalAppendOnlyUploadsAndUpdatesTheHead() {
+    void secondAppendInATransactionNeedsOnlyTwoStoreCalls() {
         FaultInjector faults = new FaultInjector();
         TestTransactionalProducer client = TestTransactionalProducer.started(env.process(faults));
         value(client.send(0, "a"));

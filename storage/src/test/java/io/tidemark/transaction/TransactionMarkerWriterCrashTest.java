@@ -26,15 +26,15 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Tests that ending a transaction writes exactly one marker, no matter which store call fails. After the failure, the
- * same process or another one retries. The failed call may still take effect later.
+ * same process or another one retries. A write that seemed to fail may still reach the store later.
  */
 final class TransactionMarkerWriterCrashTest {
     private static final ProducerEpoch ENDED = transaction(7, 3);
     private static final ProducerEpoch OPEN = transaction(8, 0);
 
     /**
-     * Returns combinations of store failure, commit or abort, and number of batches in the partition head. Filling the
-     * head is slow, so a full head is combined with only two failures.
+     * Returns the test cases: (store failure, commit or abort, number of batches in the partition head). Only a few
+     * cases use a full head, because filling it is slow.
      */
     static Stream<Arguments> ways() {
         return Stream.of(Loss.values())
@@ -86,8 +86,8 @@ final class TransactionMarkerWriterCrashTest {
     }
 
     /**
-     * Creates a partition with this number of batches in its tail. Two transactions are open: one begins at offset 0,
-     * and the other at offset 1.
+     * Creates a partition whose head has {@code length} batch references. Two transactions are open, starting at
+     * offsets 0 and 1.
      */
     private static TopicEnvironment withTail(int length) {
         TopicEnvironment env = TopicEnvironment.inMemory(1);

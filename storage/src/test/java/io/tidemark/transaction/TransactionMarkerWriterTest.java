@@ -44,8 +44,7 @@ final class TransactionMarkerWriterTest {
         value(process.write(1, FIRST, 0));
         FaultInjector counted = new FaultInjector();
         TransactionWritingProcess newProcess = new TransactionWritingProcess(env, counted);
-        // Loads the topic's configs into the cache. Otherwise the next calls would read them, and the test would count
-        // these reads.
+        // Warm up the topic cache, so that reading the topic is not counted below.
         newProcess.commit(0, OTHER);
         long reads = counted.count(Kind.GET);
         long updates = counted.count(Kind.UPDATE);

@@ -99,7 +99,7 @@ final class AwsRequestSender {
         }
     }
 
-    /** Counts how often the AWS SDK sends a request. The SDK calls this class before each try. */
+    /** SDK interceptor that counts the attempts of each request, including retries. */
     static final class CountTransmissions implements ExecutionInterceptor {
         @Override
         public void beforeTransmission(Context.BeforeTransmission context, ExecutionAttributes attributes) {

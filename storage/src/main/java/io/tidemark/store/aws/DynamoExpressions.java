@@ -21,7 +21,7 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
  * DynamoDB could read a name as a reserved word or as a part of the expression.
  *
  * <p>A condition on the length of a list also checks that the value is a list. This is necessary because DynamoDB's
- * function {@code size} also accepts texts.
+ * function {@code size} also accepts strings.
  */
 final class DynamoExpressions {
     private static final AttributeValue LIST_TYPE = AttributeValue.fromS("L");

@@ -49,10 +49,7 @@ final class DynamoItemStore implements ItemStore {
     private static final ReturnValuesOnConditionCheckFailure RETURN_CURRENT_ITEM =
             ReturnValuesOnConditionCheckFailure.ALL_OLD;
 
-    /**
-     * Maximum number of requests for one call of {@link #getAll}. Without throttling, three are always enough, because
-     * a response holds up to 16 MB.
-     */
+    /** Maximum number of BatchGetItem requests for one call of {@link #getAll}, including retries. */
     private static final int MAX_BATCH_READS = 10;
 
     private static final ItemKey CLOCK = new ItemKey("N", "clock");

@@ -7,11 +7,10 @@ import org.h2.mvstore.MVStoreException;
 import org.h2.mvstore.SingleFileStore;
 
 /**
- * Database file for H2's MVStore. {@link #flush} is atomic: after a crash, the file has all changes of a flush or none.
- * See {@link CrashSafeFile}.
+ * MVStore database file, backed by a {@link CrashSafeFile}.
  *
- * <p>Before the flush, changes are only in memory. So a full or broken disk causes an error only in {@link #flush}, and
- * never inside MVStore.
+ * <p>Changes stay in memory until {@link #flush} writes them atomically. So a failed disk write throws in
+ * {@link #flush}, never inside MVStore.
  */
 final class CrashSafeMvStoreFile extends SingleFileStore {
 

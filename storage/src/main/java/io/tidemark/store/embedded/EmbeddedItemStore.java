@@ -66,7 +66,7 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
             new ConcurrentWriteBatcher<>(this::commit);
     private volatile boolean closed;
 
-    /** The files of a store on disk, and the callback that syncs new objects before a write is confirmed. */
+    /** The files of a store on disk. {@code syncObjects} fsyncs the object store before a write is acknowledged. */
     private record Files(CrashSafeMvStoreFile database, Journal journal, Runnable syncObjects) {}
 
     private EmbeddedItemStore(MVStore.Builder builder, Optional<Files> files, Optional<StoreMemoryLimiter> memory) {
@@ -162,7 +162,7 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
         try {
             checkpoint();
             closed = true;
-            // 0 disables compaction on close, which can cause an assertion error in MVStore.
+            // Pass 0 to skip MVStore's file compaction on close. That compaction can throw an AssertionError.
             store.close(0);
             closeJournal();
         } catch (IOException | UncheckedIOException | MVStoreException e) {

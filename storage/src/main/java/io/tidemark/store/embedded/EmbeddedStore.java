@@ -26,7 +26,7 @@ public final class EmbeddedStore implements AutoCloseable {
     private final ObjectStore objects;
     private final Closeable files;
 
-    /** @param files closes the files of the object store, and unlocks the directory */
+    /** @param files when closed, releases the object store's files and the directory lock */
     private EmbeddedStore(EmbeddedItemStore items, ObjectStore objects, Closeable files) {
         this.items = items;
         this.objects = objects;
@@ -34,8 +34,8 @@ public final class EmbeddedStore implements AutoCloseable {
     }
 
     /**
-     * Opens the stores in a local directory. Creates the directory if it does not exist. The stores contain all writes
-     * that were confirmed earlier, even if the previous process has crashed.
+     * Opens the stores in a local directory. Creates the directory if it does not exist. The stores contain all
+     * acknowledged writes, even if the previous process has crashed.
      *
      * @throws DataDirectoryException if another process uses the directory, if it is not writable, or if it is damaged
      */

@@ -47,8 +47,8 @@ final class Journal implements Closeable {
     private long fileBytes;
 
     /**
-     * True if the last {@link #clear} failed, so the next write must retry it. Otherwise crash recovery could see an
-     * empty journal and lose the new entries.
+     * True if the last {@link #clear} failed, so the next write must retry it. The failed call may have erased the
+     * first header. Crash recovery would then ignore all entries written after that header.
      */
     private boolean mustClear;
 
@@ -111,8 +111,8 @@ final class Journal implements Closeable {
     /** Removes all entries. */
     void clear() throws IOException {
         mustClear = true;
-        // Erase the first header, so that crash recovery finds an empty journal. Otherwise, after a crash in the next
-        // write, recovery could replay only the oldest entries and overwrite newer data.
+        // Erase the first header, so that crash recovery finds an empty journal. Otherwise a crash during the next
+        // write could leave only the oldest entries readable. Replaying them would overwrite newer data.
         file.write(0, Bytes.wrap(new byte[HEADER_BYTES]));
         file.sync();
         position = 0;

@@ -2,8 +2,8 @@
  * Stores items and objects in a local directory, or in memory. This is used on laptops and in tests.
  *
  * <ul>
- *   <li>All items are in the embedded database H2 MVStore, and new writes also in a journal. Concurrent writes share
- *       one sync of the journal. Readers see only data that was synced, so this data is still there after a crash.
+ *   <li>Items are stored in H2 MVStore, with a write-ahead journal. Concurrent writes share one fsync. Readers see a
+ *       write only after its fsync.
  *   <li>Small objects share files, and each large object is a file: see {@link
  *       io.tidemark.store.embedded.objects.LocalObjectStore}.
  *   <li>A lock file prevents two processes from using the same directory.

@@ -34,8 +34,8 @@ import java.util.Random;
 import java.util.Set;
 
 /**
- * Random simulation of one subscription. At the end, polling must deliver all remaining records, without triggers from
- * the DynamoDB stream.
+ * Random simulation of one subscription. In the end, all records must be delivered, even if events from DynamoDB
+ * Streams are lost.
  */
 final class DeliverySimulation {
     static final String NAME = "billing";

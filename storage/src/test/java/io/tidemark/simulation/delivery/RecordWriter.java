@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * Appends records to random partitions, some of them in transactions that are committed or aborted. Does not retry
- * failed requests. Used by one thread.
+ * Appends records to random partitions, sometimes in a transaction that it commits or aborts. Does not retry failed
+ * requests. Used by one thread.
  */
 record RecordWriter(SimulatedProcess process, Random random, String name) implements Runnable {
     private static final int BATCHES = 40;

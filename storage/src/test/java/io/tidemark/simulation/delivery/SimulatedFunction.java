@@ -51,7 +51,7 @@ final class SimulatedFunction {
         isBroken = broken;
     }
 
-    /** Records a seek of the subscription to {@code offset}. Call this method before the seek. */
+    /** Tells this simulation that the subscription will seek to {@code offset}. Call this method before the seek. */
     void moved(int partition, long offset) {
         history.add(new Event.Moved(partition, offset));
     }
@@ -91,11 +91,11 @@ final class SimulatedFunction {
     }
 
     /**
-     * Checks that no record was skipped. The function must get a record only after all records before it were handled,
-     * or became dead letters.
+     * Checks that no record was skipped. Before a record is delivered, all earlier records must be handled or
+     * dead-lettered.
      *
      * @param committed offsets of all committed records, by partition
-     * @param dead offsets of all records with a dead letter, by partition
+     * @param dead offsets of all dead-lettered records, by partition
      */
     void check(Map<Integer, List<Long>> committed, Map<Integer, Set<Long>> dead) {
         committed.forEach((partition, offsets) -> {
@@ -124,7 +124,7 @@ final class SimulatedFunction {
         });
     }
 
-    /** Returns how many calls each partition has got, so that a test can compare two simulations. */
+    /** Returns the number of invocations and seeks per partition, so that a test can compare two simulations. */
     Map<Integer, Long> calls() {
         return history.stream().collect(Collectors.groupingBy(Event::partition, TreeMap::new, Collectors.counting()));
     }

@@ -29,8 +29,7 @@ public final class ConsumerPosition {
     }
 
     /**
-     * Fetches from the current position. If the records there have been deleted, moves the position to the log start
-     * instead.
+     * Fetches from the current position. If the position is below the log start, only moves it to the log start.
      *
      * @return the fetched batches; empty if the fetch failed or the position was moved
      */

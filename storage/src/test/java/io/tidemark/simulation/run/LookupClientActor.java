@@ -37,8 +37,7 @@ record LookupClientActor(
     }
 
     /**
-     * Records a lookup result, to be verified when the simulation ends. The result must match a state that the log had
-     * at some moment during the lookup.
+     * Saves a lookup result for verification at the end. See {@link PartitionSimulationModel#claimScan}.
      *
      * @param mark start of the lookup, from {@link PartitionSimulationModel#mark}
      */

@@ -25,8 +25,8 @@ import java.util.Random;
 import java.util.Set;
 
 /**
- * Simulated client that deletes records and runs single maintenance operations in random order. It advances the clock
- * before it deletes orphan objects, so that in-flight uploads also look like orphans.
+ * Simulated client that randomly deletes records or runs a maintenance operation. Before each orphan cleanup, it
+ * advances the clock, so that even uncommitted uploads look old enough to delete.
  */
 record MaintenanceActor(
         SimulatedProcess process,

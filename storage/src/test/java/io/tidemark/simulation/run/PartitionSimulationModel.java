@@ -88,7 +88,8 @@ final class PartitionSimulationModel {
     }
 
     /**
-     * Registers a check that a lookup's result was correct at some moment during the lookup.
+     * Adds a check for the end of the simulation. The lookup's result must match a state that the log had during the
+     * lookup.
      *
      * @param mark start of the lookup, from {@link #mark}
      * @param answer the actual result
@@ -101,10 +102,7 @@ final class PartitionSimulationModel {
                 .contains(answer));
     }
 
-    /**
-     * Returns the first record whose timestamp is at least {@code timestampMs}. Scans all records that the log had at
-     * this moment.
-     */
+    /** Returns the first record in the given log state whose timestamp is at least {@code timestampMs}. */
     Optional<StoredRecord> scan(LogState state, long timestampMs) {
         for (long offset = state.low(); offset < state.high(); offset++) {
             if (recordAt(offset).timestampMs() >= timestampMs) {
@@ -114,7 +112,7 @@ final class PartitionSimulationModel {
         return Optional.empty();
     }
 
-    /** Returns the first record with the largest timestamp. Scans all records that the log had at this moment. */
+    /** Returns the first record with the largest timestamp in the given log state. */
     Optional<StoredRecord> scanMaximum(LogState state) {
         Optional<StoredRecord> best = Optional.empty();
         for (long offset = state.low(); offset < state.high(); offset++) {
@@ -131,8 +129,7 @@ final class PartitionSimulationModel {
     }
 
     /**
-     * Checks that a time-index entry is correct. The entry contains a range of offsets and a maximum timestamp. No
-     * batch in this range may have a larger timestamp.
+     * Asserts that no batch in {@code [fromOffset, offset)} has a timestamp above the entry's {@code previousMaxMs}.
      */
     void assertTrue(TimeIndexEntry entry) {
         assertThat(batches)

@@ -109,7 +109,9 @@ public final class SimulatedProcess {
         return faulty;
     }
 
-    /** Returns an executor that randomly runs a task at once or drops it. The caller must run dropped tasks. */
+    /**
+     * Returns an executor that, at random, runs a task at once or never. Callers must run unstarted tasks themselves.
+     */
     Executor executor() {
         return host.executor();
     }

@@ -21,7 +21,7 @@ import java.util.Set;
  * change, and a transaction must never lose a partition from its list.
  */
 final class CoordinatorItemCheck {
-    /** Minimum time that maintenance gets to abort a transaction, even one that was stored after its timeout. */
+    /** A transaction never counts as overdue during this time after it is first stored, even if it has timed out. */
     private static final Duration ABORT_GRACE_PERIOD = Duration.ofSeconds(4);
 
     private final Map<ProducerTransaction, Boolean> decisions = new HashMap<>();
@@ -32,9 +32,9 @@ final class CoordinatorItemCheck {
     private final Map<ProducerEpoch, String> owners = new HashMap<>();
 
     /**
-     * Checks and records a new state of a {@link TransactionItem}.
+     * Validates the new state of a {@link TransactionItem}, and remembers it for later checks.
      *
-     * @return the item's transaction, if it has ended in all its partitions
+     * @return the transaction if its state is CompleteCommit or CompleteAbort; otherwise empty
      */
     Optional<ProducerTransaction> observe(TransactionItem item, Instant now) {
         ProducerEpoch next = item.next();
@@ -111,7 +111,7 @@ final class CoordinatorItemCheck {
         return !deadlines.getOrDefault(transaction, Instant.MAX).isAfter(begin);
     }
 
-    /** Returns whether the producer has a newer epoch, so that it can no longer write with this epoch. */
+    /** Returns whether a newer epoch of the same producer has fenced this epoch. */
     boolean isOver(ProducerEpoch producer) {
         return epochs.getOrDefault(producer.producerId(), (short) 0) > producer.epoch();
     }
@@ -133,7 +133,7 @@ final class CoordinatorItemCheck {
                 .isEqualTo(owner);
     }
 
-    /** Returns the transactions that have not ended in all their partitions yet. */
+    /** Returns the transactions that have not reached CompleteCommit or CompleteAbort yet. */
     Set<ProducerTransaction> unended() {
         return Set.copyOf(unended.keySet());
     }

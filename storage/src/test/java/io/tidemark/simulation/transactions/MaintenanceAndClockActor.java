@@ -21,8 +21,8 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Simulated client that runs maintenance, deletes records, and advances the clock, in random order. Sometimes
- * maintenance gets a clock that is ahead, so that new data looks old enough to process. Used by one thread.
+ * Simulated client that runs maintenance, deletes records, and advances the clock, in random order. Sometimes it runs
+ * maintenance with a future time, so that recent data is processed too. Used by one thread.
  */
 final class MaintenanceAndClockActor implements Runnable {
     private static final int STEPS = 18;

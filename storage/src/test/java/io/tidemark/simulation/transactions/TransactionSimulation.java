@@ -35,7 +35,7 @@ final class TransactionSimulation {
      */
     private static final int[] FAULTS_ONE_IN = {0, 80, 40, 15};
 
-    /** The clock skew of a simulated process is at most {@code MAX_SKEW_STEPS * stepMs} milliseconds. */
+    /** Maximum clock skew of a simulated process, as a multiple of {@code stepMs}. */
     private static final int MAX_SKEW_STEPS = 8;
 
     private static final int MAX_PARTITIONS = 4;
@@ -171,8 +171,8 @@ final class TransactionSimulation {
         env.clock().advance(Duration.ofMinutes(16));
         maintain(process);
         if (!jumps.isEmpty() && faults.oneIn() > 0) {
-            // If the clock jumps during a request, a transaction may drop out of the maintenance queue.
-            // The daily sweep puts it back.
+            // After a clock jump, a transaction may be missing from the maintenance queue. Wait a day, so that the
+            // daily sweep adds it.
             passDays(process, 1);
         }
         assertNothingIsOpen();

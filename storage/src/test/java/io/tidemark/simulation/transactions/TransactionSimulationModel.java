@@ -40,8 +40,7 @@ final class TransactionSimulationModel {
     private final int readOneIn;
 
     /**
-     * @param readOneIn sampling rate: 4 means that the model reads the partition after about every fourth visible
-     *     change
+     * @param readOneIn how often a partition change is verified with {@link #readCommitted}; 4 means one time in four
      */
     TransactionSimulationModel(TopicEnvironment env, WrittenKeyRecorder written, Random random, int readOneIn) {
         this.env = env;
@@ -130,10 +129,7 @@ final class TransactionSimulationModel {
         return overdue;
     }
 
-    /**
-     * Returns the transactions that are open in at least one partition. READ_COMMITTED consumers must wait at their
-     * first record.
-     */
+    /** Returns the transactions that are open in at least one partition. */
     Set<ProducerTransaction> open() {
         Set<ProducerTransaction> open = new HashSet<>();
         partitions.forEach(partition -> open.addAll(partition.open()));

@@ -270,8 +270,8 @@ final class TransactionalProducer implements Runnable {
     }
 
     /**
-     * Sends a request with an old epoch, like a producer that does not know that it was replaced. Tidemark must reject
-     * a write. It may accept EndTxn only if the request repeats the earlier decision to commit or abort.
+     * Sends a Produce or EndTxn request with an old epoch, like a zombie producer. Produce must fail. EndTxn may
+     * succeed only if it repeats the earlier commit or abort.
      */
     private void actAsZombie(ProducerEpoch epoch) {
         if (!model.coordinator().isEnded(epoch)) {

@@ -46,7 +46,7 @@ class AwsErrorConverterTest {
         "503, ServiceUnavailable,                     OUTAGE,    UNKNOWN",
         "200, InternalError,                          OUTAGE,    UNKNOWN",
     })
-    void errorCodeDeterminesWhetherWriteIsReportedAsPossiblyApplied(int status, String code, Kind kind, Effect effect) {
+    void awsErrorCodesAreMappedToStoreErrors(int status, String code, Kind kind, Effect effect) {
         StoreUnavailableException write = translated(reply(status, code), WRITE, 1);
         assertThat(write.kind()).isEqualTo(kind);
         assertThat(write.effect()).isEqualTo(effect);
@@ -97,7 +97,7 @@ class AwsErrorConverterTest {
     }
 
     @Test
-    void writeWithoutReplyIsReportedAsPossiblyApplied() {
+    void writeWithoutResponseIsReportedAsPossiblyApplied() {
         assertThat(translated(noReply("timeout", new SocketTimeoutException("Read timed out")), WRITE, 1)
                         .effect())
                 .isEqualTo(Effect.UNKNOWN);

@@ -51,7 +51,6 @@ final class LogWithLostRequests {
                 .isInstanceOf(ResultOrError.Success.class);
     }
 
-    /** A record that {@link #all} returns. */
     record Entry(long offset, long timestampMs, String value) {}
 
     /**

@@ -11,7 +11,7 @@ import java.time.Duration;
 
 /** Two connections to the same S3 bucket and DynamoDB table: a direct one, and one through a {@link FaultProxy}. */
 final class LossyAwsConnection implements AutoCloseable {
-    /** A short timeout, only for tests that wait for it to expire. It could make other tests flaky. */
+    /** Use only in tests that expect a timeout. Other tests would become flaky. */
     private static final Limits SHORT_TIMEOUT =
             new Limits(Duration.ofSeconds(2), Duration.ofSeconds(2), AwsTestEndpoint.LONG_TIMEOUT.call(), 3, 8);
 

@@ -93,7 +93,7 @@ class LostAwsRepliesIT {
      * Returns how many head updates an append sends under this fault. The count is the sum of:
      * <ul>
      *   <li>the original update
-     *   <li>a fencing update, if the outcome of the original is unknown
+     *   <li>an update that stops the original from being applied late, if its outcome is unknown
      *   <li>a retry, if the original was not applied
      * </ul>
      */
@@ -104,7 +104,7 @@ class LostAwsRepliesIT {
     }
 
     @Test
-    void partitionUpdateThatArrivesAfterItsTimeoutChangesNothing() {
+    void timedOutUpdateItemHasNoEffectIfItArrivesLate() {
         LogWithLostRequests log = logWithOneBatch("late", WIRE.stores(AwsConnectionFault.LATE_REQUEST));
         PROXY.injectOnce("UpdateItem", AwsConnectionFault.LATE_REQUEST);
         assertThat(baseOffset(log.produce("second", 20, Optional.empty()))).isEqualTo(1);
@@ -205,7 +205,10 @@ class LostAwsRepliesIT {
         return log;
     }
 
-    /** Checks how many requests the SDK has sent. If the fault is a delay, allows more: retries can time out too. */
+    /**
+     * Checks how many requests the SDK sent. Allows extra requests if the fault is a delay, because retries can time
+     * out too.
+     */
     private static void assertSent(String operation, int needed, AwsConnectionFault fault) {
         if (fault.isLate()) {
             assertThat(PROXY.sent(operation)).isGreaterThanOrEqualTo(needed);

@@ -86,7 +86,7 @@ class JournalTest {
     }
 
     @Test
-    void entryWrittenAfterAFailedClearIsKept() throws IOException {
+    void journalKeepsNewEntriesAfterClearingHasFailed() throws IOException {
         Path file = directory.resolve("journal");
         AtomicBoolean isBroken = new AtomicBoolean();
         try (Journal journal = new Journal(new WithFailingSync(file, isBroken), MAX_BYTES)) {

@@ -88,7 +88,7 @@ class MeteredStoreTest {
     }
 
     @Test
-    void writeWithFalseConditionCostsWriteUnitsForTheCurrentItem() {
+    void failedConditionalWriteCostsWriteUnitsForTheStoredItem() {
         inner.items().put(KEY, sized(2500), List.of());
         items.update(
                 KEY,

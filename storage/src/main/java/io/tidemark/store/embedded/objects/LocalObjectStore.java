@@ -56,8 +56,8 @@ public final class LocalObjectStore implements ObjectStore, Closeable {
     private final AtomicLong newBytes = new AtomicLong();
 
     /**
-     * Locks for creating objects, striped by object key. Without them, two threads could store the same key twice: in a
-     * pack file and in its own file.
+     * Locks for creating objects, striped by object key. Without them, two threads could store the same key in both
+     * {@link PackFileStore} and {@link FileObjectStore}.
      */
     private final List<Object> locks = Stream.generate(Object::new).limit(LOCKS).toList();
 
@@ -113,7 +113,7 @@ public final class LocalObjectStore implements ObjectStore, Closeable {
     }
 
     private boolean containsSmall(String key) {
-        // Check newObjects first, because a concurrent sync() can move the object from there to packed.
+        // Check the objects in memory first. Otherwise we could miss an object that sync() is moving to disk.
         return newObjects.containsKey(key) || packed.contains(key);
     }
 

@@ -80,7 +80,7 @@ public final class MemoryObjectStore implements ObjectStore {
         ObjectStore.checkRange(position, length);
         Optional<Content> found = objects.get(key);
         if (found.isEmpty()) {
-            // stored keys are always valid, so only an unknown key needs validation
+            // Validate the key only on a miss: the key of a stored object is always valid.
             ObjectStore.checkKey(key);
         }
         return found.map(content -> content.read(position, length));

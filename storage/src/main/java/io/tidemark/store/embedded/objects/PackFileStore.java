@@ -29,12 +29,11 @@ import org.slf4j.LoggerFactory;
 /**
  * Stores small objects in shared files ({@link PackFile}). Thread-safe.
  *
- * <p>New objects are added to the end of the newest file. An index in memory says where each object is. It is read from
- * the files when the store is opened.
+ * <p>New objects are appended to the newest file. An in-memory index holds the location of each object. {@link #open}
+ * rebuilds the index from the files.
  *
- * <p>A deletion only marks the object as deleted. When less than half of a file is in use, its live objects are copied
- * to the newest file, and the file is removed. If a crash comes between these two steps, some objects exist twice. Then
- * the store deletes the old copies when it is opened.
+ * <p>A deletion only marks the object as deleted. When a file is more than half unused, its live objects are copied to
+ * the newest file. Then the old file is removed. A crash in between leaves duplicates, which {@link #open} deletes.
  */
 final class PackFileStore implements Closeable {
     private static final Pattern FILE_NAME = Pattern.compile("[0-9]{1,18}");
@@ -158,7 +157,8 @@ final class PackFileStore implements Closeable {
             throw new IOException("the store is closed");
         }
         if (newest.isPresent()) {
-            // Remove partial writes before switching files. open() tolerates them only in the newest file.
+            // Remove partial writes before switching files. Otherwise open() fails: only the newest file may have
+            // partial writes.
             newest.get().removeUnsynced();
             newest = Optional.empty();
         }
@@ -176,8 +176,8 @@ final class PackFileStore implements Closeable {
                 .flatMap(Optional::stream)
                 .toList();
         try {
-            // First discard the data of failed writes. It may contain a copy of a deleted object, which crash recovery
-            // would restore.
+            // First discard the data of failed writes. Otherwise crash recovery could restore a deleted object from
+            // that data.
             if (newest.isPresent()) {
                 newest.get().removeUnsynced();
             }

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/** Opens files that record all their changes, and that can fail like a full or broken disk. Not thread-safe. */
+/** File opener that records all file changes, and can simulate a full or broken disk. Not thread-safe. */
 final class ChangeRecordingFileOpener implements PackFileStore.FileOpener {
     private static final int SECTOR = 512;
 

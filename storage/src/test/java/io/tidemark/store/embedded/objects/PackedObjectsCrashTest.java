@@ -42,7 +42,7 @@ class PackedObjectsCrashTest {
     /** The expected content of the store after each put or delete. */
     private final List<Map<String, Bytes>> states = new ArrayList<>(List.of(Map.of()));
 
-    /** For each put or delete, the content that the store would have if the call had succeeded. */
+    /** For each put or delete, the objects that the store contains if that operation succeeds. */
     private final List<Map<String, Bytes>> attempts = new ArrayList<>();
 
     @Test
