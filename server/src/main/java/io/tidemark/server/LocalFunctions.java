@@ -27,7 +27,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** All Lambda functions of Tidemark. Here they run together in one process and use the same stores. */
+/** All of Tidemark's Lambda handlers, running in one local process with shared stores. */
 record LocalFunctions(
         Map<HttpLambdaFunction, LocalLambdaFunction<APIGatewayV2HTTPEvent, APIGatewayV2HTTPResponse>> byName,
         LocalLambdaFunction<?, ?> maintenance,

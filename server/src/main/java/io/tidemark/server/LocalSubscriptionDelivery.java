@@ -113,7 +113,7 @@ final class LocalSubscriptionDelivery implements AutoCloseable {
         }
     }
 
-    /** Cancels the running calls of functions, and waits until the deliveries have ended. */
+    /** Cancels running function invocations, and waits for the delivery threads to end. */
     @Override
     public void close() {
         schedule.ifPresent(ScheduledFunctionInvoker::close);

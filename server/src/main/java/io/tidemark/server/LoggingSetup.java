@@ -12,7 +12,7 @@ final class LoggingSetup {
 
     private LoggingSetup() {}
 
-    /** Sets the log level of Tidemark's own classes. Libraries never log more than warnings and errors. */
+    /** Sets the log level of Tidemark's own classes. Libraries stay limited to warnings and errors. */
     static void setLevel(LogLevel level) {
         for (Handler handler : ROOT.getHandlers()) {
             handler.setLevel(level.level());

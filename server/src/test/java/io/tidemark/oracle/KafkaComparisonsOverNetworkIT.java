@@ -81,8 +81,8 @@ class KafkaComparisonsOverNetworkIT {
     }
 
     /**
-     * Tests only reads over the network. Writes bypass the server, which would reject the producer ids that the Kafka
-     * broker assigned. {@link RandomTransactions} covers writes over the network.
+     * Sends only the read requests over the network. Writes bypass the server, because it would reject producer ids
+     * from the Kafka broker. {@link RandomTransactions} tests writes over the network.
      */
     @Nested
     class TransactionReads extends TransactionReadsMatchKafkaIT {

@@ -27,7 +27,7 @@ class DocumentationCommandsIT {
 
     @Test
     void readmeCommandsPrintTheDocumentedOutput(@TempDir Path directory) throws Exception {
-        // These two commands appear in the README's prose. Put them in a console block so that they run too.
+        // Only commands in console blocks are run. The README has two more in its text, so add a block for them.
         String readme = Files.readString(Path.of("..", "README.md"));
         String stream = "-N -H 'Accept: text/event-stream'";
         String delete = "curl -X DELETE \"$topics/orders\"";

@@ -101,7 +101,10 @@ class ProduceSampleLogFileIT {
         }
     }
 
-    /** Returns the timestamp for the n-th lookup. Edge cases come first, then times within 1 ms of a random line. */
+    /**
+     * Returns the timestamp for the n-th lookup. The first lookups test edge cases. Later lookups use the timestamp of
+     * a random log line, plus -1, 0 or 1 ms.
+     */
     private long time(int lookup, List<Line> lines) {
         long first = lines.stream().mapToLong(Line::timestampMs).min().orElseThrow();
         long last = lines.stream().mapToLong(Line::timestampMs).max().orElseThrow();

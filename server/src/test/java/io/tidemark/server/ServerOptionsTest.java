@@ -96,7 +96,7 @@ class ServerOptionsTest {
     }
 
     @Test
-    void kafkaOptionsSetPortAndLongestTransactionTimeout() {
+    void kafkaOptionsSetPortAndMaxTransactionTimeout() {
         assertThat(parse("--kafka-port", "19092")).contains(ServerOptions.DEFAULT.withKafkaPort(19_092));
         assertThat(parse("--max-transaction-timeout", "3600").orElseThrow().brokerSettings())
                 .isEqualTo(new BrokerSettings(true, Duration.ofHours(1), Map.of()));

@@ -28,10 +28,7 @@ class StartScriptIT {
 
     private record CommandResult(int status, String out) {}
 
-    /**
-     * Runs the script once before all tests. If the server is not compiled yet, this compiles it, so that no test has
-     * to wait for it.
-     */
+    /** Runs the script once to compile the server, so that no test has to wait for the build. */
     @BeforeAll
     static void scriptRunsTheServer(@TempDir Path elsewhere) throws Exception {
         CommandResult ended =

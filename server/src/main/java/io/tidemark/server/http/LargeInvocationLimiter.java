@@ -11,7 +11,7 @@ import java.util.function.BooleanSupplier;
  */
 public final class LargeInvocationLimiter {
     private final Semaphore free;
-    /** Checks whether the current thread's client has disconnected. Present only during a long poll. */
+    /** The client-disconnect check of this thread's long poll; empty if the thread runs no long poll. */
     private final ThreadLocal<Optional<BooleanSupplier>> current = ThreadLocal.withInitial(Optional::empty);
 
     public LargeInvocationLimiter(int maxCalls) {
@@ -21,11 +21,10 @@ public final class LargeInvocationLimiter {
     /**
      * Waits for a permit, and then runs {@code call}.
      *
-     * <p>Only a long poll may release its permit while it sleeps. Otherwise a deadlock is possible: invocation B takes
-     * A's permit and waits for A, which needs the permit back.
+     * <p>Only long polls release their permit while they sleep. Other invocations must keep it, or they could deadlock.
+     * For example, B takes A's permit and waits for A, while A waits for a permit.
      *
-     * @param isAbandoned present only for a long poll. Returns true if the client has disconnected; the long poll is
-     *     then interrupted after its sleep.
+     * @param isAbandoned checks whether the client has disconnected; empty unless the call is a long poll
      */
     void run(Optional<BooleanSupplier> isAbandoned, Runnable call) {
         free.acquireUninterruptibly();
@@ -40,7 +39,10 @@ public final class LargeInvocationLimiter {
         }
     }
 
-    /** Wraps a sleeper so that a long poll releases its permit while it sleeps. */
+    /**
+     * Wraps a sleeper so that a long poll releases its permit while it sleeps. After the sleep, interrupts the long
+     * poll if its client has disconnected.
+     */
     public Sleeper pausing(Sleeper sleeper) {
         return duration -> {
             Optional<BooleanSupplier> isAbandoned = current.get();

@@ -30,9 +30,7 @@ final class ServerSentEventStream {
     private static final List<String> OWN_PARAMETERS = List.of("offset", "from", "limit", "max_wait_ms");
 
     private static final int MAX_FETCHED_RECORDS = 500;
-    /**
-     * Replaces a malformed {@code limit} parameter. The first fetch rejects this value, so the client gets an error.
-     */
+    /** Used as the limit if the client's {@code limit} is malformed, so that the first fetch returns an error. */
     private static final long INVALID = -1;
 
     private static final int UNAVAILABLE = 503;

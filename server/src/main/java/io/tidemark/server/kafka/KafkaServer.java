@@ -40,10 +40,7 @@ public final class KafkaServer implements AutoCloseable {
 
     private static final int BROKER_ID = 1;
 
-    /**
-     * Maximum number of requests that use the stores at the same time. Further requests wait for a free thread. Appends
-     * have their own threads, because they can take long.
-     */
+    /** Size of the thread pool for requests that use the stores. Appends can be slow, so they use other threads. */
     private static final int MAX_WORKERS = 64;
 
     private static final int MAX_APPENDS = 256;

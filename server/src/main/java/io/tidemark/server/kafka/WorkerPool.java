@@ -25,7 +25,7 @@ final class WorkerPool extends ThreadPoolExecutor {
         }
     }
 
-    /** Queue that accepts an offered task only if an idle thread takes it at once. */
+    /** Queue whose {@code offer} fails unless an idle thread is waiting. The pool then tries to start a new thread. */
     private static final class HandOverQueue extends LinkedTransferQueue<Runnable> {
         private static final long serialVersionUID = 1L;
 

@@ -24,10 +24,7 @@ public record HttpRequest(
         SortedMap<String, List<String>> headers,
         Bytes body) {
 
-    /**
-     * Returns the values of each header. Converts the names to lower case. If a name occurs several times, its values
-     * are joined into one list.
-     */
+    /** Groups the header values by lower-case header name. */
     public static SortedMap<String, List<String>> lowerCased(Iterable<Map.Entry<String, String>> headers) {
         SortedMap<String, List<String>> lowerCased = new TreeMap<>();
         headers.forEach(header -> lowerCased.merge(

@@ -24,8 +24,8 @@ public final class LambdaPayloadLimit {
     private LambdaPayloadLimit() {}
 
     /**
-     * Returns whether the body of a request is within the size limit. Unlike Lambda, measures a text body without JSON
-     * escapes, because the local server does not escape it.
+     * Returns whether a request body is within the size limit. Lambda also counts the bytes added by JSON escaping.
+     * This method does not, because the local server does not escape requests.
      */
     public static boolean admits(HttpRequest request) {
         if (request.body().size() <= ALWAYS_ADMITTED_BYTES) {

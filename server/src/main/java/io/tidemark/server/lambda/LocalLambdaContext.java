@@ -13,7 +13,7 @@ import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Lambda's context object, as functions get it in the local server. */
+/** The Lambda {@link Context} that the local server passes to handlers. */
 final class LocalLambdaContext implements Context {
     /** How long a request may take. HTTP functions have the same timeout on Lambda. */
     static final Duration TIMEOUT = Duration.ofSeconds(25);
@@ -113,7 +113,7 @@ final class LocalLambdaContext implements Context {
         }
     }
 
-    /** Writes what a function logs to the log of the local server. */
+    /** Forwards a handler's log messages to the local server's logger. */
     private record FunctionLog(Logger log) implements LambdaLogger {
         @Override
         public void log(String message) {

@@ -39,7 +39,7 @@ public final class ScheduledFunctionInvoker implements AutoCloseable {
                 executor.scheduleWithFixedDelay(this::run, pause.toMillis(), pause.toMillis(), TimeUnit.MILLISECONDS));
     }
 
-    /** Invokes the function once. Only logs a failure, so that the schedule continues. */
+    /** Invokes the function once. Catches and logs failures, so that the schedule continues. */
     private void run() {
         String requestId = LocalLambdaContext.newRequestId(environment.random());
         try {

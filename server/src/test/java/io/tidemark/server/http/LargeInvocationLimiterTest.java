@@ -29,9 +29,12 @@ final class LargeInvocationLimiterTest {
         waiting.join();
     }
 
-    /** Otherwise a deadlock is possible: requests that wait for a sleeping append could take all permits. */
+    /**
+     * A sleeping append must keep its permit. Otherwise, requests that wait for the append could take all permits,
+     * which is a deadlock.
+     */
     @Test
-    void invocationOtherThanLongPollKeepsItsPermitWhileSleeping() throws InterruptedException {
+    void ordinaryInvocationKeepsItsPermitWhileSleeping() throws InterruptedException {
         AtomicBoolean otherHasRun = new AtomicBoolean();
         Thread other = new Thread(() -> limiter.run(Optional.empty(), () -> otherHasRun.set(true)));
         Sleeper sleeper = limiter.pausing(duration -> {

@@ -32,7 +32,7 @@ final class StubHttpServer implements AutoCloseable {
                 new HttpRequestDispatcher(largeCalls, invoke, new LocalApiGateway(router, clock, random)));
     }
 
-    /** Returns a sleeper that releases the request's concurrency permit while it sleeps. */
+    /** Wraps a sleeper, so that a sleeping request does not count towards the server's concurrency limit. */
     Sleeper pausing(Sleeper sleeper) {
         return largeCalls.pausing(sleeper);
     }

@@ -61,8 +61,7 @@ final class ExpiredServerHeartbeatIT {
                 assertThat(errors(toOverdue, end(producer, false))).containsExactly(Errors.NOT_COORDINATOR);
                 assertThat(errors(toOverdue, init())).containsExactly(Errors.NOT_COORDINATOR);
 
-                // The rejected requests had no effect: sequence 1 was not appended, and the transaction was not
-                // aborted.
+                // The rejected Produce appended nothing, and the rejected EndTxn aborted nothing.
                 assertThat(errors(toHealthy, produce(producer, 2)))
                         .containsExactly(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
                 assertThat(errors(toHealthy, end(producer, true))).containsExactly(Errors.NONE);

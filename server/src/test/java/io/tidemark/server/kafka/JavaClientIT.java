@@ -182,7 +182,7 @@ final class JavaClientIT {
             assertThat(offset(admin, partition, OffsetSpec.maxTimestamp())).isEqualTo(1);
             assertThat(offset(admin, partition, OffsetSpec.earliest())).isZero();
             assertThat(offset(admin, partition, OffsetSpec.latest())).isEqualTo(3);
-            // Tiered storage offsets (KIP-405): no record counts as tiered until maintenance merges it into a segment.
+            // Only records in segments count as tiered (KIP-405), and this partition has no segment yet.
             assertThat(offset(admin, partition, OffsetSpec.earliestLocal())).isZero();
             assertThat(offset(admin, partition, OffsetSpec.latestTiered())).isEqualTo(-1);
             assertThat(offset(admin, partition, OffsetSpec.earliestPendingUpload()))

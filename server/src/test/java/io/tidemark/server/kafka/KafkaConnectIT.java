@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Kafka Connect in distributed mode keeps its connectors, their offsets and their status in Tidemark. */
+/** Tests Kafka Connect in distributed mode, with its config, offset and status topics in Tidemark. */
 @EnabledIfSystemProperty(named = "tidemark.thorough", matches = "true")
 final class KafkaConnectIT {
     private static final String CONNECTOR = """

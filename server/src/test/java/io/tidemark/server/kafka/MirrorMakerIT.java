@@ -31,7 +31,10 @@ final class MirrorMakerIT {
     private static final int BEFORE = 100;
     private static final int AFTER = 20;
 
-    /** A cluster and its alias in MirrorMaker. It has one topic, which a consumer group reads. */
+    /**
+     * A cluster that MirrorMaker knows as {@code alias}. The test creates one topic and one consumer group in each
+     * cluster.
+     */
     private record Cluster(String alias, String bootstrapServers) {
         String topic() {
             return "orders-of-" + alias;

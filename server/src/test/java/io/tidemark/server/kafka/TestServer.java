@@ -33,7 +33,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** A server on a store in memory, and Kafka's own clients for it. */
+/** Tidemark server with in-memory stores for tests. Also creates Kafka clients that connect to it. */
 public final class TestServer implements AutoCloseable {
     public static final String CLUSTER_ID = "test";
 

@@ -32,7 +32,7 @@ class HttpReplyTest {
     }
 
     @Test
-    void textAnswerWithoutContentTypeIsSentAsPlainUtf8() {
+    void textResponseWithoutContentTypeIsSentAsPlainUtf8() {
         HttpReply reply = HttpReply.of(LambdaTestSamples.response(200, "é"));
 
         assertThat(reply.body()).isEqualTo(Bytes.utf8("é"));
@@ -40,7 +40,7 @@ class HttpReplyTest {
     }
 
     @Test
-    void answerWithoutBodyHasNoContentType() {
+    void responseWithoutBodyHasNoContentType() {
         assertThat(HttpReply.of(LambdaTestSamples.response(204, ""))).isEqualTo(HttpReply.empty(204));
         assertThat(HttpReply.of(
                         APIGatewayV2HTTPResponse.builder().withStatusCode(204).build()))
@@ -48,7 +48,7 @@ class HttpReplyTest {
     }
 
     @Test
-    void newlineIsAppendedOnlyToJsonAnswers() {
+    void newlineIsAppendedOnlyToJsonResponses() {
         HttpReply json = HttpReply.of(APIGatewayV2HTTPResponse.builder()
                 .withStatusCode(200)
                 .withHeaders(Map.of("content-type", "application/json"))

@@ -94,7 +94,7 @@ class LambdaInvokeApiTest {
     }
 
     @Test
-    void requestsToOtherPathsAreIgnored() {
+    void pathsOutsideTheInvokeApiAreIgnored() {
         assertThat(answer("POST", "/v3/clusters", Map.of(), "{}")).isEmpty();
         assertThat(answer("POST", "/2015-03-31/functions/a/b/invocations", Map.of(), "{}"))
                 .isEmpty();

@@ -17,8 +17,7 @@ public record Broker(String clusterId, int id, String host, int port) {
     }
 
     /**
-     * Returns the node ids of the replicas of a partition that this server leads. The only replica is this server,
-     * because the stores replicate the data.
+     * Returns the replica list to report to clients. It has only this server, because the stores replicate the data.
      */
     List<Integer> replicas() {
         return List.of(id);

@@ -37,7 +37,7 @@ public final class ClusterMembership implements AutoCloseable {
      */
     private static final Duration SILENT = Duration.ofSeconds(10);
 
-    /** The entry of a server that has crashed is removed after this time. */
+    /** The registration of a crashed server is deleted after this time. */
     private static final Duration FORGOTTEN = Duration.ofDays(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterMembership.class);
@@ -48,11 +48,15 @@ public final class ClusterMembership implements AutoCloseable {
     private volatile List<ServerRegistrationItem> live = List.of();
     private volatile Runnable onHeartbeatResumed = () -> {};
 
-    /** @param answers health check of this server's own port. No heartbeat is sent while the check fails. */
+    /**
+     * This server's registration, and the objects that send its heartbeats.
+     *
+     * @param healthCheck checks this server's own port. No heartbeat is sent while the check fails.
+     */
     private record Membership(
             ServerRegistry registry,
             ServerRegistrationItem entry,
-            BooleanSupplier answers,
+            BooleanSupplier healthCheck,
             ScheduledExecutorService timer) {}
 
     /** The last known heartbeat of a server, and the time when this process first saw this heartbeat. */
@@ -76,7 +80,7 @@ public final class ClusterMembership implements AutoCloseable {
 
     /** Adds this server to the list in the table. A server that restarts with the same address keeps its node id. */
     public static ClusterMembership join(
-            ServerRegistry registry, Broker address, String incarnationId, BooleanSupplier answers) {
+            ServerRegistry registry, Broker address, String incarnationId, BooleanSupplier healthCheck) {
         ServerRegistrationItem entry = registry.join(address.host(), address.port(), incarnationId);
         Broker self = new Broker(address.clusterId(), entry.nodeId(), address.host(), address.port());
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
@@ -85,7 +89,7 @@ public final class ClusterMembership implements AutoCloseable {
             return thread;
         });
         ClusterMembership servers = new ClusterMembership(
-                self, incarnationId, Optional.of(new Membership(registry, entry, answers, timer)));
+                self, incarnationId, Optional.of(new Membership(registry, entry, healthCheck, timer)));
         servers.updateLive();
         ScheduledFuture<?> heartbeats = timer.scheduleWithFixedDelay(
                 () -> guarded(servers::heartbeat), 0, HEARTBEAT_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
@@ -111,7 +115,7 @@ public final class ClusterMembership implements AutoCloseable {
     private void heartbeat() {
         Membership own = membership.orElseThrow();
         long begin = System.nanoTime();
-        if (!own.answers().getAsBoolean()) {
+        if (!own.healthCheck().getAsBoolean()) {
             LOG.warn("the port of this server does not answer, so other servers will take over its groups");
             return;
         }

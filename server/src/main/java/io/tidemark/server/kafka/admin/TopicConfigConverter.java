@@ -25,9 +25,9 @@ final class TopicConfigConverter {
     }
 
     /**
-     * Returns the change that an operation of IncrementalAlterConfigs makes.
+     * Converts one IncrementalAlterConfigs operation to a {@link TopicConfigChange}.
      *
-     * @param topic the topic before the change. APPEND and SUBTRACT change the current value of its config.
+     * @param topic provides the current config value, which APPEND and SUBTRACT need
      */
     static ResultOrError<TopicConfigChange> change(Topic topic, AlterableConfig wanted) {
         OpType operation = OpType.forId(wanted.configOperation());

@@ -94,9 +94,8 @@ final class CoordinatorLeaderElection {
     }
 
     /**
-     * Returns the server that leads a partition. Returns empty if there is no live leader, or if this server is still
-     * loading the partition. Otherwise clients would connect too early, and their asynchronous offset commits would
-     * fail.
+     * Returns the live leader of a partition, if any. This server reports itself as leader only after it has loaded the
+     * partition. Otherwise clients would connect too early, and their asynchronous offset commits would fail.
      */
     Optional<Broker> leader(int partition) {
         if (elected.contains(partition)) {

@@ -93,7 +93,7 @@ final class CoordinatorLogWriter implements PartitionWriter {
             return refused(partition, refused.details(), count);
         }
         if (isFirst) {
-            // All earlier transactions have ended, so the search for transaction markers can start at this batch.
+            // No other transaction is open, so the log before this batch need not be scanned for markers.
             partition.markersReadTo(((ResultOrError.Success<BatchAppendResult>) appended)
                     .value()
                     .baseOffset());

@@ -19,8 +19,8 @@ import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.MetadataProvenance;
 
 /**
- * Tells the coordinator which topics exist. The coordinator assigns their partitions to members, and deletes the
- * offsets of deleted topics. Thread-safe.
+ * Tells Kafka's group coordinator which topics exist. The coordinator needs the topics to assign partitions, and to
+ * delete the offsets of deleted topics. Thread-safe.
  */
 final class CoordinatorMetadataUpdater {
     private final TopicAdmin topics;

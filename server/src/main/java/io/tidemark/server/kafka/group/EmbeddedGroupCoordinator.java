@@ -47,8 +47,7 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
     private static final Duration TOPIC_REFRESH_INTERVAL = Duration.ofSeconds(2);
 
     /**
-     * How often new transaction markers are passed to the coordinator. Requests that read committed offsets also
-     * trigger this.
+     * How often the log is polled for new transaction markers. It is also polled when a client reads committed offsets.
      */
     private static final Duration MARKER_POLL_INTERVAL = Duration.ofSeconds(10);
 
@@ -119,7 +118,8 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
     }
 
     /**
-     * Takes over {@code __consumer_offsets} partitions that have no leader. A server that runs alone checks only once.
+     * Takes over {@code __consumer_offsets} partitions that have no leader. If there are no other servers, only the
+     * first election is needed.
      */
     private void runElection() {
         if (!hasLooked || servers.hasOthers()) {

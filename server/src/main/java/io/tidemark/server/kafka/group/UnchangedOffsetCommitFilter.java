@@ -38,7 +38,7 @@ final class UnchangedOffsetCommitFilter {
     /** Ids of the group members that use the new consumer protocol (KIP-848). */
     private final LruCache<String, Boolean> modernMembers = new LruCache<>(MAX_COMMITS);
 
-    /** Called for each heartbeat of a member whose group uses the protocol of KIP-848. */
+    /** Remembers that this member uses the new consumer protocol (KIP-848). Called for each of its heartbeats. */
     void heartbeat(String memberId) {
         modernMembers.put(memberId, true);
     }

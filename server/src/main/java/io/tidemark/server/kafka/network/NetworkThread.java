@@ -40,9 +40,9 @@ public final class NetworkThread implements Runnable, AutoCloseable {
     private static final long POLL_MS = 300;
 
     /**
-     * Maximum size of a request without records. It is low, because a parsed request needs many times its size in heap.
+     * Maximum size of any request except Produce. The limit is low, because parsing multiplies a request's memory use.
      */
-    private static final int MAX_BYTES_WITHOUT_RECORDS = 2 << 20;
+    private static final int MAX_NON_PRODUCE_BYTES = 2 << 20;
 
     private final RequestHandlerRegistry served;
     private final NetworkLimits limits;
@@ -176,7 +176,7 @@ public final class NetworkThread implements Runnable, AutoCloseable {
     private PendingRequest parse(NetworkReceive receive, KafkaChannel channel) {
         int size = receive.payload().remaining();
         RequestHeader header = RequestHeader.parse(receive.payload());
-        if (header.apiKey() != ApiKeys.PRODUCE && size > MAX_BYTES_WITHOUT_RECORDS) {
+        if (header.apiKey() != ApiKeys.PRODUCE && size > MAX_NON_PRODUCE_BYTES) {
             throw new InvalidRequestException(header.apiKey() + " with " + size + " bytes is too large");
         }
         RequestContext context = new RequestContext(

@@ -26,7 +26,8 @@ final class FetchMemoryLimiter {
     private static final int SPARE_BYTES = 1 << 20;
 
     /**
-     * Holds one reusable buffer, which is cheaper to take than a buffer from the pool. The buffer never returns to the pool, because an empty pool would free its memory.
+     * Holds one reusable buffer, which is faster than allocating from the pool. The buffer is never released. Otherwise
+     * the pool would free its memory whenever it is idle.
      */
     private static final Queue<ByteBuffer> SPARE =
             new ConcurrentLinkedQueue<>(List.of(POOL.directBuffer(SPARE_BYTES).nioBuffer(0, SPARE_BYTES)));
@@ -63,7 +64,7 @@ final class FetchMemoryLimiter {
             freeBytes.addAndGet(bytes.getAndSet(needed) - needed);
         }
 
-        /** Returns a buffer for records. After {@link #release}, other responses use its memory. */
+        /** Returns a pooled buffer for records. Do not use the buffer after {@link #release}. */
         synchronized ByteBuffer allocate(int sizeBytes) {
             ByteBuffer spare = sizeBytes <= SPARE_BYTES ? SPARE.poll() : null;
             if (spare != null) {

@@ -141,8 +141,8 @@ final class FetchRequestConverter {
     }
 
     /**
-     * Returns a batch without records that covers these offsets. A consumer needs it to get past the offsets of deleted
-     * records. Without it, the consumer would never reach the end of the log.
+     * Returns an empty batch that lets a consumer skip the offsets of deleted records. Otherwise the consumer would
+     * never reach the end of the log.
      */
     private static MemoryRecords emptyBatch(long firstOffset, long lastOffset) {
         ByteBuffer buffer = ByteBuffer.allocate(DefaultRecordBatch.RECORD_BATCH_OVERHEAD);

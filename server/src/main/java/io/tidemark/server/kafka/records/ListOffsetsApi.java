@@ -86,7 +86,7 @@ public final class ListOffsetsApi {
         OffsetLookupResult found = success.value();
         response.setOffset(found.offset().orElse(-1L))
                 .setTimestamp(found.timestampMs().orElse(-1L));
-        // Serializing an older response version fails if the leader epoch is set.
+        // Older protocol versions have no leader epoch field. Setting it would make serialization fail.
         if (request.version() >= FIRST_VERSION_WITH_LEADER_EPOCH) {
             response.setLeaderEpoch(found.leaderEpoch().orElse(-1));
         }

@@ -17,8 +17,8 @@ import org.apache.kafka.common.requests.OffsetsForLeaderEpochRequest;
 import org.apache.kafka.common.requests.OffsetsForLeaderEpochResponse;
 
 /**
- * Answers OffsetForLeaderEpoch requests, which consumers send to detect log truncation after a leader change. Tidemark
- * never loses records that way. So the only leader epoch is 0, and it ends at the high watermark.
+ * Answers OffsetForLeaderEpoch requests, which consumers send to detect log truncation after a leader change. In
+ * Tidemark, a leader change never truncates the log. So the only leader epoch is 0, and it ends at the high watermark.
  */
 public final class OffsetForLeaderEpochApi {
     private static final int CURRENT = 0;

@@ -154,9 +154,7 @@ final class PendingFetch {
         }
     }
 
-    /**
-     * Predicts the consumer's next reads. Includes a partition only if more records remain than this fetch returned.
-     */
+    /** Predicts the consumer's next reads. Includes only partitions where the consumer lags by more than one fetch. */
     private List<FetchRequest> readsToPrefetch(List<FetchResult> answers) {
         List<FetchRequest> next = new ArrayList<>();
         // Do not prefetch if the per-partition size limits add up to more than fetch.max.bytes. It is then unknown how
@@ -185,10 +183,7 @@ final class PendingFetch {
                 || skipsOffsets(answers);
     }
 
-    /**
-     * Returns whether the records at a requested offset were deleted, so that the client must continue at a higher
-     * offset.
-     */
+    /** Returns whether a partition returned no batches, but lets the client skip deleted offsets. */
     private boolean skipsOffsets(List<FetchResult> answers) {
         return IntStream.range(0, reads.size())
                 .anyMatch(i -> answers.get(i) instanceof FetchedBatches fetched

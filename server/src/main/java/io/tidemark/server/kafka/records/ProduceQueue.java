@@ -18,11 +18,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Combines consecutive Produce requests of a connection into request groups, and appends these in order. Thread-safe.
+ * Groups consecutive Produce requests of a connection, and appends them together to save writes. Thread-safe.
  *
- * <p>A busy client sends several requests without waiting for responses. Appending them together saves object writes
- * and head updates. A group waits until it has as many requests as the client recently had in flight. A client that
- * sends one request at a time never waits. Several groups of a connection can run at the same time.
+ * <p>If a client recently had five requests in flight, its group waits briefly for five requests. A client that sends
+ * one request at a time never waits.
+ *
+ * <p>Several groups of a connection can run concurrently, but their batches are appended in order.
  */
 final class ProduceQueue {
     /** Maximum time to wait for more requests before appending, similar to the producer's {@code linger.ms}. */

@@ -3,7 +3,7 @@ package io.tidemark.server.kafka.transaction;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
 
-/** Chooses the error code for a producer that a newer one has replaced. Old clients do not know PRODUCER_FENCED. */
+/** Chooses the error code for a fenced producer. Old clients do not know PRODUCER_FENCED. */
 final class FencedErrorConverter {
     private FencedErrorConverter() {}
 

@@ -98,7 +98,7 @@ final class ConnectionRequestQueueTest {
     }
 
     @Test
-    void transactionalRequestIsIgnoredIfItsClientHasClosedTheConnection() {
+    void queuedTransactionalRequestIsDroppedAfterDisconnect() {
         List<Runnable> workers = new ArrayList<>();
         List<MetadataRequest> handled = new ArrayList<>();
         RequestHandlerRegistry transactional = new RequestHandlerRegistry(workers::add, () -> false);
@@ -164,7 +164,7 @@ final class ConnectionRequestQueueTest {
     }
 
     @Test
-    void connectionIsFullAtTheMaximumNumberOfUnansweredRequests() throws IOException {
+    void queueIsFullWhenInFlightRequestsReachTheLimit() throws IOException {
         receiveMetadata();
         for (int i = 1; i < ConnectionRequestQueue.MAX_UNANSWERED; i++) {
             assertThat(connection.isFull()).isFalse();

@@ -43,7 +43,7 @@ abstract class ApacheKafkaTestRunner {
     /** Skip reason for a race in Kafka's consumer: after an interrupt, it can close without leaving its group. */
     private static final String CLIENT_STAYS = "fails at times, because the client does not ask to leave its group";
 
-    /** The tests that are left out, with the reason. */
+    /** Maps each skipped test to the reason for skipping it. */
     private static final Map<String, String> LEFT_OUT = Map.ofEntries(
             Map.entry("testAsyncConsumerFetchInvalidOffset", CLIENT_WAITS),
             Map.entry("testAsyncConsumerCloseLeavesGroupOnInterrupt", CLIENT_STAYS),

@@ -10,7 +10,6 @@ final class FetchMemoryLimiterTest {
 
     private final FetchMemoryLimiter memory = new FetchMemoryLimiter(2L * ANSWER_BYTES);
 
-    /** Also checks that released buffers do not leak: 10,000 buffers of 8 MiB would need 80 GB. */
     @Test
     void smallBufferIsReusedOnlyAfterItsRelease() {
         FetchMemoryLimiter.Reservation first = memory.reserve(100).orElseThrow();
@@ -21,7 +20,7 @@ final class FetchMemoryLimiterTest {
 
         first.release();
         ByteBuffer reused = second.allocate(50).putInt(0, 3);
-        // a repeated release must not give the buffer away again
+        // a second release must be a no-op, because the buffer is in use again
         first.release();
         second.allocate(50).putInt(0, 4);
         assertThat(reused.getInt(0)).isEqualTo(3);
@@ -33,6 +32,7 @@ final class FetchMemoryLimiterTest {
         FetchMemoryLimiter.Reservation unsent = memory.reserve(ANSWER_BYTES).orElseThrow();
         ByteBuffer records = unsent.allocate(ANSWER_BYTES / 4).putInt(0, -1);
 
+        // If released buffers leaked, this loop would need 80 GB.
         for (int i = 0; i < 10_000; i++) {
             FetchMemoryLimiter.Reservation sent = memory.reserve(ANSWER_BYTES).orElseThrow();
             sent.allocate(ANSWER_BYTES).putInt(0, i);

@@ -36,10 +36,7 @@ final class FetchRequestConverterTest {
         assertThat(records(9, 9).sizeInBytes()).isZero();
     }
 
-    /**
-     * Simulates a fetch at {@code offset} that finds no batch below {@code nextOffset}. Returns the records of the
-     * response.
-     */
+    /** Returns the records of the response to a fetch that finds nothing from {@code offset} to {@code nextOffset}. */
     private static MemoryRecords records(long offset, long nextOffset) {
         FetchTopic topic = new FetchTopic()
                 .setTopic("t")

@@ -151,7 +151,7 @@ final class NewRecordsWatcherTest {
     }
 
     @Test
-    void cachedOffsetsAreExpiredAfterOneSecond() {
+    void cachedOffsetsExpireAfterOneSecond() {
         ends.put(ORDERS, 5L);
         CompletableFuture<Boolean> change = waitAtEnd(ORDERS);
         assertThat(watcher.recentOffsets(ORDERS)).contains(offsets(5));
