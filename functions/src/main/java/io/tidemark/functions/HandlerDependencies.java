@@ -59,7 +59,7 @@ public record HandlerDependencies(
                 DEFAULT_MAINTENANCE_MARGIN);
     }
 
-    /** Creates dependencies that cannot deliver records to the subscribed Lambda functions and URLs. */
+    /** Creates dependencies with subscription delivery disabled. */
     HandlerDependencies(
             Tidemark tidemark,
             String clusterId,
@@ -79,7 +79,7 @@ public record HandlerDependencies(
     }
 
     /**
-     * Finds the first offset at or after a time in a partition, or a special offset such as the latest one.
+     * Looks up an offset in one partition, like Kafka's ListOffsets.
      *
      * @param target epoch milliseconds, or one of Kafka's special numbers in {@link OffsetLookupHandler}
      * @throws io.tidemark.functions.http.HttpErrorException if the partition does not exist

@@ -38,10 +38,7 @@ final class HandlerDependencyFactory {
     private final JsonLogFormatter log = new JsonLogFormatter();
     private Runnable closeStores = () -> {};
 
-    /**
-     * This field prevents garbage collection of the hooks, because the registry of hooks has only a weak reference to
-     * them.
-     */
+    /** Strong reference that prevents garbage collection. The hook registry holds only weak references. */
     private Optional<SnapStartHooks> snapStartHooks = Optional.empty();
 
     /**

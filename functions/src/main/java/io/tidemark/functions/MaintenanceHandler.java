@@ -28,8 +28,8 @@ import java.util.stream.Collectors;
  * Lambda handler that runs maintenance. If its input event is empty, it runs all steps for all partitions that need
  * maintenance. An operator can send an event with lists of {@code topics} and {@code steps}, to run only these.
  *
- * <p>If maintenance of a partition fails, the run continues with the other partitions. At its end, the invocation
- * fails, which raises an alarm.
+ * <p>If one partition fails, the handler still processes the remaining partitions. Then it fails the invocation, which
+ * raises an alarm.
  */
 @Named(MaintenanceHandler.NAME)
 public final class MaintenanceHandler implements RequestHandler<Map<String, Object>, Map<String, Object>> {

@@ -10,7 +10,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Creates the runtime environment for production: the system clock, secure random numbers, real pauses and a thread
+ * Creates the runtime environment for production: the system clock, secure random numbers, real sleeps and a thread
  * pool.
  */
 public final class ProductionRuntimeEnvironment {

@@ -63,8 +63,8 @@ public final class TransactionsHandler implements RequestHandler<APIGatewayV2HTT
     }
 
     /**
-     * Returns the transactional id from the URL path or the query string. With an id in the query string, the path must
-     * contain the placeholder {@link RouteTable#IN_THE_QUERY}.
+     * Returns the transactional id from the URL path or the query string. If the id is in the query string, the path
+     * must have "-" instead of the id.
      */
     private static String id(ApiRequest request) {
         String inPath = request.variable(TRANSACTIONAL_ID);

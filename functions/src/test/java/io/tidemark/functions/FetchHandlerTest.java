@@ -75,7 +75,7 @@ class FetchHandlerTest {
     }
 
     @Test
-    void valueFallsBackToBinaryIfRequestedFormatDoesNotFit() {
+    void valueIsReturnedAsBinaryIfInvalidInRequestedFormat() {
         produce("{\"value\":{\"type\":\"JSON\",\"data\":1}}{\"value\":{\"type\":\"BINARY\",\"data\":\"/w==\"}}");
 
         for (String format : List.of("json", "string")) {
@@ -99,7 +99,7 @@ class FetchHandlerTest {
                 "{\"a\":1      | STRING",
                 "a\u0000b     | BINARY",
             })
-    void fetchWithoutFormatParametersReturnsReadableTextAndJson(String value, String type) {
+    void valueFormatIsDetectedIfFetchSpecifiesNone(String value, String type) {
         String base64 = Base64.getEncoder().encodeToString(value.getBytes(StandardCharsets.UTF_8));
         produce("{\"value\":{\"type\":\"BINARY\",\"data\":\"" + base64 + "\"}}");
 
@@ -200,7 +200,7 @@ class FetchHandlerTest {
     }
 
     @Test
-    void truncatedFetchCanBeContinuedAtNextOffset() {
+    void clientCanPageThroughLargeRecordsWithNextOffset() {
         String value = "\\\"".repeat(100_000);
         for (int i = 0; i < 6; i++) {
             produce(("{\"value\":{\"type\":\"STRING\",\"data\":\"" + value + "\"}}").repeat(4));
@@ -219,7 +219,7 @@ class FetchHandlerTest {
     }
 
     @Test
-    void jsonFetchOfTooLargeRecordFailsWithAdviceToFetchBinary() {
+    void errorSuggestsBinaryFetchIfRecordIsTooLargeForJson() {
         Bytes batch = BatchWriter.write(
                 List.of(new NewRecord(1, Optional.empty(), Optional.of(Bytes.wrap(new byte[5_000_000])), List.of())),
                 CompressionCodec.GZIP,
@@ -236,7 +236,7 @@ class FetchHandlerTest {
 
     /** The batch of this record is too large for a binary response, so the client must be able to fetch it as JSON. */
     @Test
-    void largestRecordFitsIntoAJsonAnswer() {
+    void largestAllowedRecordCanBeFetchedAsJson() {
         String value =
                 "{\"value\":{\"type\":\"STRING\",\"data\":\"" + "x".repeat(ProduceLimits.MAX_RECORD_BYTES) + "\"}}";
         produce(value + "{\"value\":{\"type\":\"STRING\",\"data\":\"" + "y".repeat(200_000) + "\"}}");
@@ -249,7 +249,7 @@ class FetchHandlerTest {
     }
 
     @Test
-    void binaryFetchOfTooLargeBatchFailsWithAdviceToFetchJson() {
+    void errorSuggestsJsonFetchIfBatchIsTooLargeForBinary() {
         String value = "x".repeat(2_400_000);
         produce(("{\"value\":{\"type\":\"STRING\",\"data\":\"" + value + "\"}}").repeat(2));
 
@@ -288,7 +288,7 @@ class FetchHandlerTest {
     }
 
     @Test
-    void largestBinaryBodyStillFitsAfterBase64Encoding() {
+    void largestBinaryBodyFitsResponseLimitAfterBase64Encoding() {
         assertThat((HttpLimits.MAX_BINARY_BYTES + 2L) / 3 * 4).isEqualTo(HttpLimits.MAX_CARRIED_BYTES);
     }
 

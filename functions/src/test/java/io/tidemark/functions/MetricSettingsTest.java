@@ -49,7 +49,7 @@ class MetricSettingsTest {
 
     @ParameterizedTest
     @CsvSource({"256, 1", "1, 256"})
-    void metricDimensionsOf256CharactersAreRejected(int name, int value) {
+    void metricDimensionIsRejectedIfItsNameOrValueIsTooLong(int name, int value) {
         assertRejected("TIDEMARK_METRICS_DIMENSIONS", "n".repeat(name) + "=" + "v".repeat(value));
     }
 

@@ -28,7 +28,7 @@ class OpenApiCheckerTest {
     private final OpenApiChecker description = new OpenApiChecker();
 
     @Test
-    void apiDescriptionHasExactlyTheRoutesOfTheCode() {
+    void openApiSpecListsExactlyTheImplementedRoutes() {
         assertThat(description.operations().values())
                 .filteredOn(operation -> !ONLY_ON_THE_SERVER.contains(
                         operation.node().at("/tags/0").textValue()))
@@ -40,7 +40,7 @@ class OpenApiCheckerTest {
     }
 
     @Test
-    void apiDescriptionHasTheParametersAndTypesOfEachRoute() {
+    void openApiSpecHasTheParametersAndTypesOfEachRoute() {
         for (Route route : RouteTable.ALL) {
             Operation operation = description.operation(route.operationId());
             assertThat(operation.node().at("/tags/0").textValue())
@@ -56,7 +56,7 @@ class OpenApiCheckerTest {
     }
 
     @Test
-    void apiDescriptionHasNoBrokenReferences() {
+    void openApiSpecHasNoBrokenReferences() {
         List<JsonNode> references = description.document().findValues("$ref");
         assertThat(references)
                 .isNotEmpty()
@@ -69,7 +69,7 @@ class OpenApiCheckerTest {
     }
 
     @Test
-    void apiDescriptionHasNoUnusedComponents() {
+    void openApiSpecHasNoUnusedComponents() {
         String text = description.document().toString();
         description
                 .document()
@@ -82,7 +82,7 @@ class OpenApiCheckerTest {
     }
 
     @Test
-    void limitsInTheApiDescriptionMatchTheCode() {
+    void openApiSpecHasTheSameLimitsAsTheCode() {
         assertThat(description.document().at("/info/description").textValue())
                 .contains("%,d bytes of text".formatted(HttpLimits.MAX_CARRIED_BYTES))
                 .contains("%,d bytes of binary data".formatted(HttpLimits.MAX_BINARY_BYTES));

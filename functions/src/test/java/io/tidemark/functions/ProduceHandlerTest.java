@@ -152,7 +152,7 @@ class ProduceHandlerTest {
 
     @ParameterizedTest
     @CsvSource({"79,207", "80,207", "81,400"})
-    void batchEndpointRejectsIdsLongerThan80Characters(int length, int status) {
+    void batchEndpointRejectsEntryIdsLongerThan80Characters(int length, int status) {
         assertThat(api.post(BATCH, "{\"entries\":[{\"id\":\"" + "x".repeat(length) + "\"}]}")
                         .status())
                 .isEqualTo(status);

@@ -85,10 +85,8 @@ class SnapStartHooksTest {
     }
 
     /**
-     * All processes that start from one snapshot begin with the same memory, but they must create different object ids.
-     *
-     * <p>The test copies the random generator, as a snapshot copies memory. The two copies must create different ids.
-     * With a fixed seed, they create equal ids, which shows that the test can fail.
+     * Simulates a snapshot by copying the random generator. As a control, copies of a seeded generator must create
+     * equal ids.
      */
     @Test
     void processesRestoredFromOneSnapshotCreateDifferentObjectIds() throws IOException, ClassNotFoundException {

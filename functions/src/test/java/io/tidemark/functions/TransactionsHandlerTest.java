@@ -263,7 +263,7 @@ class TransactionsHandlerTest {
     }
 
     @Test
-    void postingDirectlyToATransactionReturns405() {
+    void postingToTransactionUrlWithoutAnActionReturns405() {
         HttpAnswer rejected = api.post(TRANSACTIONS + "/pay", "{}");
 
         assertThat(rejected.status()).isEqualTo(405);

@@ -22,8 +22,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Writes the events and parses the function responses, in the JSON format of Lambda's Kafka trigger. AWS describes the
- * format in "Using Lambda with self-managed Apache Kafka".
+ * JSON format of the requests to subscribed functions, and of their responses. It matches Lambda's Kafka trigger; see
+ * "Using Lambda with self-managed Apache Kafka" in the AWS documentation.
  */
 final class KafkaTriggerJson {
     private static final ObjectMapper MAPPER = new ObjectMapper();

@@ -22,7 +22,9 @@ import software.amazon.awssdk.services.lambda.model.InvokeRequest;
 import software.amazon.awssdk.services.lambda.model.InvokeResponse;
 import software.amazon.awssdk.services.lambda.model.LambdaException;
 
-/** Calls functions on AWS Lambda. Never repeats a call, because a slow function would then run twice. Thread-safe. */
+/**
+ * Invokes subscriber functions on AWS Lambda. Never retries, because a slow function would then run twice. Thread-safe.
+ */
 public final class LambdaSubscriberInvoker implements SubscriberInvoker, AutoCloseable {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
@@ -106,7 +108,7 @@ public final class LambdaSubscriberInvoker implements SubscriberInvoker, AutoClo
         return false;
     }
 
-    /** Starts the function {@code deliver} for a partition, without waiting for its end. Errors are only logged. */
+    /** Invokes the {@code deliver} function asynchronously for a partition. Logs errors instead of throwing them. */
     void start(String deliverFunction, SubscribedPartition partition) {
         try {
             lambda.invoke(InvokeRequest.builder()

@@ -28,7 +28,6 @@ final class ApiRequestReader {
 
     private ApiRequestReader() {}
 
-    /** A request and its route. */
     record RoutedRequest(Route route, ApiRequest request) {}
 
     /**

@@ -3,7 +3,7 @@ package io.tidemark.functions.http;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Parses whole numbers in paths, query parameters and headers. */
+/** Parses integers in paths, query parameters and headers. */
 final class NumberParser {
     private static final Pattern WHOLE = Pattern.compile("-?[0-9]{1,19}");
 

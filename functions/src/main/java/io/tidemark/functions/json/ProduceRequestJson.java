@@ -14,10 +14,10 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The JSON body of a produce request. It has one of two forms: a stream of records, or one object with a list of
- * records.
+ * The JSON body of a produce request. It is either a stream of concatenated JSON records, or one object of the form
+ * {@code {"entries": [...]}}.
  *
- * @param ids the ids that the client gave to the records in the list; empty for a stream
+ * @param ids the client's id for each element of {@code entries}; empty for a stream
  */
 public record ProduceRequestJson(List<NewRecordJson> records, List<String> ids, ProducerRequestFields producer) {
     private static final int MAX_ID_LENGTH = 80;

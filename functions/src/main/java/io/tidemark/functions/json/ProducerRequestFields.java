@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The fields of a produce request for idempotence and transactions. A client can send each field as an HTTP header or
- * in the body's first JSON object, but not both.
+ * The idempotence and transaction fields of a produce request. A client sends each field either as an HTTP header or in
+ * the body. If the body has several JSON objects, the fields belong in the first one.
  *
  * @param idempotencyKey key that makes retries safe; allowed only as a header
  */
@@ -60,9 +60,9 @@ public record ProducerRequestFields(
     }
 
     /**
-     * Throws an exception if a request with a binary batch has an idempotency key.
+     * Rejects the idempotency key header, which is not supported for binary batches.
      *
-     * @throws HttpErrorException 400
+     * @throws HttpErrorException 400 if the request has the header
      */
     public static void requireNoIdempotencyKey(ApiRequest request) {
         if (request.header(IDEMPOTENCY_KEY_HEADER).isPresent()) {
@@ -75,8 +75,8 @@ public record ProducerRequestFields(
     /**
      * Returns the producer id, epoch and base sequence; absent if none is given, or if the producer id is -1.
      *
-     * @throws HttpErrorException 400 if only some of the three values are given, or if one is negative (except with
-     *     producer id -1). A negative value causes INVALID_RECORD, as in Kafka
+     * @throws HttpErrorException 400 if the three values are incomplete. INVALID_RECORD if an idempotent producer sends
+     *     a negative value, as in Kafka.
      */
     private static Optional<ProducerIdAndSequence> idAndSequence(
             Optional<Long> id, Optional<Long> epoch, Optional<Long> sequence) {

@@ -24,7 +24,7 @@ public enum RecordDataFormat {
      *
      * @param data the key or value as the client sent it in JSON
      * @param where the path of this field in the request body; error messages begin with it
-     * @throws HttpErrorException 400 if {@code data} does not have this type
+     * @throws HttpErrorException 400 if {@code data} is invalid for this format, such as bad base64 for BINARY
      */
     Bytes decode(JsonNode data, String where) {
         if (this == JSON) {
@@ -53,8 +53,8 @@ public enum RecordDataFormat {
     }
 
     /**
-     * Writes a record's key or value into a JSON object, as the fields {@code type} and {@code data}. If the bytes do
-     * not have this format, writes them as {@link #BINARY}. If the record has no key or value, {@code data} is null.
+     * Writes a record's key or value as the JSON fields {@code type} and {@code data}. Falls back to {@link #BINARY} if
+     * the bytes are invalid for this format. A missing payload is written as null.
      */
     void put(ObjectNode into, Optional<Bytes> payload) {
         if (payload.isEmpty()) {
@@ -73,7 +73,7 @@ public enum RecordDataFormat {
     }
 
     /**
-     * Returns the most readable format for the bytes: JSON for objects and arrays, STRING for other text, or BINARY.
+     * Returns the most readable format: JSON for objects and arrays, STRING for other text, and BINARY for non-text.
      */
     static RecordDataFormat readable(Optional<Bytes> payload) {
         Optional<String> text = payload.flatMap(bytes -> StrictUtf8Codec.decode(bytes.toByteArray()));

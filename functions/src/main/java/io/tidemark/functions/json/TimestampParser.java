@@ -16,7 +16,7 @@ public final class TimestampParser {
 
     private static final Pattern RFC_3339 = Pattern.compile("(\\d{4}-\\d{2}-\\d{2})[Tt ](\\d{2}:\\d{2}:\\d{2})"
             + "(?:(\\.\\d{1,9})\\d{0,21})?([Zz]|[+-]\\d{2}:\\d{2})");
-    /** Lowest timestamp that is rejected because it looks like epoch seconds instead of milliseconds. */
+    /** Numbers from this value to {@link #END_OF_SECONDS} are rejected, because they are probably epoch seconds. */
     private static final long FIRST_SECONDS = 1_000_000_000L;
 
     private static final long END_OF_SECONDS = 100_000_000_000L;
@@ -25,9 +25,9 @@ public final class TimestampParser {
     private TimestampParser() {}
 
     /**
-     * Returns {@code timestamp} unchanged. It must be a time in epoch milliseconds.
+     * Checks that the timestamp is in epoch milliseconds, and returns it.
      *
-     * @throws HttpErrorException 400 if it looks like seconds
+     * @throws HttpErrorException 400 if the timestamp seems to be in epoch seconds
      */
     public static long requireMillis(long timestamp) {
         if (timestamp >= FIRST_SECONDS && timestamp < END_OF_SECONDS) {
@@ -52,7 +52,7 @@ public final class TimestampParser {
     /**
      * Returns the timestamp in epoch milliseconds, rounded down; absent if the text is not a valid timestamp.
      *
-     * @throws HttpErrorException 400 if it looks like seconds
+     * @throws HttpErrorException 400 if the number seems to be in epoch seconds
      */
     public static Optional<Long> parse(String text) {
         try {

@@ -87,7 +87,7 @@ public record PathTemplate(String text, List<String> parts) {
         return part.startsWith("{");
     }
 
-    /** Returns the path without suffixes such as {@code :end}, because API Gateway allows no text after a variable. */
+    /** Returns the path for API Gateway, which allows no text after a variable: "{id}:end" becomes "{id}". */
     public String deployed() {
         return parts.stream()
                 .map(segment -> isVariable(segment)

@@ -105,7 +105,7 @@ class KafkaTriggerJsonTest {
     }
 
     @Test
-    void lowestOffsetInBatchItemFailuresIsTheFirstFailure() {
+    void lowestOffsetIsReportedIfResponseListsSeveralFailures() {
         assertThat(answer("{\"batchItemFailures\":["
                         + "{\"itemIdentifier\":{\"partition\":\"orders-0\",\"offset\":18}},"
                         + "{\"itemIdentifier\":{\"partition\":\"orders-0\",\"offset\":16}}]}"))

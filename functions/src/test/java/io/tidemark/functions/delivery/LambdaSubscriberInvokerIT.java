@@ -83,7 +83,7 @@ class LambdaSubscriberInvokerIT {
     }
 
     @Test
-    void errorOfTheFunctionIsReportedAsFailedWithItsMessage() {
+    void functionErrorIsReportedWithItsMessage() {
         answer(200, Map.of("X-Amz-Function-Error", "Unhandled"), "{\"errorMessage\":\"no account\"}");
         assertThat(call()).isEqualTo(new Answer.Failed(Optional.empty(), "no account"));
     }

@@ -131,7 +131,7 @@ class InvocationLoggerTest {
     }
 
     @Test
-    void idleInvocationPrintsNoMetrics() {
+    void invocationMarkedAsIdlePrintsNoMetrics() {
         run(FunctionInvocation::setIdle);
         assertThat(output).isEmpty();
     }

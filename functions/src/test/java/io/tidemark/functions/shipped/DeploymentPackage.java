@@ -17,7 +17,7 @@ import java.util.zip.ZipInputStream;
  * The unpacked Lambda deployment package, and the AWS runtime interface client that runs it.
  *
  * @param root the directory of the unpacked package
- * @param clientJars the class path of the client
+ * @param clientJars the class path of the runtime interface client
  * @param clientLibrary the client's native library, unpacked in advance so that processes do not race to unpack it
  */
 record DeploymentPackage(Path root, String clientJars, Path clientLibrary) {

@@ -141,7 +141,7 @@ class DeploymentPackageIT {
     }
 
     @Test
-    void oversizedRequestGets413ThatSuggestsSplittingIt() {
+    void oversizedRequestGets413WithAdviceToSendSeveralRequests() {
         JsonNode body = body(call("produce", post(TOPICS + "/large/records", " ".repeat(6_000_001)), 413));
         assertThat(body.path("message").textValue()).contains("6000000 bytes").contains("several requests");
     }
