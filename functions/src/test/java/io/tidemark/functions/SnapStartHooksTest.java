@@ -1,5 +1,6 @@
 package io.tidemark.functions;
 
+import io.tidemark.simulation.FaultInjector;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
@@ -66,14 +67,7 @@ class SnapStartHooksTest {
         "deliver, GET GET_OBJECT UPDATE",
     })
     void warmupContinuesAfterFailedAwsCalls(String handler, String expected) {
-        List<String> calls = new ArrayList<>();
-        StoreInterceptor denial = new StoreInterceptor() {
-            @Override
-            public <T> T intercept(StoreCall call, Supplier<T> action) {
-                calls.add(call.kind().name());
-                throw new StoreUnavailableException(Effect.NONE, Kind.DENIED, "denied");
-            }
-        };
+        FaultInjector denial = new FaultInjector().fail(call -> true).withCause(Kind.DENIED);
         List<Runnable> priming = SnapStartWarmup.storeCalls(
                 handler,
                 new InterceptedObjectStore(store.objects(), denial),
@@ -81,7 +75,7 @@ class SnapStartHooksTest {
         SnapStartHooks snapshots = new SnapStartHooks(service(), priming);
 
         assertThatCode(() -> snapshots.beforeCheckpoint(NONE)).doesNotThrowAnyException();
-        assertThat(calls).containsExactly(expected.split(" "));
+        assertThat(denial.calls()).map(call -> call.kind().name()).containsExactly(expected.split(" "));
     }
 
     /**

@@ -1,5 +1,8 @@
 package io.tidemark.admin;
 
+import java.util.Optional;
+import io.tidemark.simulation.FaultInjector.Loss;
+import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.run.ActorScheduler;
@@ -17,6 +20,7 @@ import java.util.function.Supplier;
 final class StoreCallScheduler {
     private final Random random;
     private final int stopOneIn;
+    private final Runnable invariant;
     private final ActorScheduler scheduler;
 
     /**
@@ -28,6 +32,7 @@ final class StoreCallScheduler {
     StoreCallScheduler(long seed, int stopOneIn, Runnable invariant) {
         this.random = new Random(seed);
         this.stopOneIn = stopOneIn;
+        this.invariant = invariant;
         this.scheduler = new ActorScheduler(random, invariant);
     }
 
@@ -36,7 +41,8 @@ final class StoreCallScheduler {
      * through this interceptor.
      */
     StoreInterceptor newOperation() {
-        return new Operation();
+        FaultInjector faults = new FaultInjector().beforeEach((call, number) -> scheduler.awaitTurn(0));
+        return faults.loseIf(call -> crash(faults.triggered())).before(new FaultInjector().afterEach(call -> invariant.run()));
     }
 
     /**
@@ -58,26 +64,15 @@ final class StoreCallScheduler {
         }
     }
 
-    private boolean stops() {
-        return stopOneIn > 0 && random.nextInt(stopOneIn) == 0;
+    /** Decides whether the operation crashes before or after a store call. After a crash, all its calls fail. */
+    private Optional<Loss> crash(boolean hasCrashed) {
+        if (hasCrashed || stops()) {
+            return Optional.of(Loss.NO_EFFECT_UNKNOWN);
+        }
+        return stops() ? Optional.of(Loss.LOST_REPLY) : Optional.empty();
     }
 
-    private final class Operation implements StoreInterceptor {
-        private boolean stopped;
-
-        @Override
-        public <T> T intercept(StoreCall call, Supplier<T> action) {
-            scheduler.awaitTurn(0);
-            if (stopped || stops()) {
-                stopped = true;
-                throw new StoreUnavailableException(Effect.UNKNOWN, "stopped before " + call);
-            }
-            T answer = scheduler.observed(action);
-            if (stops()) {
-                stopped = true;
-                throw new StoreUnavailableException(Effect.UNKNOWN, "stopped after " + call);
-            }
-            return answer;
-        }
+    private boolean stops() {
+        return stopOneIn > 0 && random.nextInt(stopOneIn) == 0;
     }
 }

@@ -1,5 +1,7 @@
 package io.tidemark.maintenance;
 
+import java.util.concurrent.atomic.AtomicInteger;
+import io.tidemark.simulation.FaultInjector;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Tidemark;
@@ -97,25 +99,19 @@ final class AppendsDuringMaintenanceTest {
     }
 
     private MaintenanceReport tick() {
-        StoreInterceptor faults = new WritingGate();
-        return env.maintain(faults, MaintenanceRequest.due(BUDGET));
+        return env.maintain(concurrentAppends(), MaintenanceRequest.due(BUDGET));
     }
 
     /**
      * Appends to every partition before each item store call, and before every 16th object store call. More frequent
      * appends would create objects faster than the orphan sweep deletes them.
      */
-    private final class WritingGate implements StoreInterceptor {
-        private static final int CALLS_AN_APPEND = 16;
-
-        private int calls;
-
-        @Override
-        public <T> T intercept(StoreCall call, Supplier<T> action) {
-            if (!call.isForObjects() || calls++ % CALLS_AN_APPEND == 0) {
+    private FaultInjector concurrentAppends() {
+        AtomicInteger objectCalls = new AtomicInteger();
+        return new FaultInjector().beforeEach((call, number) -> {
+            if (!call.isForObjects() || objectCalls.getAndIncrement() % 16 == 0) {
                 append();
             }
-            return action.get();
-        }
+        });
     }
 }

@@ -1,5 +1,9 @@
 package io.tidemark.maintenance;
 
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import java.util.ArrayList;
+import io.tidemark.simulation.FaultInjector.Loss;
 import static io.tidemark.simulation.RawBatchBuilder.idAndSequence;
 import static io.tidemark.simulation.RawBatchBuilder.idempotent;
 import static io.tidemark.simulation.RawBatchBuilder.transactional;
@@ -57,6 +61,7 @@ final class OffloadIdleProducersStepTest {
     private final OnePartitionEnvironment heads = new OnePartitionEnvironment(61);
     private final OffloadIdleProducersStep step = step(heads.items());
     private final TopicPartition partition = new TopicPartition(heads.topic.name(), 0);
+    private final List<Supplier<?>> lateUpdates = new ArrayList<>();
 
     private OffloadIdleProducersStep step(ItemStore items) {
         RuntimeEnvironment environment = new RuntimeEnvironment(
@@ -196,20 +201,21 @@ final class OffloadIdleProducersStepTest {
     /** An append is delayed, and its retry succeeds. The original arrives after the producer was offloaded. */
     @Test
     void delayedDuplicateIsRejectedAfterItsProducerWasOffloaded() {
-        AppendLosingItemStore losing = new AppendLosingItemStore(heads.items());
-        assertThat(append(losing, idempotent(idAndSequence(5, 3, 0), "a", 7)))
+        FaultInjector faults = new FaultInjector().lose(StoreCall::isHeadUpdate, 1, Loss.LATE);
+        assertThat(append(faults, idempotent(idAndSequence(5, 3, 0), "a", 7)))
                 .isInstanceOf(ResultOrError.Success.class);
         offloadAll();
 
-        assertLateUpdatesAreRejected(losing, 1);
+        assertLateUpdatesAreRejected(1);
     }
 
     /** A transaction's first append arrives after the transaction has ended and its producer was offloaded. */
     @Test
     void delayedAppendIsRejectedAfterItsTransactionHasEnded() {
-        AppendLosingItemStore losing = new AppendLosingItemStore(heads.items());
-        losing.loseAllAppends();
-        assertThat(append(losing, transactional(idAndSequence(5, 3, 0), "a", 7)))
+        // Delay every attempt to append. Between two attempts, one head update fences the previous attempt.
+        AtomicInteger updates = new AtomicInteger();
+        FaultInjector faults = new FaultInjector().loseIf(call -> call.isHeadUpdate() && updates.getAndIncrement() % 2 == 0 ? Optional.of(Loss.LATE) : Optional.empty());
+        assertThat(append(faults, transactional(idAndSequence(5, 3, 0), "a", 7)))
                 .isInstanceOf(ResultOrError.Failure.class);
         new TransactionMarkerWriter(
                         new TopicCache(heads.items(), heads.environment().clock()),
@@ -218,10 +224,11 @@ final class OffloadIdleProducersStepTest {
                 .end(heads.topic.name(), heads.partition, numbered(new ProducerEpoch(5, (short) 3)), true, true);
         offloadAll();
 
-        assertLateUpdatesAreRejected(losing, 0);
+        assertLateUpdatesAreRejected(0);
     }
 
-    private ResultOrError<BatchAppendResult> append(AppendLosingItemStore items, Bytes batch) {
+    private ResultOrError<BatchAppendResult> append(FaultInjector faults, Bytes batch) {
+ ItemStore items = heads.items(faults.delayWith(lateUpdates::add));
         return new BatchProduceService(
                         heads.objects(),
                         new PartitionFinder(
@@ -261,10 +268,10 @@ final class OffloadIdleProducersStepTest {
         heads.update(removal);
     }
 
-    private void assertLateUpdatesAreRejected(AppendLosingItemStore losing, long high) {
-        assertThat(losing.lost).isNotEmpty();
-        for (ItemUpdate late : losing.lost) {
-            assertThat(heads.items().update(PartitionHead.key(heads.partition), late))
+    private void assertLateUpdatesAreRejected(long high) {
+        assertThat(lateUpdates).isNotEmpty();
+        for (Supplier<?> late : lateUpdates) {
+            assertThat(late.get())
                     .isInstanceOf(ConditionalWriteResult.ConditionFailed.class);
         }
         assertThat(heads.head().offsets().high()).isEqualTo(high);

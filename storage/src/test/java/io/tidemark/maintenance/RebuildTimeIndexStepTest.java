@@ -1,5 +1,8 @@
 package io.tidemark.maintenance;
 
+import io.tidemark.simulation.InterceptedItemStore;
+import io.tidemark.simulation.StoreCall;
+import io.tidemark.simulation.FaultInjector;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.layout.PartitionHead;
@@ -130,17 +133,8 @@ final class RebuildTimeIndexStepTest {
             log.page(LogWithStoreCallCounter.timestampMs(i));
         }
         log.moveLow(1);
-        boolean[] moved = {false};
-        ItemStore items = new ForwardingItemStore(log.plain()) {
-            @Override
-            public ConditionalWriteResult<Item> update(ItemKey key, ItemUpdate update) {
-                if (!moved[0]) {
-                    moved[0] = true;
-                    log.moveLow(2);
-                }
-                return super.update(key, update);
-            }
-        };
+        FaultInjector faults = new FaultInjector().beforeFirst(call -> call.kind() == StoreCall.Kind.UPDATE, () -> log.moveLow(2));
+ItemStore items = new InterceptedItemStore(log.plain(), faults);
 
         SweepEnvironment env = log.env;
         new MaintenanceRunner(env.objects(), items, env.environment())

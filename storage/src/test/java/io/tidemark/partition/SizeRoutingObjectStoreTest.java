@@ -1,5 +1,8 @@
 package io.tidemark.partition;
 
+import io.tidemark.simulation.InterceptedItemStore;
+import io.tidemark.simulation.FaultInjector.Loss;
+import io.tidemark.simulation.FaultInjector;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -40,7 +43,7 @@ class SizeRoutingObjectStoreTest extends SizeRoutingObjectStoreContract {
 
     @Test
     void putSucceedsAfterLostResponses() {
-        ObjectStore objects = SizeRoutingObjectStore.of(bucket(), new LostReplies(2, Kind.OUTAGE), PARALLEL);
+        ObjectStore objects = objects(loseResponses(2));
 
         assertThat(objects.putIfAbsent(KEY, CONTENT)).isTrue();
 
@@ -50,7 +53,7 @@ class SizeRoutingObjectStoreTest extends SizeRoutingObjectStoreContract {
     @Test
     void retriedPutDoesNotOverwriteAnExistingObject() {
         objects().putIfAbsent(KEY, Bytes.utf8("other"));
-        ObjectStore objects = SizeRoutingObjectStore.of(bucket(), new LostReplies(1, Kind.OUTAGE), PARALLEL);
+        ObjectStore objects = objects(loseResponses(1));
 
         assertThat(objects.putIfAbsent(KEY, CONTENT)).isFalse();
 
@@ -59,15 +62,14 @@ class SizeRoutingObjectStoreTest extends SizeRoutingObjectStoreContract {
 
     @Test
     void putFailsWhenItCannotBeRetriedAnyMore() {
-        LostReplies outage = new LostReplies(3, Kind.OUTAGE);
-        LostReplies denied = new LostReplies(1, Kind.DENIED);
-        for (ItemStore items : List.of(outage, denied)) {
-            assertThatThrownBy(() ->
-                            SizeRoutingObjectStore.of(bucket(), items, PARALLEL).putIfAbsent(KEY, CONTENT))
-                    .isInstanceOf(StoreUnavailableException.class);
+        FaultInjector outage = loseResponses(3);
+        FaultInjector denied = loseResponses(1).withCause(Kind.DENIED);
+
+        for (FaultInjector faults : List.of(outage, denied)) {
+            assertThatThrownBy(() -> objects(faults).putIfAbsent(KEY, CONTENT)).isInstanceOf(StoreUnavailableException.class);
         }
-        assertThat(outage.left).isZero();
-        assertThat(denied.left).isZero();
+        assertThat(outage.count()).isEqualTo(3);
+        assertThat(denied.count()).isOne();
     }
 
     @Test
@@ -76,25 +78,15 @@ class SizeRoutingObjectStoreTest extends SizeRoutingObjectStoreContract {
         assertThat(SizeRoutingObjectStore.of(routing, items(), PARALLEL)).isSameAs(routing);
     }
 
-    /** Item store that simulates lost responses: the first few puts are applied, but then throw. */
-    private final class LostReplies extends ForwardingItemStore {
-        private final Kind kind;
-        private int left;
+    private ObjectStore objects(FaultInjector faults) {
+        return SizeRoutingObjectStore.of(bucket(), new InterceptedItemStore(items(), faults), PARALLEL);
+    }
 
-        LostReplies(int count, Kind kind) {
-            super(store.items());
-            this.left = count;
-            this.kind = kind;
+    private static FaultInjector loseResponses(int count) {
+        FaultInjector faults = new FaultInjector();
+        for (int call = 1; call <= count; call++) {
+            faults.lose(call, Loss.LOST_REPLY);
         }
-
-        @Override
-        public ConditionalWriteResult<Item> put(ItemKey key, Item item, List<ItemCondition> conditions) {
-            ConditionalWriteResult<Item> outcome = super.put(key, item, conditions);
-            if (left == 0) {
-                return outcome;
-            }
-            left--;
-            throw new StoreUnavailableException(Effect.UNKNOWN, kind, "the reply is lost");
-        }
+        return faults;
     }
 }

@@ -1,5 +1,6 @@
 package io.tidemark.produce;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import static io.tidemark.simulation.RawBatchBuilder.plain;
 import static io.tidemark.simulation.TopicEnvironment.produce;
 import static io.tidemark.simulation.TopicEnvironment.value;
@@ -24,11 +25,20 @@ final class ConcurrentAppendTest {
 
     @Test
     void appendSucceedsAfterRepeatedlyFindingTheTailFull() {
-        TailFiller gate = new TailFiller();
+        AtomicInteger filled = new AtomicInteger();
+        FaultInjector gate = new FaultInjector().beforeEach((call, number) -> {
+            int free = AppendDecision.MAX_TAIL_LENGTH - env.head(0).tail().size();
+            if (call.isHeadUpdate() && filled.get() < TIMES && free > 0) {
+                for (int i = 0; i < free; i++) {
+                    value(produce(others, 0, plain("other", 1)));
+                }
+                filled.incrementAndGet();
+            }
+        });
 
         BatchAppendResult appended = value(produce(env.process(gate), 0, plain("slow", 1)));
 
-        assertThat(gate.filled).isEqualTo(TIMES);
+        assertThat(filled).hasValue(TIMES);
         assertThat(appended.baseOffset()).isEqualTo((long) TIMES * AppendDecision.MAX_TAIL_LENGTH);
     }
 
@@ -47,25 +57,5 @@ final class ConcurrentAppendTest {
                 .isZero();
 
         assertThat(env.head(0).fencing().fencingCounter()).isEqualTo(TIMES);
-    }
-
-    /**
-     * Fills the partition's tail just before each head update, so that an append loses the race {@link #TIMES} times.
-     */
-    private final class TailFiller implements StoreInterceptor {
-        private int filled;
-
-        @Override
-        public <T> T intercept(StoreCall call, Supplier<T> action) {
-            int length = env.head(0).tail().size();
-            boolean isHeadUpdate = call.kind() == Kind.UPDATE && call.key().endsWith(" H");
-            if (isHeadUpdate && filled < TIMES && length < AppendDecision.MAX_TAIL_LENGTH) {
-                for (int i = length; i < AppendDecision.MAX_TAIL_LENGTH; i++) {
-                    value(produce(others, 0, plain("other", 1)));
-                }
-                filled++;
-            }
-            return action.get();
-        }
     }
 }

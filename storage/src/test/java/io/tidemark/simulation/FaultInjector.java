@@ -1,5 +1,6 @@
 package io.tidemark.simulation;
 
+import io.tidemark.store.StoreUnavailableException.Kind;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoreUnavailableException.Effect;
 import java.util.ArrayList;
@@ -67,6 +68,7 @@ public final class FaultInjector implements StoreInterceptor {
     private final List<Rule> rules = new CopyOnWriteArrayList<>();
     private final AtomicBoolean triggered = new AtomicBoolean();
     private volatile boolean isLocal;
+    private volatile Kind cause = Kind.OUTAGE;
     private volatile Consumer<LateCall> delayer = this::addLateCall;
 
     private record Fault(Loss loss, int delayCalls) {
@@ -203,6 +205,12 @@ public final class FaultInjector implements StoreInterceptor {
         return isLocal;
     }
 
+    /** Sets the cause that the injected exceptions report. The default is an outage. */
+    public FaultInjector withCause(Kind kind) {
+        cause = kind;
+        return this;
+    }
+
     /** Stops injecting failures. Calls that are already delayed still take effect later. */
     public void heal() {
         rules.clear();
@@ -288,10 +296,10 @@ public final class FaultInjector implements StoreInterceptor {
             delayer.accept(new LateCall(number + fault.delayCalls(), action));
         }
         if (fault.loss() == Loss.NO_EFFECT) {
-            return new StoreUnavailableException(Effect.NONE, "blocked " + call);
+            return new StoreUnavailableException(Effect.NONE, cause, "blocked " + call);
         }
         Effect effect = call.isWrite() ? Effect.UNKNOWN : Effect.NONE;
-        return new StoreUnavailableException(effect, fault.loss() + " at call " + number + ", " + call);
+        return new StoreUnavailableException(effect, cause, fault.loss() + " at call " + number + ", " + call);
     }
 
     private synchronized void addLateCall(LateCall call) {

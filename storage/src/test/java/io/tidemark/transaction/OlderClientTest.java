@@ -1,5 +1,8 @@
 package io.tidemark.transaction;
 
+import java.util.ArrayDeque;
+import java.util.Queue;
+import io.tidemark.simulation.FaultInjector.Loss;
 import static io.tidemark.simulation.TopicEnvironment.value;
 import static io.tidemark.transaction.TestTransactionalProducer.error;
 import static io.tidemark.transaction.TestTransactionalProducer.visible;
@@ -26,6 +29,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests transactions of clients before Kafka 4.0, which keep their epoch when a transaction ends. */
 final class OlderClientTest {
+    private final Queue<Supplier<?>> lateUpdates = new ArrayDeque<>();
     private final TopicEnvironment env = TopicEnvironment.inMemory(2);
     private final Tidemark process = env.process();
     private final OlderTransactionalProducer client = OlderTransactionalProducer.started(process);
@@ -54,12 +58,11 @@ final class OlderClientTest {
     @Test
     void lateMarkerOfAnEndedTransactionDoesNotEndTheNextOne() {
         client.sendIn(0, "a");
-        StoppedProcess stopped = new StoppedProcess();
-        assertThat(value(client.on(env.process(stopped)).end(false)).state()).isEqualTo("PrepareAbort");
+        assertThat(value(client.on(stallingProcess()).end(false)).state()).isEqualTo("PrepareAbort");
         value(client.end(false));
         client.sendIn(0, "b");
 
-        stopped.applyHeadUpdate();
+        applyLateUpdate();
 
         assertThat(env.head(0).transactions().open()).hasSize(1);
         assertThat(env.head(0).transactions().aborting()).isEmpty();
@@ -70,11 +73,10 @@ final class OlderClientTest {
     @Test
     void delayedBatchDoesNotReopenAnAbortedTransaction() {
         value(client.add(0));
-        StoppedProcess stopped = new StoppedProcess();
-        assertThat(error(client.on(env.process(stopped)).send(0, "a"))).isEqualTo(KafkaError.REQUEST_TIMED_OUT);
+        assertThat(error(client.on(stallingProcess()).send(0, "a"))).isEqualTo(KafkaError.REQUEST_TIMED_OUT);
         value(client.end(false));
 
-        stopped.applyHeadUpdate();
+        applyLateUpdate();
 
         assertThat(env.head(0).transactions()).isEqualTo(OpenTransactions.NONE);
         assertThat(env.head(0).offsets().high()).isZero();
@@ -84,12 +86,11 @@ final class OlderClientTest {
     void lateBatchIsNotAppendedAfterTheMarkerOfItsTransaction() {
         for (boolean committed : List.of(true, false)) {
             client.sendIn(0, "a");
-            StoppedProcess stopped = new StoppedProcess();
-            assertThat(error(client.on(env.process(stopped)).send(0, "late"))).isEqualTo(KafkaError.REQUEST_TIMED_OUT);
+            assertThat(error(client.on(stallingProcess()).send(0, "late"))).isEqualTo(KafkaError.REQUEST_TIMED_OUT);
             value(client.end(committed));
             long end = env.head(0).offsets().high();
 
-            stopped.applyHeadUpdate();
+            applyLateUpdate();
 
             assertThat(env.head(0).offsets().high()).isEqualTo(end);
         }
@@ -193,21 +194,14 @@ final class OlderClientTest {
         assertThat(client.visibleFrom(2L * transactions)).containsExactly("b.0");
     }
 
-    /** Simulates a process that stalls just before it updates a partition head. The test applies the update later. */
-    private static final class StoppedProcess implements StoreInterceptor {
-        private Optional<Supplier<?>> headUpdate = Optional.empty();
+    /** Returns a process that stalls just before it updates a partition head. The test applies the update later. */
+    private Tidemark stallingProcess() {
+        FaultInjector faults = new FaultInjector().delayWith(lateUpdates::add).lose(StoreCall::isHeadUpdate, 1, Loss.LATE);
+        faults.loseIf(call -> faults.triggered() ? Optional.of(Loss.NO_EFFECT_UNKNOWN) : Optional.empty());
+        return env.process(faults);
+    }
 
-        @Override
-        public <T> T intercept(StoreCall call, Supplier<T> action) {
-            if (headUpdate.isEmpty() && !call.isHeadUpdate()) {
-                return action.get();
-            }
-            headUpdate = headUpdate.or(() -> Optional.of(action));
-            throw new StoreUnavailableException(Effect.UNKNOWN, "the process has stopped");
-        }
-
-        void applyHeadUpdate() {
-            assertThat(headUpdate.orElseThrow().get()).isNotNull();
-        }
+    private void applyLateUpdate() {
+        assertThat(lateUpdates.remove().get()).isNotNull();
     }
 }

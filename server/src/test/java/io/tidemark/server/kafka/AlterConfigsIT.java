@@ -1,5 +1,6 @@
 package io.tidemark.server.kafka;
 
+import io.tidemark.simulation.FaultInjector;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -32,22 +33,9 @@ final class AlterConfigsIT {
     private static final ConfigResource TOPIC = new ConfigResource(ConfigResource.Type.TOPIC, "orders");
     private static final String POLICY = "cleanup.policy";
 
-    private final BeforeUpdate beforeUpdate = new BeforeUpdate();
-    private final TestServer server = new TestServer(NetworkLimits.DEFAULT, beforeUpdate);
+    private final FaultInjector faults = new FaultInjector();
+    private final TestServer server = new TestServer(NetworkLimits.DEFAULT, faults);
     private final Admin admin = server.admin();
-
-    /** Runs an action once, before the server's next update of an item. */
-    private static final class BeforeUpdate implements StoreInterceptor {
-        private final AtomicReference<Runnable> next = new AtomicReference<>(() -> {});
-
-        @Override
-        public <T> T intercept(StoreCall call, Supplier<T> action) {
-            if (call.kind() == StoreCall.Kind.UPDATE) {
-                next.getAndSet(() -> {}).run();
-            }
-            return action.get();
-        }
-    }
 
     @AfterEach
     void stop() {
@@ -76,7 +64,7 @@ final class AlterConfigsIT {
         create(Map.of(POLICY, ""));
         TopicAdmin other = server.process().topics();
         List<TopicConfigChange> changes = List.of(TopicConfigChange.set(POLICY, "delete"));
-        beforeUpdate.next.set(() -> other.alterConfigs(new TopicName(TOPIC.name()), changes));
+        faults.beforeFirst(call -> call.kind() == StoreCall.Kind.UPDATE, () -> other.alterConfigs(new TopicName(TOPIC.name()), changes));
 
         alter(OpType.APPEND, POLICY, "compact");
 
