@@ -26,7 +26,7 @@ final class EndTransactionsStep {
         try {
             Optional<ExpiredTransactionCleaner.CheckResult> checked = expiry.check(entry.id(), now);
             if (checked.isEmpty()) {
-                report.skipped(entry.id(), "its transaction was ended or started meanwhile");
+                report.failures().skipped(entry.id(), "its transaction was ended or started meanwhile");
                 return;
             }
             queue.replace(entry, checked.get().next());
@@ -34,7 +34,7 @@ final class EndTransactionsStep {
                 report.done(MaintenanceStepName.END_TRANSACTIONS);
             }
         } catch (RuntimeException e) {
-            report.failed(entry.id(), e);
+            report.failures().failed(entry.id(), e);
         }
     }
 }

@@ -42,25 +42,25 @@ final class MaintenanceQueue {
      * Returns the queue entries that are due, oldest first. If an entry or a whole shard of the queue cannot be read,
      * adds this failure to the report, and continues with the next one.
      */
-    List<MaintenanceQueueEntry> due(Instant now, MaintenanceReportBuilder report) {
+    List<MaintenanceQueueEntry> due(Instant now, MaintenanceFailureLog failures) {
         List<MaintenanceQueueEntry> due = new ArrayList<>();
         for (int shard = 0; shard < PartitionMaintenanceEntry.SHARDS; shard++) {
             try {
-                due.addAll(readShard(shard, now, report));
+                due.addAll(readShard(shard, now, failures));
             } catch (RuntimeException e) {
-                report.failed(Optional.empty(), "shard " + shard + " of the queue", e);
+                failures.failed(Optional.empty(), "shard " + shard + " of the queue", e);
             }
         }
         due.sort(Comparator.comparing(MaintenanceQueueEntry::at));
         return due;
     }
 
-    private List<MaintenanceQueueEntry> readShard(int shard, Instant now, MaintenanceReportBuilder report) {
+    private List<MaintenanceQueueEntry> readShard(int shard, Instant now, MaintenanceFailureLog failures) {
         List<MaintenanceQueueEntry> due = new ArrayList<>();
         int partitions = 0;
         ItemIterator stored = new ItemIterator(items, PartitionMaintenanceEntry.due(shard, now, ENTRIES_PER_QUERY));
         for (int read = 0; read < MAX_READ && stored.hasNext(); read++) {
-            Optional<MaintenanceQueueEntry> entry = decode(stored.next(), report);
+            Optional<MaintenanceQueueEntry> entry = decode(stored.next(), failures);
             boolean isPartition =
                     entry.filter(PartitionMaintenanceEntry.class::isInstance).isPresent();
             if (!isPartition || partitions < MAX_PARTITIONS) {
@@ -72,11 +72,11 @@ final class MaintenanceQueue {
     }
 
     private static Optional<MaintenanceQueueEntry> decode(
-            ItemQueryResult.Entry stored, MaintenanceReportBuilder report) {
+            ItemQueryResult.Entry stored, MaintenanceFailureLog failures) {
         try {
             return Optional.of(MaintenanceQueueEntry.decode(stored.key(), stored.item()));
         } catch (UnreadableItemException | IllegalArgumentException e) {
-            report.failed(Optional.empty(), "due entry " + stored.key().sortKey(), e);
+            failures.failed(Optional.empty(), "due entry " + stored.key().sortKey(), e);
             return Optional.empty();
         }
     }

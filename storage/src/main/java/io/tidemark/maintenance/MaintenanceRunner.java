@@ -93,7 +93,7 @@ public final class MaintenanceRunner {
         PartitionMaintenanceRunner partitions =
                 new PartitionMaintenanceRunner(items, topics, steps(time), request.steps(), time);
         if (request.topics().isEmpty()) {
-            List<MaintenanceQueueEntry> due = queue.due(time.start(), report);
+            List<MaintenanceQueueEntry> due = queue.due(time.start(), report.failures());
             // handle transactions first, because open transactions block READ_COMMITTED readers
             runTransactions(due, request.steps(), time, report);
             runPartitions(due, partitions, report);
@@ -168,7 +168,7 @@ public final class MaintenanceRunner {
         try {
             topic = topics.fresh(name).orElseThrow(() -> new IllegalArgumentException("there is no such topic"));
         } catch (RuntimeException e) {
-            report.failed(name, -1, e);
+            report.failures().failed(name, -1, e);
             return;
         }
         for (int partition = 0; partition < topic.partitionCount(); partition++) {

@@ -80,7 +80,7 @@ final class PartitionMaintenanceRunner {
         try {
             maintain(entry, report);
         } catch (RuntimeException e) {
-            report.failed(entry.topic(), entry.partition().partition(), e);
+            report.failures().failed(entry.topic(), entry.partition().partition(), e);
             postponeAfterFailure(entry);
         }
     }
@@ -174,17 +174,18 @@ final class PartitionMaintenanceRunner {
         try {
             outcome = step.run(job);
         } catch (RunTooOldException e) {
-            report.tooOld(job, step.name(), e);
+            report.failures().missedDeadline(job, step.name(), e);
+report.leftDue();
             return MaintenanceStepResult.Unfinished.INSTANCE;
         } catch (RuntimeException e) {
             if (!hasMoved(job)) {
-                report.failed(job, step.name(), e);
+                report.failures().failed(job, step.name(), e);
                 return MaintenanceStepResult.Unfinished.INSTANCE;
             }
             outcome = new MaintenanceStepResult.Skipped("another run moved the data: " + e.getMessage());
         }
         if (outcome instanceof MaintenanceStepResult.Skipped skipped) {
-            report.skipped(job, step.name(), skipped.reason());
+            report.failures().skipped(job, step.name(), skipped.reason());
         }
         return outcome;
     }

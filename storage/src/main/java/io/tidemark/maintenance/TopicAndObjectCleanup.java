@@ -88,10 +88,10 @@ final class TopicAndObjectCleanup {
                 report.done(MaintenanceStepName.PURGE);
             }
             for (TopicPurgeResult.Failure failure : result.failures()) {
-                report.failed(Optional.of(MaintenanceStepName.PURGE), failure.entry(), failure.cause());
+                report.failures().failed(Optional.of(MaintenanceStepName.PURGE), failure.entry(), failure.cause());
             }
         } catch (RuntimeException e) {
-            report.failed(Optional.of(MaintenanceStepName.PURGE), "purge entries", e);
+            report.failures().failed(Optional.of(MaintenanceStepName.PURGE), "purge entries", e);
         }
     }
 
@@ -107,7 +107,7 @@ final class TopicAndObjectCleanup {
                 report.done(MaintenanceStepName.SWEEP);
             }
         } catch (RuntimeException e) {
-            report.failed(Optional.of(MaintenanceStepName.SWEEP), "sweep", e);
+            report.failures().failed(Optional.of(MaintenanceStepName.SWEEP), "sweep", e);
         }
     }
 }

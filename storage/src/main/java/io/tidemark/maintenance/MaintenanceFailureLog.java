@@ -1,0 +1,94 @@
+package io.tidemark.maintenance;
+
+import io.tidemark.maintenance.DeadlineEnforcingItemStore.RunTooOldException;
+import io.tidemark.maintenance.MaintenanceReport.Incident;
+import io.tidemark.producer.TransactionalId;
+import io.tidemark.sweep.OrphanSweepResult;
+import io.tidemark.topic.TopicName;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Logs the steps of one maintenance run that failed or were skipped, and keeps them for the report. Thread-safe. */
+final class MaintenanceFailureLog {
+    private static final Logger LOG = LoggerFactory.getLogger(MaintenanceFailureLog.class);
+
+    private final List<Incident> skipped = new ArrayList<>();
+    private final List<Incident> failed = new ArrayList<>();
+
+    synchronized void skipped(MaintenanceStepInput job, MaintenanceStepName step, String reason) {
+        String topic = job.topic().name().value();
+        int partition = job.partition().partition();
+        LOG.warn("maintenance skipped, topic={} partition={} step={} reason={}", topic, partition, step.text(), reason);
+        skipped.add(new Incident(topic, partition, Optional.of(step), reason));
+    }
+
+    synchronized void skipped(TransactionalId id, String reason) {
+        String step = MaintenanceStepName.END_TRANSACTIONS.text();
+        LOG.warn("maintenance skipped, transactionalId={} step={} reason={}", id, step, reason);
+        skipped.add(new Incident("", -1, Optional.of(MaintenanceStepName.END_TRANSACTIONS), id + ": " + reason));
+    }
+
+    /** Reports that a maintenance step missed the deadline for its write. The next run retries the partition. */
+    synchronized void missedDeadline(MaintenanceStepInput job, MaintenanceStepName step, RunTooOldException e) {
+        LOG.warn(
+                "maintenance missed its write deadline, topic={} partition={} step={} unwritten={}",
+                job.topic().name(),
+                job.partition().partition(),
+                step.text(),
+                e.getMessage());
+    }
+
+    synchronized void failed(MaintenanceStepInput job, MaintenanceStepName step, RuntimeException e) {
+        failed(job.topic().name(), job.partition().partition(), Optional.of(step), e);
+    }
+
+    /**
+     * Reports a failure that happened before the partition's first {@link MaintenanceStep}.
+     *
+     * @param partition the partition number, or -1 if the failure affects the whole topic
+     */
+    synchronized void failed(TopicName topic, int partition, RuntimeException e) {
+        failed(topic, partition, Optional.empty(), e);
+    }
+
+    private void failed(TopicName topic, int partition, Optional<MaintenanceStepName> step, RuntimeException e) {
+        String stepText = step.map(MaintenanceStepName::text).orElse("none");
+        LOG.error("maintenance failed, topic={} partition={} step={}", topic, partition, stepText, e);
+        failed.add(new Incident(topic.value(), partition, step, String.valueOf(e.getMessage())));
+    }
+
+    synchronized void failed(TransactionalId id, RuntimeException e) {
+        String step = MaintenanceStepName.END_TRANSACTIONS.text();
+        LOG.error("maintenance failed, transactionalId={} step={}", id, step, e);
+        failed.add(new Incident("", -1, Optional.of(MaintenanceStepName.END_TRANSACTIONS), id + ": " + e.getMessage()));
+    }
+
+    /**
+     * Reports a failure that does not belong to a partition or transactional id.
+     *
+     * @param subject what could not be read or changed, for example an entry of the maintenance queue
+     */
+    synchronized void failed(Optional<MaintenanceStepName> step, String subject, RuntimeException e) {
+        LOG.error(
+                "maintenance failed, step={} subject={}",
+                step.map(MaintenanceStepName::text).orElse("none"),
+                subject,
+                e);
+        failed.add(new Incident("", -1, step, subject + ": " + e.getMessage()));
+    }
+
+    synchronized List<Incident> skippedSteps() {
+        return List.copyOf(skipped);
+    }
+
+    synchronized List<Incident> failedSteps() {
+        return List.copyOf(failed);
+    }
+}
