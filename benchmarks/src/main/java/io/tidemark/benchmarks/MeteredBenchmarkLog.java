@@ -84,7 +84,7 @@ final class MeteredBenchmarkLog {
         checked(tidemark.listOffsets(new ListOffsetsRequest(
                         IsolationLevel.READ_UNCOMMITTED,
                         false,
-                        List.of(new ListOffsetsRequest.Entry(
+                        List.of(new ListOffsetsRequest.OffsetQuery(
                                 new TopicPartition(TOPIC, 0), timestampMs, Optional.empty()))))
                 .get(0));
     }

@@ -90,7 +90,7 @@ record FunctionSettings(
     /** Where the log stores its data: in DynamoDB and S3, or in a local directory. */
     sealed interface StoreLocation {
 
-        record Aws(AwsSettings settings) implements StoreLocation {}
+        record AwsLocation(AwsSettings settings) implements StoreLocation {}
 
         record Embedded(Path directory) implements StoreLocation {}
     }
@@ -104,7 +104,7 @@ record FunctionSettings(
     static FunctionSettings of(Map<String, String> environment) {
         EnvironmentVariables variables = new EnvironmentVariables(environment);
         String handler = variables.oneOf(HANDLER, HANDLERS);
-        AwsSettings.Limits limits = limits(variables);
+        AwsSettings.AwsCallLimits limits = limits(variables);
         String clusterId = variables.matching(
                 CLUSTER_ID, HandlerDependencies.CLUSTER_ID_PATTERN, HandlerDependencies.CLUSTER_ID_RULE, "tidemark");
         return new FunctionSettings(
@@ -150,7 +150,7 @@ record FunctionSettings(
         return Duration.ofMinutes(variables.number(name, (int) min.toMinutes(), max, (int) defaultValue.toMinutes()));
     }
 
-    private static StoreLocation stores(EnvironmentVariables variables, AwsSettings.Limits limits) {
+    private static StoreLocation stores(EnvironmentVariables variables, AwsSettings.AwsCallLimits limits) {
         String store = variables.text(STORE).orElse("");
         if (store.equals(AWS)) {
             return new StoreLocation.Aws(aws(variables, limits));
@@ -164,7 +164,7 @@ record FunctionSettings(
                 AWS + " for DynamoDB and S3, or " + EMBEDDED + "DIRECTORY to store everything in that directory");
     }
 
-    private static AwsSettings aws(EnvironmentVariables variables, AwsSettings.Limits limits) {
+    private static AwsSettings aws(EnvironmentVariables variables, AwsSettings.AwsCallLimits limits) {
         // The AWS SDK reads the region itself. This check only gives a better error message: the SDK's message for a
         // missing region is long and unclear.
         variables.matching(REGION, REGION_NAME, "the region of the table and the bucket, such as eu-central-1");
@@ -183,14 +183,14 @@ record FunctionSettings(
         return variables.flag(CHECKSUMS, true) ? settings : settings.withoutChecksums();
     }
 
-    private static AwsSettings.Limits limits(EnvironmentVariables variables) {
-        AwsSettings.Limits defaults = AwsSettings.Limits.DEFAULT;
+    private static AwsSettings.AwsCallLimits limits(EnvironmentVariables variables) {
+        AwsSettings.AwsCallLimits defaults = AwsSettings.AwsCallLimits.DEFAULT;
         int attempt = variables.number(ATTEMPT_MS, MIN_TIME_MS, MAX_ATTEMPT_MS, (int)
                 defaults.attempt().toMillis());
         int defaultCall = Math.max(attempt, (int) defaults.call().toMillis());
         int call = variables.number(CALL_MS, attempt, MAX_CALL_MS, defaultCall);
         int connect = Math.min(attempt, (int) defaults.connect().toMillis());
-        return new AwsSettings.Limits(
+        return new AwsSettings.AwsCallLimits(
                 Duration.ofMillis(connect),
                 Duration.ofMillis(attempt),
                 Duration.ofMillis(call),

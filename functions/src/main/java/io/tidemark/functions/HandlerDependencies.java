@@ -86,7 +86,7 @@ public record HandlerDependencies(
      */
     OffsetLookupResult lookUp(
             TopicPartition partition, long target, IsolationLevel isolation, boolean includeTimestamps) {
-        ListOffsetsRequest.Entry entry = new ListOffsetsRequest.Entry(partition, target, Optional.empty());
+        ListOffsetsRequest.OffsetQuery entry = new ListOffsetsRequest.OffsetQuery(partition, target, Optional.empty());
         return HttpErrorConverter.valueOf(
                 tidemark.listOffsets(new ListOffsetsRequest(isolation, includeTimestamps, List.of(entry)))
                         .get(0));

@@ -60,8 +60,8 @@ class FunctionSettingsTest {
         variables.put("TIDEMARK_SUBSCRIBER_FUNCTIONS", "arn:a,arn:b");
         variables.put("TIDEMARK_MAX_SUBSCRIBED_PARTITIONS", "7");
         variables.put("TIDEMARK_DELIVER_FUNCTION", "prod-deliver:live");
-        AwsSettings.Limits limits =
-                new AwsSettings.Limits(Duration.ofSeconds(1), Duration.ofSeconds(2), Duration.ofSeconds(7), 4, 128);
+        AwsSettings.AwsCallLimits limits =
+                new AwsSettings.AwsCallLimits(Duration.ofSeconds(1), Duration.ofSeconds(2), Duration.ofSeconds(7), 4, 128);
         AwsSettings aws = new AwsSettings(
                 "the-table",
                 "the-bucket",

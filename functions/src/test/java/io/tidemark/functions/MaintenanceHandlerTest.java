@@ -73,7 +73,7 @@ class MaintenanceHandlerTest {
         NewRecord line = new NewRecord(1_000, Optional.empty(), Optional.of(Bytes.utf8("line")), List.of());
         tidemark.produceRecords(new ProduceRecordsRequest(
                 TOPIC,
-                List.of(new ProduceRecordsRequest.Entry(Optional.of(0), line)),
+                List.of(new ProduceRecordsRequest.RecordWithPartition(Optional.of(0), line)),
                 Optional.empty(),
                 Optional.empty()));
     }

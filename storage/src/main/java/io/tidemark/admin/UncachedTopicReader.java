@@ -72,7 +72,7 @@ final class UncachedTopicReader {
         ItemIterator entries = new ItemIterator(items, TopicItem.range(after, PAGE_SIZE));
         List<Topic> topics = new ArrayList<>();
         while (entries.hasNext()) {
-            ItemQueryResult.Entry entry = entries.next();
+            ItemQueryResult.ItemWithKey entry = entries.next();
             Topic topic = TopicItem.decode(entry.key(), entry.item()).topic();
             if (!topic.deleting()) {
                 topics.add(topic);

@@ -72,7 +72,7 @@ public final class DataIntegrityAudit {
     private void checkTopic(TopicName name, boolean deep, AuditReportBuilder findings) {
         ItemKey key = TopicItem.key(name);
         Item item = items.get(key).orElseThrow(() -> missing(name));
-        decodeTopic(new ItemQueryResult.Entry(key, item), findings).ifPresent(topic -> {
+        decodeTopic(new ItemQueryResult.ItemWithKey(key, item), findings).ifPresent(topic -> {
             // topics "a.b" and "a_b" have the same item key, so the item may belong to the other topic
             if (!topic.name().equals(name) || topic.deleting()) {
                 throw missing(name);
@@ -107,7 +107,7 @@ public final class DataIntegrityAudit {
         new OrphanObjectAudit(objects, items, clock.instant(), scope.maxOrphanAge()).check(findings);
     }
 
-    private static Optional<Topic> decodeTopic(ItemQueryResult.Entry entry, AuditReportBuilder findings) {
+    private static Optional<Topic> decodeTopic(ItemQueryResult.ItemWithKey entry, AuditReportBuilder findings) {
         return findings.decode(
                 "topic " + entry.key().sortKey(),
                 () -> TopicItem.decode(entry.key(), entry.item()).topic());

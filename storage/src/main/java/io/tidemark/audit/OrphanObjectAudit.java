@@ -62,7 +62,7 @@ final class OrphanObjectAudit {
         checkObjects(LogSegment.KEY_PREFIX, sweepIsLate, findings);
     }
 
-    private void addObjectsOfTopic(ItemQueryResult.Entry entry) {
+    private void addObjectsOfTopic(ItemQueryResult.ItemWithKey entry) {
         Topic topic = TopicItem.decode(entry.key(), entry.item()).topic();
         for (int i = 0; i < topic.partitionCount(); i++) {
             addObjectsOfPartition(topic.partition(i));

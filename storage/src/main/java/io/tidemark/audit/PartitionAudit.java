@@ -185,11 +185,11 @@ record PartitionAudit(
         items.get(key).ifPresent(item -> findings.decode(where(key), () -> CompactionCursor.decode(key, item)));
     }
 
-    private Optional<LogSegment> decodeSegment(ItemQueryResult.Entry entry) {
+    private Optional<LogSegment> decodeSegment(ItemQueryResult.ItemWithKey entry) {
         return findings.decode(where(entry.key()), () -> LogSegment.decode(entry.key(), entry.item()));
     }
 
-    private Optional<BatchReferencePage> decodePage(ItemQueryResult.Entry entry) {
+    private Optional<BatchReferencePage> decodePage(ItemQueryResult.ItemWithKey entry) {
         return findings.decode(where(entry.key()), () -> BatchReferencePage.decode(entry.key(), entry.item()));
     }
 

@@ -57,7 +57,7 @@ final class TimeIndexAudit {
             ItemIterator found = new ItemIterator(
                     items, TimeIndexEntry.all(partition.id(), sealedMax.indexVersion(), ITEMS_PER_QUERY));
             while (entries.size() < MAX_ENTRIES && found.hasNext()) {
-                ItemQueryResult.Entry entry = found.next();
+                ItemQueryResult.ItemWithKey entry = found.next();
                 String where = partition.name() + " " + entry.key().sortKey();
                 findings.decode(where, () -> TimeIndexEntry.decode(entry.key(), entry.item()))
                         .ifPresent(entries::add);

@@ -76,7 +76,7 @@ final class TransactionAudit {
     private void loadAborted(ItemIterator entries) {
         long stableOffset = 0;
         while (aborted.size() < MAX_ABORTED && entries.hasNext()) {
-            ItemQueryResult.Entry entry = entries.next();
+            ItemQueryResult.ItemWithKey entry = entries.next();
             String where = partition.name() + " " + entry.key().sortKey();
             Optional<AbortedTransaction> decoded =
                     findings.decode(where, () -> AbortedTransaction.decode(entry.key(), entry.item()));

@@ -42,7 +42,7 @@ final class AbortedTransactionLoader {
     private long load(long from, long to) {
         ItemIterator entries = new ItemIterator(items, AbortedTransaction.from(partition, from, ITEMS_PER_QUERY));
         while (entries.hasNext()) {
-            ItemQueryResult.Entry entry = entries.next();
+            ItemQueryResult.ItemWithKey entry = entries.next();
             AbortedTransaction aborted = AbortedTransaction.decode(entry.key(), entry.item());
             loaded.add(aborted);
             // All aborted transactions that start below this offset are now loaded.
@@ -80,7 +80,7 @@ final class AbortedTransactionLoader {
         ItemIterator entries = new ItemIterator(
                 items, AbortedTransaction.between(partition, firstOffset, lastOffset + 1, ITEMS_PER_QUERY));
         while (entries.hasNext()) {
-            ItemQueryResult.Entry entry = entries.next();
+            ItemQueryResult.ItemWithKey entry = entries.next();
             AbortedTransaction aborted = AbortedTransaction.decode(entry.key(), entry.item());
             if (!filter.hasKeptMarker(aborted.markerOffset())) {
                 items.delete(entry.key(), List.of());

@@ -23,7 +23,7 @@ public sealed interface CompactionOutcome {
     record Completed(PartitionHead head, boolean more) implements CompactionOutcome {}
 
     /** Compaction stopped at the time limit. The next maintenance run resumes it. */
-    record Unfinished() implements CompactionOutcome {}
+    record TimeLimitReached() implements CompactionOutcome {}
 
     /** Compaction stopped because another process changed or deleted its segments. The next maintenance run retries. */
     record Overtaken(String reason) implements CompactionOutcome {}

@@ -128,7 +128,7 @@ final class CompactionPass {
             aborted.deleteWithoutMarker(filter, segment.beginOffset(), segment.lastOffset());
             if (segments.hasNext() && isOver(task.end())) {
                 saveCursor(keys, segment.lastOffset() + 1, transactions);
-                throw new EndedEarly(new CompactionOutcome.Unfinished());
+                throw new EndedEarly(new CompactionOutcome.TimeLimitReached());
             }
         }
     }

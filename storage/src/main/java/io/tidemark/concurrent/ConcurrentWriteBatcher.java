@@ -22,7 +22,7 @@ import java.util.function.ToIntFunction;
  * @param <R> type of the result of a request
  */
 public final class ConcurrentWriteBatcher<Q, R> {
-    private final Limits<Q> limits;
+    private final CommitLimits<Q> limits;
     private final Consumer<CompletableFuture<?>> waiter;
     private final Function<List<Q>, List<Supplier<R>>> commit;
 
@@ -38,7 +38,7 @@ public final class ConcurrentWriteBatcher<Q, R> {
      * @param size returns the size of a request
      * @param maxSize maximum total size of the requests in one commit. A larger request is committed alone.
      */
-    public record Limits<Q>(int parallel, ToIntFunction<Q> size, int maxSize) {}
+    public record CommitLimits<Q>(int parallel, ToIntFunction<Q> size, int maxSize) {}
 
     /**
      * Creates a batcher.
@@ -48,7 +48,7 @@ public final class ConcurrentWriteBatcher<Q, R> {
      *     throws fails only its own request.
      */
     public ConcurrentWriteBatcher(
-            Limits<Q> limits, Consumer<CompletableFuture<?>> waiter, Function<List<Q>, List<Supplier<R>>> commit) {
+            CommitLimits<Q> limits, Consumer<CompletableFuture<?>> waiter, Function<List<Q>, List<Supplier<R>>> commit) {
         this.limits = limits;
         this.waiter = waiter;
         this.commit = commit;
@@ -56,7 +56,7 @@ public final class ConcurrentWriteBatcher<Q, R> {
 
     /** Creates a batcher that runs one commit at a time, with no limit on the requests per commit. */
     public ConcurrentWriteBatcher(Function<List<Q>, List<Supplier<R>>> commit) {
-        this(new Limits<>(1, request -> 0, 0), CompletableFuture::join, commit);
+        this(new CommitLimits<>(1, request -> 0, 0), CompletableFuture::join, commit);
     }
 
     /**

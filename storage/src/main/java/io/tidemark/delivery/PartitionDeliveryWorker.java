@@ -101,7 +101,7 @@ final class PartitionDeliveryWorker {
         }
         Optional<ResolvedPartition> partition = partition(subscription.get(), id);
         if (partition.isPresent()) {
-            new Run(id, subscription.get(), partition.get(), invoker, deadline).from(cursor);
+            new DeliveryRun(id, subscription.get(), partition.get(), invoker, deadline).from(cursor);
         }
     }
 
@@ -116,7 +116,7 @@ final class PartitionDeliveryWorker {
     }
 
     /** The state of one execution of {@link PartitionDeliveryWorker#run}. Used by one thread. */
-    private final class Run {
+    private final class DeliveryRun {
         private final SubscribedPartition id;
         private final Subscription subscription;
         private final ResolvedPartition partition;
@@ -126,7 +126,7 @@ final class PartitionDeliveryWorker {
         private final long holder = environment.random().nextLong();
         private Optional<FetchedBatches> ahead = Optional.empty();
 
-        Run(
+        DeliveryRun(
                 SubscribedPartition id,
                 Subscription subscription,
                 ResolvedPartition partition,

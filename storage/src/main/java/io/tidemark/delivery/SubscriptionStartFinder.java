@@ -35,7 +35,7 @@ record SubscriptionStartFinder(ListOffsetsService listOffsets) {
     }
 
     private Optional<Long> ask(TopicPartition partition, long timestamp) {
-        ListOffsetsRequest.Entry entry = new ListOffsetsRequest.Entry(partition, timestamp, Optional.empty());
+        ListOffsetsRequest.OffsetQuery entry = new ListOffsetsRequest.OffsetQuery(partition, timestamp, Optional.empty());
         ResultOrError<OffsetLookupResult> answer = listOffsets
                 .list(new ListOffsetsRequest(IsolationLevel.READ_COMMITTED, false, List.of(entry)))
                 .get(0);

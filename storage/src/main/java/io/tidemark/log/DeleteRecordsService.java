@@ -43,7 +43,7 @@ public final class DeleteRecordsService {
     /** Raises the log start of each partition in the request. Returns the new log start offsets in the same order. */
     public List<ResultOrError<Long>> delete(DeleteRecordsRequest request) {
         Set<Integer> duplicates = DuplicatePartitionDetector.of(request.partitions().stream()
-                .map(DeleteRecordsRequest.Entry::partition)
+                .map(DeleteRecordsRequest.PartitionDeletion::partition)
                 .toList());
         return ParallelCalls.map(executor, request.partitions(), entry -> {
             if (duplicates.contains(entry.partition())) {

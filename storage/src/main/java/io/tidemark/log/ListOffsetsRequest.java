@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param includeTimestamps whether the results for "earliest" and "latest" also contain the timestamp of the first or
  *     last record. Kafka never returns these timestamps. Each of them costs one more read.
  */
-public record ListOffsetsRequest(IsolationLevel isolation, boolean includeTimestamps, List<Entry> partitions) {
+public record ListOffsetsRequest(IsolationLevel isolation, boolean includeTimestamps, List<OffsetQuery> partitions) {
 
     /**
      * The search for one offset in one partition.
@@ -20,7 +20,7 @@ public record ListOffsetsRequest(IsolationLevel isolation, boolean includeTimest
      *     values -1 to -6 ask for the special offsets of {@link ListOffsetsService}.
      * @param currentLeaderEpoch the leader epoch that the client knows. If it is empty, the epoch is not checked.
      */
-    public record Entry(TopicPartition partition, long timestamp, Optional<Integer> currentLeaderEpoch) {}
+    public record OffsetQuery(TopicPartition partition, long timestamp, Optional<Integer> currentLeaderEpoch) {}
 
     public ListOffsetsRequest {
         partitions = List.copyOf(partitions);

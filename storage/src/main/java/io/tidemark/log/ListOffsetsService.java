@@ -1,6 +1,6 @@
 package io.tidemark.log;
 
-import io.tidemark.log.ListOffsetsRequest.Entry;
+import io.tidemark.log.ListOffsetsRequest.OffsetQuery;
 import io.tidemark.partition.BatchRange;
 import io.tidemark.partition.ParallelCalls;
 import io.tidemark.partition.PartitionErrorConverter;
@@ -72,7 +72,7 @@ public final class ListOffsetsService {
         return list(
                 request,
                 DuplicatePartitionDetector.of(
-                        request.partitions().stream().map(Entry::partition).toList()));
+                        request.partitions().stream().map(OffsetQuery::partition).toList()));
     }
 
     /** Like {@link #list}, but the request may name the same partition more than once. */
@@ -89,7 +89,7 @@ public final class ListOffsetsService {
         });
     }
 
-    private ResultOrError<OffsetLookupResult> list(ListOffsetsRequest request, Entry entry) {
+    private ResultOrError<OffsetLookupResult> list(ListOffsetsRequest request, OffsetQuery entry) {
         if (entry.timestamp() < EARLIEST_PENDING_UPLOAD) {
             return ResultOrError.failure(
                     KafkaError.UNSUPPORTED_VERSION,

@@ -76,7 +76,7 @@ final class DeleteOldItemsStep implements MaintenanceStep {
         ItemIterator segments =
                 new ItemIterator(items, LogSegment.between(partition, 0, offsets.low(), ITEMS_PER_QUERY));
         while (segments.hasNext()) {
-            ItemQueryResult.Entry stored = segments.next();
+            ItemQueryResult.ItemWithKey stored = segments.next();
             LogSegment segment = LogSegment.decode(stored.key(), stored.item());
             if (segment.lastOffset() >= offsets.low()) {
                 break;
@@ -95,7 +95,7 @@ final class DeleteOldItemsStep implements MaintenanceStep {
         }
         ItemIterator pages = new ItemIterator(items, BatchReferencePage.between(partition, 0, end, ITEMS_PER_QUERY));
         while (pages.hasNext()) {
-            ItemQueryResult.Entry stored = pages.next();
+            ItemQueryResult.ItemWithKey stored = pages.next();
             BatchReferencePage page = BatchReferencePage.decode(stored.key(), stored.item());
             if (page.lastOffset() >= end) {
                 break;
@@ -118,7 +118,7 @@ final class DeleteOldItemsStep implements MaintenanceStep {
         ItemIterator entries = new ItemIterator(
                 items, TimeIndexEntry.all(partition, head.sealedMax().indexVersion(), limit));
         while (entries.hasNext()) {
-            ItemQueryResult.Entry stored = entries.next();
+            ItemQueryResult.ItemWithKey stored = entries.next();
             TimeIndexEntry entry = TimeIndexEntry.decode(stored.key(), stored.item());
             if (entry.offset() <= head.offsets().low()) {
                 items.delete(stored.key(), List.of(entry.unchangedCondition()));

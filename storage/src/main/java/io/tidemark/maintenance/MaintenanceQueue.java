@@ -72,7 +72,7 @@ final class MaintenanceQueue {
     }
 
     private static Optional<MaintenanceQueueEntry> decode(
-            ItemQueryResult.Entry stored, MaintenanceFailureLog failures) {
+            ItemQueryResult.ItemWithKey stored, MaintenanceFailureLog failures) {
         try {
             return Optional.of(MaintenanceQueueEntry.decode(stored.key(), stored.item()));
         } catch (UnreadableItemException | IllegalArgumentException e) {

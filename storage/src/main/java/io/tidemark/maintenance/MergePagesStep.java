@@ -105,7 +105,7 @@ final class MergePagesStep implements MaintenanceStep {
         ItemIterator later =
                 new ItemIterator(items, BatchReferencePage.between(job.partition(), next, sealed, PAGES_PER_QUERY));
         while (next < sealed && later.hasNext()) {
-            ItemQueryResult.Entry found = later.next();
+            ItemQueryResult.ItemWithKey found = later.next();
             BatchReferencePage page = BatchReferencePage.decode(found.key(), found.item());
             sizeBytes += page.sizeBytes();
             if (page.baseOffset() != next || sizeBytes > limitBytes) {

@@ -97,7 +97,7 @@ final class OffloadIdleProducersStep implements MaintenanceStep {
         List<OffloadedProducerItem> expired = new ArrayList<>();
         ItemIterator stored = new ItemIterator(items, OffloadedProducerItem.range(job.partition(), ITEMS_PER_QUERY));
         while (stored.hasNext() && environment.clock().instant().isBefore(job.end())) {
-            ItemQueryResult.Entry entry = stored.next();
+            ItemQueryResult.ItemWithKey entry = stored.next();
             OffloadedProducerItem producer = OffloadedProducerItem.decode(entry.key(), entry.item());
             Instant expiration = producer.offloadedAt().plus(EXPIRATION);
             if (!expiration.isAfter(job.now())) {

@@ -142,7 +142,7 @@ final class RebuildTimeIndexStep implements MaintenanceStep {
         long max = SegmentOrPage.NO_TIMESTAMP;
         ItemIterator stored = new ItemIterator(items, range);
         while (stored.hasNext()) {
-            ItemQueryResult.Entry entry = stored.next();
+            ItemQueryResult.ItemWithKey entry = stored.next();
             SegmentOrPage part = decoder.apply(entry.key(), entry.item());
             if (head.sealedMax().fromOffset() <= part.lastOffset()
                     && part.lastOffset() < head.offsets().low()) {

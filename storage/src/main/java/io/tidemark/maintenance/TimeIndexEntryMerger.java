@@ -67,7 +67,7 @@ final class TimeIndexEntryMerger {
         int limit = Math.min(merged.size() + 1, ENTRIES_PER_QUERY);
         ItemIterator stored = new ItemIterator(items, TimeIndexEntry.atOrBelow(partition, version, toMs, limit));
         while (stored.hasNext()) {
-            ItemQueryResult.Entry found = stored.next();
+            ItemQueryResult.ItemWithKey found = stored.next();
             TimeIndexEntry entry = TimeIndexEntry.decode(found.key(), found.item());
             if (entry.offset() < first) {
                 break;

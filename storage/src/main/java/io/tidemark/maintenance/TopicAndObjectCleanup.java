@@ -87,7 +87,7 @@ final class TopicAndObjectCleanup {
             for (int i = 0; i < result.entries(); i++) {
                 report.done(MaintenanceStepName.PURGE);
             }
-            for (TopicPurgeResult.Failure failure : result.failures()) {
+            for (TopicPurgeResult.PurgeFailure failure : result.failures()) {
                 report.failures().failed(Optional.of(MaintenanceStepName.PURGE), failure.entry(), failure.cause());
             }
         } catch (RuntimeException e) {

@@ -1,7 +1,7 @@
 package io.tidemark.partition;
 
 import io.tidemark.layout.SegmentOrPage;
-import io.tidemark.partition.BatchRange.Source;
+import io.tidemark.partition.BatchRange.BatchSource;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.CorruptBatchException;
 import io.tidemark.record.KafkaError;
@@ -62,7 +62,7 @@ public final class BatchLoader {
         List<List<BatchRange>> groups = adjacent(ranges);
         List<ObjectRange> objectRanges = new ArrayList<>(groups.size());
         for (List<BatchRange> group : groups) {
-            if (group.get(0).source() instanceof Source.Stored source) {
+            if (group.get(0).source() instanceof BatchSource.Stored source) {
                 objectRanges.add(new ObjectRange(source.objectKey(), source.position(), sizeBytes(group)));
             }
         }
@@ -70,7 +70,7 @@ public final class BatchLoader {
         List<StoredBatch> batches = new ArrayList<>();
         for (List<BatchRange> group : groups) {
             BatchRange first = group.get(0);
-            if (first.source() instanceof Source.Marker source) {
+            if (first.source() instanceof BatchSource.GeneratedMarker source) {
                 Bytes marker = source.marker().bytes();
                 batches.add(checked(first, StoredBatch.at(first.baseOffset(), marker)));
             } else {
@@ -110,7 +110,7 @@ public final class BatchLoader {
 
     /** Splits the result of one ranged GET into batches, and adds them to {@code batches}. */
     private static void addBatches(List<StoredBatch> batches, List<BatchRange> adjacent, Optional<Bytes> content) {
-        String key = ((Source.Stored) adjacent.get(0).source()).objectKey();
+        String key = ((BatchSource.Stored) adjacent.get(0).source()).objectKey();
         Bytes bytes = content.orElseThrow(() -> new DataMovedException("object " + key + " is gone"));
         int position = 0;
         for (BatchRange range : adjacent) {
@@ -132,7 +132,7 @@ public final class BatchLoader {
      * truncated last batch.
      */
     private static void addBatches(List<StoredBatch> batches, BatchRange range, Bytes block) {
-        boolean isCut = ((Source.Stored) range.source()).content() == BatchRange.Content.CUT_BLOCK;
+        boolean isCut = ((BatchSource.Stored) range.source()).content() == BatchRange.ContentKind.CUT_BLOCK;
         int position = 0;
         while (position < block.size()) {
             Bytes rest = block.slice(position, block.size() - position);

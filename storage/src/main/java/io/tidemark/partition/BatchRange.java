@@ -17,24 +17,24 @@ import java.util.List;
  * @param maxTimestampMs upper bound for the record timestamps, not always exact after compaction; -1 if no record has a
  *     timestamp
  */
-public record BatchRange(Source source, int sizeBytes, long baseOffset, long lastOffset, long maxTimestampMs) {
+public record BatchRange(BatchSource source, int sizeBytes, long baseOffset, long lastOffset, long maxTimestampMs) {
 
     /** Where the bytes of a {@link BatchRange} come from. */
-    public sealed interface Source {
+    public sealed interface BatchSource {
 
         /**
          * The bytes are in an object.
          *
          * @param position position of the first byte in the object
          */
-        record Stored(String objectKey, long position, Content content) implements Source {}
+        record Stored(String objectKey, long position, ContentKind content) implements BatchSource {}
 
         /** A transaction marker. Markers are not stored in objects; their bytes are built on demand. */
-        record Marker(TransactionMarker marker) implements Source {}
+        record GeneratedMarker(TransactionMarker marker) implements BatchSource {}
     }
 
     /** The kind of data in a {@link BatchRange}. */
-    public enum Content {
+    public enum ContentKind {
         /** One batch. Its base offset is stored as 0, because it was not known when the object was written. */
         BATCH,
 
@@ -67,11 +67,11 @@ public record BatchRange(Source source, int sizeBytes, long baseOffset, long las
                 batch.maxTimestampMs());
     }
 
-    private static Source source(BatchReference reference) {
+    private static BatchSource source(BatchReference reference) {
         if (reference instanceof BatchReference.InObject batch) {
-            return new Source.Stored(batch.object().objectKey(), batch.position(), Content.BATCH);
+            return new BatchSource.Stored(batch.object().objectKey(), batch.position(), ContentKind.BATCH);
         }
-        return new Source.Marker(((BatchReference.Marker) reference).content());
+        return new BatchSource.GeneratedMarker(((BatchReference.Marker) reference).content());
     }
 
     private static List<BatchRange> of(PartitionId partition, LogSegment segment) {
@@ -83,7 +83,7 @@ public record BatchRange(Source source, int sizeBytes, long baseOffset, long las
             long end = isLast ? segment.sizeBytes() : blocks.get(i + 1).position();
             long lastOffset = isLast ? segment.lastOffset() : blocks.get(i + 1).baseOffset() - 1;
             ranges.add(new BatchRange(
-                    new Source.Stored(segment.objectKey(partition), block.position(), Content.BLOCK),
+                    new BatchSource.Stored(segment.objectKey(partition), block.position(), ContentKind.BLOCK),
                     Math.toIntExact(end - block.position()),
                     block.baseOffset(),
                     lastOffset,
@@ -92,9 +92,9 @@ public record BatchRange(Source source, int sizeBytes, long baseOffset, long las
         return ranges;
     }
 
-    /** Returns whether this is a {@link Content#BLOCK} or a {@link Content#CUT_BLOCK}. */
+    /** Returns whether this is a {@link ContentKind#BLOCK} or a {@link ContentKind#CUT_BLOCK}. */
     public boolean isBlock() {
-        return source instanceof Source.Stored stored && stored.content() != Content.BATCH;
+        return source instanceof BatchSource.Stored stored && stored.content() != ContentKind.BATCH;
     }
 
     /** Returns this block truncated to at most {@code maxSizeBytes}. If this is not a block, returns it unchanged. */
@@ -102,8 +102,8 @@ public record BatchRange(Source source, int sizeBytes, long baseOffset, long las
         if (!isBlock() || sizeBytes <= maxSizeBytes) {
             return this;
         }
-        Source.Stored whole = (Source.Stored) source;
-        Source cut = new Source.Stored(whole.objectKey(), whole.position(), Content.CUT_BLOCK);
+        BatchSource.Stored whole = (BatchSource.Stored) source;
+        BatchSource cut = new BatchSource.Stored(whole.objectKey(), whole.position(), ContentKind.CUT_BLOCK);
         return new BatchRange(cut, (int) maxSizeBytes, baseOffset, lastOffset, maxTimestampMs);
     }
 
@@ -112,8 +112,8 @@ public record BatchRange(Source source, int sizeBytes, long baseOffset, long las
      * can read both batch ranges.
      */
     boolean isFollowedBy(BatchRange next) {
-        return source instanceof Source.Stored here
-                && next.source instanceof Source.Stored there
+        return source instanceof BatchSource.Stored here
+                && next.source instanceof BatchSource.Stored there
                 && here.objectKey().equals(there.objectKey())
                 && here.position() + sizeBytes == there.position();
     }

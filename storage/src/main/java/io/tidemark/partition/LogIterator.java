@@ -33,7 +33,7 @@ public final class LogIterator<T extends SegmentOrPage> implements Iterator<T> {
     private final Class<T> type;
     private final Bounds bounds;
     private final Iterator<BatchReferenceAtOffset> tail;
-    private Iterator<ItemQueryResult.Entry> entries = Collections.emptyIterator();
+    private Iterator<ItemQueryResult.ItemWithKey> entries = Collections.emptyIterator();
 
     /** End offset (exclusive) of the current query. When the iterator reaches this offset, it sends a new query. */
     private long entriesEnd;
@@ -119,7 +119,7 @@ public final class LogIterator<T extends SegmentOrPage> implements Iterator<T> {
         if (!entries.hasNext()) {
             throw missing();
         }
-        ItemQueryResult.Entry entry = entries.next();
+        ItemQueryResult.ItemWithKey entry = entries.next();
         if (isSegment) {
             return LogSegment.decode(entry.key(), entry.item());
         }

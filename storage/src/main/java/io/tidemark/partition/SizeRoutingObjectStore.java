@@ -183,7 +183,7 @@ public final class SizeRoutingObjectStore implements ObjectStore {
         for (ItemRangeQuery range : SmallObjectItem.between(first, last, limit)) {
             ItemIterator entries = new ItemIterator(items, range);
             while (found.size() < limit && entries.hasNext()) {
-                ItemQueryResult.Entry entry = entries.next();
+                ItemQueryResult.ItemWithKey entry = entries.next();
                 String key = SmallObjectItem.objectKey(entry.key());
                 if (!key.equals(after)) {
                     int sizeBytes =

@@ -134,7 +134,7 @@ sealed interface AppendDecision {
         if (reuse.isPresent()) {
             return batch.isSentAgain() ? append(reuse.get(), inHead, seen, batch) : new Reject(USED_SEQUENCE);
         }
-        return verdict instanceof SequenceRules.Verdict.Duplicate duplicate
+        return verdict instanceof SequenceRules.Verdict.AlreadyAppended duplicate
                 ? new Duplicate(duplicate.baseOffset())
                 : new Reject(((SequenceRules.Verdict.InvalidBatch) verdict).details());
     }
@@ -146,7 +146,7 @@ sealed interface AppendDecision {
             PartitionHead head) {
         if (IdempotencyKey.isProducerId(idAndSequence.producerId()) && known.isPresent()) {
             // A request that reuses an idempotency key is a duplicate, even if its records differ.
-            return new SequenceRules.Verdict.Duplicate(
+            return new SequenceRules.Verdict.AlreadyAppended(
                     known.get().newestOffset().orElseThrow());
         }
         boolean transactional = batch.content().transactional();

@@ -98,7 +98,7 @@ final class BatchGroupAppender {
                 .getOrPut(
                         partition,
                         () -> new ConcurrentWriteBatcher<>(
-                                new ConcurrentWriteBatcher.Limits<>(1, List::size, MAX_GROUP),
+                                new ConcurrentWriteBatcher.CommitLimits<>(1, List::size, MAX_GROUP),
                                 environment.sleeper()::await,
                                 callers -> run(partition, callers)))
                 .run(batches);

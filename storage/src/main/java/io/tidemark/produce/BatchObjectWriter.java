@@ -59,7 +59,7 @@ final class BatchObjectWriter {
         this.environment = environment;
         this.appendTogether = appendTogether;
         this.puts = new ConcurrentWriteBatcher<>(
-                new ConcurrentWriteBatcher.Limits<>(
+                new ConcurrentWriteBatcher.CommitLimits<>(
                         objects.isLocal() ? 1 : MAX_PARALLEL, BatchObjectWriter::sizeBytes, MAX_SIZE_BYTES),
                 environment.sleeper()::await,
                 this::put);

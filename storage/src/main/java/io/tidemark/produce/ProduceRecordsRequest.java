@@ -21,7 +21,7 @@ import java.util.Optional;
  */
 public record ProduceRecordsRequest(
         TopicName topic,
-        List<Entry> records,
+        List<RecordWithPartition> records,
         Optional<ProducerIdAndSequence> producer,
         Optional<String> transactionalId,
         Optional<String> idempotencyKey,
@@ -33,7 +33,7 @@ public record ProduceRecordsRequest(
      * @param partition if empty, the partition is chosen as in Kafka: by the hash of the key. All records of the
      *     request without a key go to the same partition.
      */
-    public record Entry(Optional<Integer> partition, NewRecord record) {}
+    public record RecordWithPartition(Optional<Integer> partition, NewRecord record) {}
 
     public ProduceRecordsRequest {
         records = List.copyOf(records);
@@ -48,7 +48,7 @@ public record ProduceRecordsRequest(
     /** Creates a request without deadline and idempotency key. */
     public ProduceRecordsRequest(
             TopicName topic,
-            List<Entry> records,
+            List<RecordWithPartition> records,
             Optional<ProducerIdAndSequence> producer,
             Optional<String> transactionalId) {
         this(topic, records, producer, transactionalId, Optional.empty(), WriteStartDeadline.NONE);

@@ -135,7 +135,7 @@ public final class RecordProduceService {
         int keyless = keylessPartition(request, topic);
         Map<Integer, PartitionRecords> groups = new LinkedHashMap<>();
         for (int i = 0; i < request.records().size(); i++) {
-            ProduceRecordsRequest.Entry entry = request.records().get(i);
+            ProduceRecordsRequest.RecordWithPartition entry = request.records().get(i);
             int partition = entry.partition().orElseGet(() -> chosen(entry.record(), topic, keyless));
             groups.computeIfAbsent(partition, PartitionRecords::new).add(i, entry.record());
         }

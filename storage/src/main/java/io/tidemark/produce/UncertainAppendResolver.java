@@ -109,7 +109,7 @@ final class UncertainAppendResolver {
         ItemIterator pages =
                 new ItemIterator(heads.items(), BatchReferencePage.below(partition, searchedTo, PAGES_PER_QUERY));
         for (int read = 0; read < MAX_PAGES && searchedTo > from && pages.hasNext(); read++) {
-            ItemQueryResult.Entry entry = pages.next();
+            ItemQueryResult.ItemWithKey entry = pages.next();
             BatchReferencePage page = BatchReferencePage.decode(entry.key(), entry.item());
             if (page.lastOffset() + 1 != searchedTo) {
                 return new Result.Unclear();

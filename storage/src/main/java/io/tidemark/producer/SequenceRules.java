@@ -27,7 +27,7 @@ public final class SequenceRules {
         record Next(List<ProducerState.Batch> kept, int nextSequence) implements Verdict {}
 
         /** The batch was already appended, at this offset. */
-        record Duplicate(long baseOffset) implements Verdict {}
+        record AlreadyAppended(long baseOffset) implements Verdict {}
 
         record InvalidBatch(KafkaErrorDetails details) implements Verdict {}
     }
@@ -56,7 +56,7 @@ public final class SequenceRules {
         }
         Optional<Long> appendedAt = state.offsetOf(idAndSequence.baseSequence(), recordCount);
         if (appendedAt.isPresent()) {
-            return new Verdict.Duplicate(appendedAt.get());
+            return new Verdict.AlreadyAppended(appendedAt.get());
         }
         return idAndSequence.baseSequence() == state.nextSequence()
                 ? new Verdict.Next(state.keptBehindNext(), next)

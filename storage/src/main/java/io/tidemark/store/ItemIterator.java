@@ -9,11 +9,11 @@ import java.util.Optional;
  * Iterates over all stored items in a range of keys. Sends the next query to the store only when the caller needs more
  * items. Not thread-safe.
  */
-public final class ItemIterator implements Iterator<ItemQueryResult.Entry> {
+public final class ItemIterator implements Iterator<ItemQueryResult.ItemWithKey> {
     private final ItemStore items;
     private Optional<ItemRangeQuery> unread;
-    private Iterator<ItemQueryResult.Entry> page =
-            List.<ItemQueryResult.Entry>of().iterator();
+    private Iterator<ItemQueryResult.ItemWithKey> page =
+            List.<ItemQueryResult.ItemWithKey>of().iterator();
 
     /**
      * Creates an iterator over all items of the range.
@@ -26,7 +26,7 @@ public final class ItemIterator implements Iterator<ItemQueryResult.Entry> {
     }
 
     /** Reads the first item of the range. Returns empty if the range has no items. */
-    public static Optional<ItemQueryResult.Entry> first(ItemStore items, ItemRangeQuery range) {
+    public static Optional<ItemQueryResult.ItemWithKey> first(ItemStore items, ItemRangeQuery range) {
         ItemIterator found = new ItemIterator(items, range);
         return found.hasNext() ? Optional.of(found.next()) : Optional.empty();
     }
@@ -40,7 +40,7 @@ public final class ItemIterator implements Iterator<ItemQueryResult.Entry> {
     }
 
     @Override
-    public ItemQueryResult.Entry next() {
+    public ItemQueryResult.ItemWithKey next() {
         if (!hasNext()) {
             throw new NoSuchElementException();
         }
@@ -56,7 +56,7 @@ public final class ItemIterator implements Iterator<ItemQueryResult.Entry> {
      * Queries the next page of items, which may be empty. Do not mix this method with {@link #next}. Otherwise items
      * are returned out of order.
      */
-    public List<ItemQueryResult.Entry> nextPage() {
+    public List<ItemQueryResult.ItemWithKey> nextPage() {
         ItemQueryResult found = items.query(unread.orElseThrow());
         unread = found.next();
         return found.entries();

@@ -10,9 +10,9 @@ import java.util.Optional;
  * @param next the query for the next items; empty if there are no more items. More items can follow even if
  *     {@code entries} is empty.
  */
-public record ItemQueryResult(List<Entry> entries, Optional<ItemRangeQuery> next) {
+public record ItemQueryResult(List<ItemWithKey> entries, Optional<ItemRangeQuery> next) {
     /** A stored item together with its key. */
-    public record Entry(ItemKey key, Item item) {}
+    public record ItemWithKey(ItemKey key, Item item) {}
 
     public ItemQueryResult {
         entries = List.copyOf(entries);

@@ -48,7 +48,7 @@ public record ItemUpdate(List<ItemCondition> conditions, List<ItemUpdateAction> 
         }
 
         public Builder append(AttributePath path, List<Bytes> elements) {
-            return act(new ItemUpdateAction.Append(path, elements));
+            return act(new ItemUpdateAction.AppendToList(path, elements));
         }
 
         public Builder set(AttributePath path, ItemValue value) {

@@ -19,8 +19,8 @@ public sealed interface ItemUpdateAction {
     record Add(AttributePath path, long value) implements ItemUpdateAction {}
 
     /** Adds elements to the end of the list at the path. The item must already have a list there. */
-    record Append(AttributePath path, List<Bytes> elements) implements ItemUpdateAction {
-        public Append {
+    record AppendToList(AttributePath path, List<Bytes> elements) implements ItemUpdateAction {
+        public AppendToList {
             elements = List.copyOf(elements);
         }
     }

@@ -47,32 +47,32 @@ public final class DeletedTopicPurge {
      * @param isOver returns whether the deadline has passed
      */
     public TopicPurgeResult run(Instant now, BooleanSupplier isOver) {
-        Run run = new Run(now.truncatedTo(ChronoUnit.MILLIS), isOver);
+        PurgeRun run = new PurgeRun(now.truncatedTo(ChronoUnit.MILLIS), isOver);
         new ItemIterator(items, PendingTopicPurge.range(ENTRIES_PER_QUERY)).forEachRemaining(run::handle);
         return new TopicPurgeResult(run.entries, run.removed, run.failures);
     }
 
     /** One run of the purge, with its results so far. Used by one thread. */
-    private final class Run {
+    private final class PurgeRun {
         private final Instant now;
         private final BooleanSupplier isOver;
-        private final List<TopicPurgeResult.Failure> failures = new ArrayList<>();
+        private final List<TopicPurgeResult.PurgeFailure> failures = new ArrayList<>();
         private int entries;
         private long removed;
 
-        Run(Instant now, BooleanSupplier isOver) {
+        PurgeRun(Instant now, BooleanSupplier isOver) {
             this.now = now;
             this.isOver = isOver;
         }
 
-        void handle(ItemQueryResult.Entry stored) {
+        void handle(ItemQueryResult.ItemWithKey stored) {
             if (isOver.getAsBoolean()) {
                 return;
             }
             try {
                 handle(PendingTopicPurge.decode(stored.key(), stored.item()));
             } catch (RuntimeException e) {
-                failures.add(new TopicPurgeResult.Failure(stored.key().sortKey(), e));
+                failures.add(new TopicPurgeResult.PurgeFailure(stored.key().sortKey(), e));
             }
         }
 
@@ -122,7 +122,7 @@ public final class DeletedTopicPurge {
                 if (isOver.getAsBoolean()) {
                     return false;
                 }
-                List<ItemQueryResult.Entry> found = stored.nextPage();
+                List<ItemQueryResult.ItemWithKey> found = stored.nextPage();
                 ParallelCalls.map(executor, found, entry -> items.delete(entry.key(), List.of()));
                 removed += found.size();
             }

@@ -71,7 +71,7 @@ final class MaintenanceQueueRepair {
     }
 
     /** Remembers which partition or transactional id this queue entry is for. Skips an unreadable entry. */
-    private void readEntry(ItemQueryResult.Entry stored) {
+    private void readEntry(ItemQueryResult.ItemWithKey stored) {
         MaintenanceQueueEntry entry;
         try {
             entry = MaintenanceQueueEntry.decode(stored.key(), stored.item());
@@ -126,7 +126,7 @@ final class MaintenanceQueueRepair {
         }
     }
 
-    private void restoreTransaction(ItemQueryResult.Entry stored) {
+    private void restoreTransaction(ItemQueryResult.ItemWithKey stored) {
         try {
             TransactionItem item = TransactionItem.decode(stored.key(), stored.item());
             Instant due = ExpiredTransactionCleaner.nextCheck(item);

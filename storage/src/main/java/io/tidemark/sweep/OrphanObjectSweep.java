@@ -107,7 +107,7 @@ public final class OrphanObjectSweep {
      */
     public Optional<OrphanSweepResult> run(Instant now, boolean atOnce, BooleanSupplier isOver) {
         Optional<OrphanSweepCursor> stored = items.get(OrphanSweepCursor.key()).map(OrphanSweepCursor::decode);
-        Run run = new Run(now, stored, isOver);
+        SweepRun run = new SweepRun(now, stored, isOver);
         if (stored.isPresent() && !stored.get().done()) {
             return Optional.of(run.sweep(stored.get()));
         }
@@ -127,7 +127,7 @@ public final class OrphanObjectSweep {
     }
 
     /** The state of a sweep during one maintenance run. Used by one thread. */
-    private final class Run {
+    private final class SweepRun {
         private final Instant now;
         private final long objectCutoffMs;
         private final BooleanSupplier isOver;
@@ -138,7 +138,7 @@ public final class OrphanObjectSweep {
         private long bytesDeleted;
         private long restored;
 
-        Run(Instant now, Optional<OrphanSweepCursor> stored, BooleanSupplier isOver) {
+        SweepRun(Instant now, Optional<OrphanSweepCursor> stored, BooleanSupplier isOver) {
             this.now = now;
             this.objectCutoffMs = now.minus(grace).toEpochMilli();
             this.stored = stored;

@@ -74,7 +74,7 @@ final class ReferencedObjectFinder {
         List<UncheckedPartition> group = new ArrayList<>();
         ItemIterator topics = new ItemIterator(items, TopicItem.range(Optional.empty(), TOPICS_PER_QUERY));
         while (topics.hasNext()) {
-            ItemQueryResult.Entry stored = topics.next();
+            ItemQueryResult.ItemWithKey stored = topics.next();
             Topic topic = TopicItem.decode(stored.key(), stored.item()).topic();
             for (int i = 0; i < topic.partitionCount(); i++) {
                 group.add(new UncheckedPartition(topic, topic.partition(i)));
@@ -129,7 +129,7 @@ final class ReferencedObjectFinder {
         ItemIterator pages =
                 new ItemIterator(items, BatchReferencePage.between(partition, 0, Long.MAX_VALUE, ITEMS_PER_QUERY));
         while (pages.hasNext()) {
-            ItemQueryResult.Entry stored = pages.next();
+            ItemQueryResult.ItemWithKey stored = pages.next();
             BatchReferencePage page = BatchReferencePage.decode(stored.key(), stored.item());
             addObjectsOfBatches(page.references(), referenced);
             hasObsolete |= page.lastOffset() < Math.max(offsets.low(), offsets.merged());
@@ -144,7 +144,7 @@ final class ReferencedObjectFinder {
         ItemIterator segments =
                 new ItemIterator(items, LogSegment.between(partition, 0, Long.MAX_VALUE, ITEMS_PER_QUERY));
         while (segments.hasNext()) {
-            ItemQueryResult.Entry stored = segments.next();
+            ItemQueryResult.ItemWithKey stored = segments.next();
             LogSegment segment = LogSegment.decode(stored.key(), stored.item());
             referenced.add(segment.object());
             hasObsolete |= segment.lastOffset() < offsets.low();

@@ -9,13 +9,13 @@ import java.util.List;
  * @param itemsRemoved number of items that were deleted
  * @param failures topics whose cleanup has failed; the next maintenance run retries them
  */
-public record TopicPurgeResult(int entries, long itemsRemoved, List<Failure> failures) {
+public record TopicPurgeResult(int entries, long itemsRemoved, List<PurgeFailure> failures) {
     /**
      * Failure to remove the remaining items of one deleted topic.
      *
      * @param entry sort key of the topic's {@code PendingTopicPurge} item; contains the topic id
      */
-    public record Failure(String entry, RuntimeException cause) {}
+    public record PurgeFailure(String entry, RuntimeException cause) {}
 
     public TopicPurgeResult {
         failures = List.copyOf(failures);

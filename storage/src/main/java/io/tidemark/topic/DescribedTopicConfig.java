@@ -7,11 +7,11 @@ package io.tidemark.topic;
  * @param source whether the value is the default or was set for the topic
  * @param hasEffect false if Tidemark only stores this config and does not use it
  */
-public record DescribedTopicConfig(String name, String value, Source source, boolean hasEffect) {
+public record DescribedTopicConfig(String name, String value, ConfigValueSource source, boolean hasEffect) {
     /**
      * Origin of a config value: the default, or a setting of the topic. The constants have the same names as in Kafka.
      */
-    public enum Source {
+    public enum ConfigValueSource {
         DYNAMIC_TOPIC_CONFIG,
         DEFAULT_CONFIG
     }
@@ -21,6 +21,6 @@ public record DescribedTopicConfig(String name, String value, Source source, boo
      * default.
      */
     public boolean isDefault() {
-        return source == Source.DEFAULT_CONFIG;
+        return source == ConfigValueSource.DEFAULT_CONFIG;
     }
 }

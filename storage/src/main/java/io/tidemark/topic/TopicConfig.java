@@ -5,7 +5,7 @@ import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.record.TimestampType;
 import io.tidemark.record.TopicBatchRules;
-import io.tidemark.topic.DescribedTopicConfig.Source;
+import io.tidemark.topic.DescribedTopicConfig.ConfigValueSource;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.EnumSet;
@@ -258,7 +258,7 @@ public final class TopicConfig {
     }
 
     private DescribedTopicConfig describe(TopicConfigKey key) {
-        Source source = overrides.containsKey(key.name()) ? Source.DYNAMIC_TOPIC_CONFIG : Source.DEFAULT_CONFIG;
+        ConfigValueSource source = overrides.containsKey(key.name()) ? ConfigValueSource.DYNAMIC_TOPIC_CONFIG : ConfigValueSource.DEFAULT_CONFIG;
         return new DescribedTopicConfig(key.name(), value(key), source, key.hasEffect());
     }
 

@@ -50,7 +50,7 @@ final class AddPartitionsRules {
                     "A transaction can write to at most " + MAX_PARTITIONS + " partitions.");
         }
         boolean isOpen = item.state() instanceof TransactionState.Ongoing;
-        return new TransactionUpdateDecision.Write(isOpen ? item.with(item.next(), extended) : item.withNext(extended));
+        return new TransactionUpdateDecision.WriteState(isOpen ? item.with(item.next(), extended) : item.withNext(extended));
     }
 
     /**

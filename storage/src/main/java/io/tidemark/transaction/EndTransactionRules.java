@@ -47,7 +47,7 @@ final class EndTransactionRules {
         }
         if (item.state() instanceof TransactionState.Ongoing open) {
             ProducerEpoch next = request.newEpoch() ? item.next().next(newProducerId) : item.next();
-            return new TransactionUpdateDecision.Write(end(item, open, request.committed(), next));
+            return new TransactionUpdateDecision.WriteState(end(item, open, request.committed(), next));
         }
         if (!request.newEpoch() && ended.isPresent()) {
             return decideEnded(request, item, ended.get().committed());
@@ -59,7 +59,7 @@ final class EndTransactionRules {
             return TransactionUpdateDecision.refused(
                     KafkaError.INVALID_TXN_STATE, "There is no open transaction to end.");
         }
-        return new TransactionUpdateDecision.Write(
+        return new TransactionUpdateDecision.WriteState(
                 item.with(item.next().next(newProducerId), new TransactionState.Complete(item.next(), false)));
     }
 

@@ -58,7 +58,7 @@ final class InitProducerRules {
         if (stored.isEmpty()) {
             ProducerEpoch first = new ProducerEpoch(newProducerId.getAsLong(), (short) 0);
             TransactionState empty = new TransactionState.Empty(Optional.empty());
-            return new TransactionUpdateDecision.Write(
+            return new TransactionUpdateDecision.WriteState(
                     new TransactionItem(id, first, 0, request.timeout(), empty, now, 0));
         }
         TransactionItem item = stored.get();
@@ -76,17 +76,17 @@ final class InitProducerRules {
                     "A newer producer with the transactional id \"" + id + "\" has started, or the id has expired.");
         }
         if (item.state() instanceof TransactionState.Ongoing open) {
-            return new TransactionUpdateDecision.Write(
+            return new TransactionUpdateDecision.WriteState(
                     EndTransactionRules.end(item, open, false, item.next().next(newProducerId)));
         }
         TransactionItem withTimeout = new TransactionItem(
                 id, item.next(), item.number(), request.timeout(), item.state(), item.changedAt(), item.revision());
         if (sentPrevious && !sentCurrent) {
-            return new TransactionUpdateDecision.Write(
+            return new TransactionUpdateDecision.WriteState(
                     withTimeout.with(item.next(), new TransactionState.Empty(previous)));
         }
         Optional<ProducerEpoch> sent = continues ? Optional.of(item.next()) : Optional.empty();
-        return new TransactionUpdateDecision.Write(
+        return new TransactionUpdateDecision.WriteState(
                 withTimeout.with(item.next().next(newProducerId), new TransactionState.Empty(sent)));
     }
 

@@ -60,7 +60,7 @@ record TransactionEndPlan(ProducerTransaction transaction, BatchReference.Marker
         /** Make room for the marker by moving the head's batch references into a page. Then retry the marker. */
         record SealTail(PartitionHead head) implements Step {}
 
-        record Done() implements Step {}
+        record NothingToDo() implements Step {}
     }
 
     private boolean aborts() {
@@ -110,7 +110,7 @@ record TransactionEndPlan(ProducerTransaction transaction, BatchReference.Marker
      */
     Step afterMarker(PartitionHead head) {
         if (!aborts()) {
-            return new Step.Done();
+            return new Step.NothingToDo();
         }
         long markerOffset = head.transactions().abortMarker(transaction).orElseThrow();
         long stableOffset = head.transactions().open().entrySet().stream()
@@ -127,7 +127,7 @@ record TransactionEndPlan(ProducerTransaction transaction, BatchReference.Marker
      */
     Step afterConflict(Optional<PartitionHead> current) {
         if (current.isEmpty()) {
-            return new Step.Done();
+            return new Step.NothingToDo();
         }
         PartitionHead head = current.get();
         Optional<Long> markerOffset = head.transactions().abortMarker(transaction);
@@ -146,7 +146,7 @@ record TransactionEndPlan(ProducerTransaction transaction, BatchReference.Marker
                     .isPresent();
             if (hasNextEpoch) {
                 // The head already has a newer producer epoch, which fences delayed batches.
-                return new Step.Done();
+                return new Step.NothingToDo();
             }
             return new Step.IncrementFencingCounter(ItemUpdate.builder()
                     .when(ItemFormatVersion.currentCondition())

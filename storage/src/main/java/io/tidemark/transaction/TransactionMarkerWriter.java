@@ -98,7 +98,7 @@ public final class TransactionMarkerWriter {
 
         void run() {
             Step step = plan.begin();
-            for (int tries = 1; !(step instanceof Step.Done); tries++) {
+            for (int tries = 1; !(step instanceof Step.NothingToDo); tries++) {
                 if (tries > MAX_TRIES) {
                     throw new StoreUnavailableException(
                             Effect.UNKNOWN,
@@ -162,7 +162,7 @@ public final class TransactionMarkerWriter {
             ConditionalWriteResult<PartitionHead> outcome = heads.update(partition, update);
             return outcome instanceof ConditionalWriteResult.ConditionFailed<PartitionHead> failed
                     ? plan.afterConflict(failed.current())
-                    : new Step.Done();
+                    : new Step.NothingToDo();
         }
     }
 }

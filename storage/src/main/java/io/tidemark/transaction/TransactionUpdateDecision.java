@@ -11,7 +11,7 @@ import io.tidemark.record.KafkaErrorDetails;
 sealed interface TransactionUpdateDecision {
 
     /** Replace the stored item of the transactional id with this item. */
-    record Write(TransactionItem item) implements TransactionUpdateDecision {}
+    record WriteState(TransactionItem item) implements TransactionUpdateDecision {}
 
     /** Change nothing, because the item already has the requested state. */
     record AlreadyDone(TransactionItem item) implements TransactionUpdateDecision {}
@@ -20,10 +20,10 @@ sealed interface TransactionUpdateDecision {
     record FinishFirst(TransactionItem item) implements TransactionUpdateDecision {}
 
     /** Change nothing, and answer the request with this error. */
-    record Reject(KafkaErrorDetails details) implements TransactionUpdateDecision {}
+    record RejectRequest(KafkaErrorDetails details) implements TransactionUpdateDecision {}
 
     static TransactionUpdateDecision refused(KafkaError error, String message) {
-        return new Reject(new KafkaErrorDetails(error, message));
+        return new RejectRequest(new KafkaErrorDetails(error, message));
     }
 
     static TransactionUpdateDecision unknownProducer(String transactionalId, long producerId) {

@@ -159,5 +159,5 @@ final class TransactionalIdStore {
     }
 
     /** The remaining results of one query. {@link TransactionalIdStore#list} merges several sorted queries. */
-    private record MergeInput(ItemQueryResult.Entry next, ItemIterator rest) {}
+    private record MergeInput(ItemQueryResult.ItemWithKey next, ItemIterator rest) {}
 }

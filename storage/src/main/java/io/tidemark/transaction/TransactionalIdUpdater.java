@@ -62,7 +62,7 @@ final class TransactionalIdUpdater {
         }
         for (int tries = 0; tries < MAX_TRIES; tries++) {
             TransactionUpdateDecision decision = rule.apply(item);
-            if (decision instanceof TransactionUpdateDecision.Write write) {
+            if (decision instanceof TransactionUpdateDecision.WriteState write) {
                 ConditionalWriteResult<TransactionItem> outcome = write(item, write.item());
                 if (outcome instanceof ConditionalWriteResult.Applied<TransactionItem> applied) {
                     return ResultOrError.of(completed(applied.item()));
@@ -77,7 +77,7 @@ final class TransactionalIdUpdater {
             } else if (!isFresh) {
                 item = store.read(id);
                 isFresh = true;
-            } else if (decision instanceof TransactionUpdateDecision.Reject refused) {
+            } else if (decision instanceof TransactionUpdateDecision.RejectRequest refused) {
                 return ResultOrError.failure(refused.details());
             } else if (decision instanceof TransactionUpdateDecision.AlreadyDone done) {
                 return ResultOrError.of(completed(done.item()));

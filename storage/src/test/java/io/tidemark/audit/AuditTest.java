@@ -50,7 +50,7 @@ final class AuditTest extends AuditTestLog {
     @Test
     void auditDoesNotChangeStoredData() {
         FaultInjector watched = new FaultInjector();
-        List<ItemQueryResult.Entry> before = env.itemsOf(partition);
+        List<ItemQueryResult.ItemWithKey> before = env.itemsOf(partition);
         List<String> keys = env.keys("");
 
         new DataIntegrityAudit(

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.Tidemark;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.layout.PartitionHead;
-import io.tidemark.log.DeleteRecordsRequest.Entry;
+import io.tidemark.log.DeleteRecordsRequest.PartitionDeletion;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.FaultInjector;
@@ -40,8 +40,8 @@ final class DeleteRecordsTest {
     void deleteRecordsWithoutOffsetDeletesUpToHighWatermark() {
         append(4);
 
-        assertThat(delete(process, new Entry(0, Optional.empty()))).containsExactly(ResultOrError.of(4L));
-        assertThat(delete(process, new Entry(1, Optional.empty()))).containsExactly(ResultOrError.of(0L));
+        assertThat(delete(process, new PartitionDeletion(0, Optional.empty()))).containsExactly(ResultOrError.of(4L));
+        assertThat(delete(process, new PartitionDeletion(1, Optional.empty()))).containsExactly(ResultOrError.of(0L));
     }
 
     @Test
@@ -59,10 +59,10 @@ final class DeleteRecordsTest {
 
         List<ResultOrError<Long>> answers = delete(
                 process,
-                new Entry(1, Optional.of(0L)),
-                new Entry(0, Optional.of(1L)),
-                new Entry(2, Optional.of(0L)),
-                new Entry(1, Optional.of(0L)));
+                new PartitionDeletion(1, Optional.of(0L)),
+                new PartitionDeletion(0, Optional.of(1L)),
+                new PartitionDeletion(2, Optional.of(0L)),
+                new PartitionDeletion(1, Optional.of(0L)));
 
         assertRefused(answers.get(0), KafkaError.INVALID_REQUEST);
         assertThat(answers.get(1)).isEqualTo(ResultOrError.of(1L));
@@ -162,7 +162,7 @@ final class DeleteRecordsTest {
         append(3);
         FaultInjector faults = new FaultInjector().beforeFirst(StoreCall::isHeadUpdate, () -> append(2));
 
-        assertThat(delete(env.process(faults), new Entry(0, Optional.empty()))).containsExactly(ResultOrError.of(3L));
+        assertThat(delete(env.process(faults), new PartitionDeletion(0, Optional.empty()))).containsExactly(ResultOrError.of(3L));
         assertThat(TopicEnvironment.readFrom(process, 0, 3)).hasSize(2);
     }
 
@@ -186,16 +186,16 @@ final class DeleteRecordsTest {
     }
 
     private static ResultOrError<Long> delete(Tidemark process, long before) {
-        return delete(process, new Entry(0, Optional.of(before))).get(0);
+        return delete(process, new PartitionDeletion(0, Optional.of(before))).get(0);
     }
 
-    private static List<ResultOrError<Long>> delete(Tidemark process, Entry... entries) {
+    private static List<ResultOrError<Long>> delete(Tidemark process, PartitionDeletion... entries) {
         return process.deleteRecords(new DeleteRecordsRequest(TopicEnvironment.TOPIC, List.of(entries)));
     }
 
     private ResultOrError<Long> deleteOf(String topic) {
         return process.deleteRecords(
-                        new DeleteRecordsRequest(new TopicName(topic), List.of(new Entry(0, Optional.of(0L)))))
+                        new DeleteRecordsRequest(new TopicName(topic), List.of(new PartitionDeletion(0, Optional.of(0L)))))
                 .get(0);
     }
 

@@ -127,7 +127,7 @@ final class FetchTest {
         assertOutOfRange(-1, 0);
 
         TopicEnvironment.value(process.deleteRecords(new DeleteRecordsRequest(
-                        TopicEnvironment.TOPIC, List.of(new DeleteRecordsRequest.Entry(0, Optional.of(1L)))))
+                        TopicEnvironment.TOPIC, List.of(new DeleteRecordsRequest.PartitionDeletion(0, Optional.of(1L)))))
                 .get(0));
         assertOutOfRange(0, 1);
         assertThat(fetched(1).batches()).hasSize(1);
@@ -202,7 +202,7 @@ final class FetchTest {
         }
         FaultInjector faults = new FaultInjector().beforeFirst(call -> call.kind() == Kind.QUERY, () -> {
             TopicEnvironment.value(process.deleteRecords(new DeleteRecordsRequest(
-                            TopicEnvironment.TOPIC, List.of(new DeleteRecordsRequest.Entry(0, Optional.of(16L)))))
+                            TopicEnvironment.TOPIC, List.of(new DeleteRecordsRequest.PartitionDeletion(0, Optional.of(16L)))))
                     .get(0));
             env.items().delete(BatchReferencePage.key(env.topic().partition(0), 0), List.of());
         });

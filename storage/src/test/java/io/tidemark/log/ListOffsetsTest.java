@@ -7,7 +7,7 @@ import static io.tidemark.simulation.TopicEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Tidemark;
-import io.tidemark.log.ListOffsetsRequest.Entry;
+import io.tidemark.log.ListOffsetsRequest.OffsetQuery;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.maintenance.MaintenanceRunner;
 import io.tidemark.producer.ProducerEpoch;
@@ -59,7 +59,7 @@ final class ListOffsetsTest {
         value(produce(process, 0, plain("stable", -1)));
         value(new TransactionWritingProcess(env).write(0, new ProducerEpoch(7, (short) 0), 0));
         for (IsolationLevel isolation : IsolationLevel.values()) {
-            ListOffsetsRequest.Entry late = new Entry(TopicEnvironment.partition(0), 0, Optional.empty());
+            ListOffsetsRequest.OffsetQuery late = new OffsetQuery(TopicEnvironment.partition(0), 0, Optional.empty());
 
             ResultOrError<OffsetLookupResult> answer = process.listOffsets(
                             new ListOffsetsRequest(isolation, false, List.of(late)))
@@ -84,7 +84,7 @@ final class ListOffsetsTest {
         }
         assertThat(env.head(0).offsets().merged()).isEqualTo(4);
         value(process.deleteRecords(new DeleteRecordsRequest(
-                        TopicEnvironment.TOPIC, List.of(new DeleteRecordsRequest.Entry(0, Optional.of(1L)))))
+                        TopicEnvironment.TOPIC, List.of(new DeleteRecordsRequest.PartitionDeletion(0, Optional.of(1L)))))
                 .get(0));
 
         OffsetLookupResult found = value(list(process, 0, MAX_TIMESTAMP));
@@ -158,7 +158,7 @@ final class ListOffsetsTest {
         TopicPartition unknown = new TopicPartition(new TopicName("unknown"), 0);
 
         List<ResultOrError<OffsetLookupResult>> answers = process.listOffsets(request(
-                new Entry(unknown, -7, Optional.empty()),
+                new OffsetQuery(unknown, -7, Optional.empty()),
                 entry(2, LATEST, Optional.of(3)),
                 entry(-1, LATEST, Optional.empty()),
                 entry(0, LATEST, Optional.of(1)),
@@ -203,8 +203,8 @@ final class ListOffsetsTest {
         List<ResultOrError<OffsetLookupResult>> answers = env.process(counting, alone)
                 .listOffsets(request(IntStream.range(0, partitions)
                         .mapToObj(partition ->
-                                new Entry(new TopicPartition(many, partition), MAX_TIMESTAMP, Optional.empty()))
-                        .toArray(Entry[]::new)));
+                                new OffsetQuery(new TopicPartition(many, partition), MAX_TIMESTAMP, Optional.empty()))
+                        .toArray(OffsetQuery[]::new)));
 
         assertThat(answers).hasSize(partitions).containsOnly(ResultOrError.of(OffsetLookupResult.NO_MATCH));
         assertThat(seen.get(0)).isEqualTo(ListOffsetsService.MAX_AT_ONCE - 1);
@@ -227,16 +227,16 @@ final class ListOffsetsTest {
 
     private void deleteTo(long offset) {
         value(process.deleteRecords(new DeleteRecordsRequest(
-                        TopicEnvironment.TOPIC, List.of(new DeleteRecordsRequest.Entry(0, Optional.of(offset)))))
+                        TopicEnvironment.TOPIC, List.of(new DeleteRecordsRequest.PartitionDeletion(0, Optional.of(offset)))))
                 .get(0));
     }
 
-    private static ListOffsetsRequest request(Entry... entries) {
+    private static ListOffsetsRequest request(OffsetQuery... entries) {
         return new ListOffsetsRequest(IsolationLevel.READ_UNCOMMITTED, false, List.of(entries));
     }
 
-    private static Entry entry(int partition, long timestamp, Optional<Integer> epoch) {
-        return new Entry(TopicEnvironment.partition(partition), timestamp, epoch);
+    private static OffsetQuery entry(int partition, long timestamp, Optional<Integer> epoch) {
+        return new OffsetQuery(TopicEnvironment.partition(partition), timestamp, epoch);
     }
 
     private static ResultOrError<OffsetLookupResult> offset(long offset) {

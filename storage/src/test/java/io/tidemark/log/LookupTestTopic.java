@@ -83,7 +83,7 @@ final class LookupTestTopic {
 
     void deleteUpTo(long offset) {
         given(tidemark.deleteRecords(
-                        new DeleteRecordsRequest(NAME, List.of(new DeleteRecordsRequest.Entry(0, Optional.of(offset)))))
+                        new DeleteRecordsRequest(NAME, List.of(new DeleteRecordsRequest.PartitionDeletion(0, Optional.of(offset)))))
                 .get(0));
     }
 
@@ -127,7 +127,7 @@ final class LookupTestTopic {
         ItemRangeQuery all = TimeIndexEntry.atOrAbove(partition, FIRST_INDEX_VERSION, 0);
         ItemRangeQuery many = ItemRangeQuery.ascending(all.partition(), all.from(), all.to(), 1_000);
         return store.items().query(many).entries().stream()
-                .map(ItemQueryResult.Entry::key)
+                .map(ItemQueryResult.ItemWithKey::key)
                 .toList();
     }
 
@@ -157,8 +157,8 @@ final class LookupTestTopic {
                 .get(0);
     }
 
-    private static ListOffsetsRequest.Entry entry(int partition, long timestamp) {
-        return new ListOffsetsRequest.Entry(new TopicPartition(NAME, partition), timestamp, Optional.empty());
+    private static ListOffsetsRequest.OffsetQuery entry(int partition, long timestamp) {
+        return new ListOffsetsRequest.OffsetQuery(new TopicPartition(NAME, partition), timestamp, Optional.empty());
     }
 
     private static KafkaError error(ResultOrError<OffsetLookupResult> answer) {

@@ -216,6 +216,6 @@ final class ReadCommittedFetchTest {
     private void deleteBefore(Optional<Long> offset) {
         process.tidemark()
                 .deleteRecords(new DeleteRecordsRequest(
-                        TopicEnvironment.TOPIC, List.of(new DeleteRecordsRequest.Entry(0, offset))));
+                        TopicEnvironment.TOPIC, List.of(new DeleteRecordsRequest.PartitionDeletion(0, offset))));
     }
 }

@@ -84,7 +84,7 @@ final class EndTransactionsConflictTest {
         for (int at = read + 1; at <= commit; at++) {
             String where = other + " before call " + at;
             prepare();
-            List<ItemQueryResult.Entry> itemsOfOther = new ArrayList<>();
+            List<ItemQueryResult.ItemWithKey> itemsOfOther = new ArrayList<>();
             MaintenanceReport report;
             List<String> warnings;
             try (CapturedLogMessages log = new CapturedLogMessages()) {
@@ -207,10 +207,10 @@ final class EndTransactionsConflictTest {
     }
 
     /** Returns the stored state of {@link #CONTESTED_ID}: its transaction item, and all items of its partition. */
-    private List<ItemQueryResult.Entry> transactionItems() {
-        List<ItemQueryResult.Entry> transactionItems = new ArrayList<>(env.itemsOf(topic.partition(CONTESTED)));
+    private List<ItemQueryResult.ItemWithKey> transactionItems() {
+        List<ItemQueryResult.ItemWithKey> transactionItems = new ArrayList<>(env.itemsOf(topic.partition(CONTESTED)));
         ItemKey key = TransactionItem.key(CONTESTED_ID);
-        env.items().get(key).ifPresent(item -> transactionItems.add(new ItemQueryResult.Entry(key, item)));
+        env.items().get(key).ifPresent(item -> transactionItems.add(new ItemQueryResult.ItemWithKey(key, item)));
         return transactionItems;
     }
 

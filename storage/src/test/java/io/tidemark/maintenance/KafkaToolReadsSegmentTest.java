@@ -65,7 +65,7 @@ final class KafkaToolReadsSegmentTest {
         produce(REQUESTS / 2, REQUESTS);
         env.process()
                 .deleteRecords(new DeleteRecordsRequest(
-                        topic.name(), List.of(new DeleteRecordsRequest.Entry(1, Optional.of((long) LOG_START)))));
+                        topic.name(), List.of(new DeleteRecordsRequest.PartitionDeletion(1, Optional.of((long) LOG_START)))));
         env.mergeAll();
 
         for (int partition = 0; partition < 2; partition++) {

@@ -47,7 +47,7 @@ final class LogWithPendingMaintenance {
         env.mergeAll();
         env.process()
                 .deleteRecords(new DeleteRecordsRequest(
-                        topic.name(), List.of(new DeleteRecordsRequest.Entry(0, Optional.of(LOG_START)))));
+                        topic.name(), List.of(new DeleteRecordsRequest.PartitionDeletion(0, Optional.of(LOG_START)))));
         append(PAGED_BATCHES, 10);
         env.passes(Duration.ofHours(25));
     }

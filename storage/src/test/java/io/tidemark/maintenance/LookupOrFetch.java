@@ -67,7 +67,7 @@ sealed interface LookupOrFetch {
             OffsetLookupResult answer = SweepEnvironment.value(tidemark.listOffsets(new ListOffsetsRequest(
                             IsolationLevel.READ_UNCOMMITTED,
                             false,
-                            List.of(new ListOffsetsRequest.Entry(
+                            List.of(new ListOffsetsRequest.OffsetQuery(
                                     new TopicPartition(log.topic.name(), 0), timestamp, Optional.empty()))))
                     .get(0));
             long lowAfter = log.offsets().low();

@@ -34,7 +34,7 @@ final class MaintenanceStepConflictTest {
         eachCallBeforeTheCommit(conflict, at -> {
             String where = conflict + ", another process before call " + at;
             ConcurrentChangeEnvironment env = conflict.prepared();
-            List<ItemQueryResult.Entry> itemsOfOther = new ArrayList<>();
+            List<ItemQueryResult.ItemWithKey> itemsOfOther = new ArrayList<>();
             List<PartitionHead> committed = new ArrayList<>();
             MaintenanceReport report;
             List<String> warnings;
@@ -153,14 +153,14 @@ final class MaintenanceStepConflictTest {
      * Returns the stored pages, segments and index entries of the partition with the conflict. Omits items below the
      * log start, which maintenance may delete.
      */
-    private static List<ItemQueryResult.Entry> readItems(ConcurrentChangeEnvironment env) {
+    private static List<ItemQueryResult.ItemWithKey> readItems(ConcurrentChangeEnvironment env) {
         PartitionHead head = env.head();
         return env.itemsOf(env.contested).stream()
                 .filter(entry -> isCompared(entry, head))
                 .toList();
     }
 
-    private static boolean isCompared(ItemQueryResult.Entry entry, PartitionHead head) {
+    private static boolean isCompared(ItemQueryResult.ItemWithKey entry, PartitionHead head) {
         PartitionHead.Offsets offsets = head.offsets();
         return switch (entry.key().sortKey().charAt(0)) {
             case 'B' ->

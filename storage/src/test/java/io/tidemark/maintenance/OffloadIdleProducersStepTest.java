@@ -295,7 +295,7 @@ final class OffloadIdleProducersStepTest {
                 .toList();
     }
 
-    private static long producerId(ItemQueryResult.Entry entry) {
+    private static long producerId(ItemQueryResult.ItemWithKey entry) {
         return OffloadedProducerItem.decode(entry.key(), entry.item()).producerId();
     }
 }

@@ -166,7 +166,7 @@ final class PartitionWithWorkStaysQueuedTest {
     }
 
     private void deleteBefore(Topic topic, long offset) {
-        DeleteRecordsRequest.Entry entry = new DeleteRecordsRequest.Entry(0, Optional.of(offset));
+        DeleteRecordsRequest.PartitionDeletion entry = new DeleteRecordsRequest.PartitionDeletion(0, Optional.of(offset));
         assertThat(SweepEnvironment.value(env.process()
                         .deleteRecords(new DeleteRecordsRequest(topic.name(), List.of(entry)))
                         .get(0)))

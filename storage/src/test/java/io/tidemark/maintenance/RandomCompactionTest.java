@@ -188,7 +188,7 @@ final class RandomCompactionTest {
                     .flatMap(List::stream)
                     .filter(entry -> MaintenanceQueueEntry.decode(entry.key(), entry.item())
                             instanceof PartitionMaintenanceEntry)
-                    .map(ItemQueryResult.Entry::key)
+                    .map(ItemQueryResult.ItemWithKey::key)
                     .collect(Collectors.toSet());
         }
     }

@@ -4,7 +4,7 @@ import static io.tidemark.record.CompressionCodec.GZIP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.log.IsolationLevel;
-import io.tidemark.log.ListOffsetsRequest.Entry;
+import io.tidemark.log.ListOffsetsRequest.OffsetQuery;
 import io.tidemark.oracle.ComparedLog.Listed;
 import io.tidemark.oracle.ComparedLog.Trimmed;
 import io.tidemark.record.CompressionCodec;
@@ -300,7 +300,7 @@ class ListOffsetsMatchesKafkaIT {
                         new ListOffsetsRequestData().setReplicaId(-1))
                 .get(0);
         Listed tidemarks = both.tidemark()
-                .listOffsets(List.of(new Entry(TidemarkLog.partition(topic, 0), LATEST, Optional.of(epoch))))
+                .listOffsets(List.of(new OffsetQuery(TidemarkLog.partition(topic, 0), LATEST, Optional.of(epoch))))
                 .get(0);
         assertThat(tidemarks).isEqualTo(brokers);
         return tidemarks;
@@ -315,7 +315,7 @@ class ListOffsetsMatchesKafkaIT {
         return new ListOffsetsPartition().setPartitionIndex(partition).setTimestamp(timestamp);
     }
 
-    private static Entry entry(String topic, int partition, long timestamp) {
-        return new Entry(TidemarkLog.partition(topic, partition), timestamp, Optional.empty());
+    private static OffsetQuery entry(String topic, int partition, long timestamp) {
+        return new OffsetQuery(TidemarkLog.partition(topic, partition), timestamp, Optional.empty());
     }
 }

@@ -1,7 +1,7 @@
 package io.tidemark.oracle;
 
 import io.tidemark.layout.TimeIndexEntry;
-import io.tidemark.store.ItemQueryResult.Entry;
+import io.tidemark.store.ItemQueryResult.ItemWithKey;
 import io.tidemark.store.ItemRangeQuery;
 import io.tidemark.store.ItemStore;
 import io.tidemark.topic.PartitionId;
@@ -21,7 +21,7 @@ final class RandomTimeIndexLoss {
     private final ItemStore items;
     private final Topic topic;
     private final RandomGenerator random;
-    private final List<Entry> lost = new ArrayList<>();
+    private final List<ItemWithKey> lost = new ArrayList<>();
 
     RandomTimeIndexLoss(ItemStore items, Topic topic, RandomGenerator random) {
         this.items = items;
@@ -35,13 +35,13 @@ final class RandomTimeIndexLoss {
      */
     void disturb() {
         if (!lost.isEmpty() && random.nextBoolean()) {
-            Entry late = lost.remove(random.nextInt(lost.size()));
+            ItemWithKey late = lost.remove(random.nextInt(lost.size()));
             items.put(late.key(), late.item(), List.of());
             return;
         }
-        List<Entry> standing = standing(random.nextInt(topic.partitionCount()));
+        List<ItemWithKey> standing = standing(random.nextInt(topic.partitionCount()));
         if (!standing.isEmpty()) {
-            Entry victim = standing.get(random.nextInt(standing.size()));
+            ItemWithKey victim = standing.get(random.nextInt(standing.size()));
             items.delete(victim.key(), List.of());
             lost.add(victim);
         }
@@ -53,7 +53,7 @@ final class RandomTimeIndexLoss {
                 .toList();
     }
 
-    private List<Entry> standing(int partition) {
+    private List<ItemWithKey> standing(int partition) {
         PartitionId id = topic.partition(partition);
         String key = TimeIndexEntry.key(id, ANY_VERSION, 0).partitionKey();
         return items.query(ItemRangeQuery.ascending(key, "I", "I~", MANY)).entries();

@@ -61,18 +61,18 @@ final class TidemarkLog implements ComparedLog {
 
     @Override
     public List<Listed> listOffsets(String topic, int partitions, long timestamp) {
-        List<ListOffsetsRequest.Entry> asked = new ArrayList<>();
+        List<ListOffsetsRequest.OffsetQuery> asked = new ArrayList<>();
         for (int partition = 0; partition < partitions; partition++) {
-            asked.add(new ListOffsetsRequest.Entry(partition(topic, partition), timestamp, Optional.empty()));
+            asked.add(new ListOffsetsRequest.OffsetQuery(partition(topic, partition), timestamp, Optional.empty()));
         }
         return listOffsets(asked);
     }
 
-    List<Listed> listOffsets(List<ListOffsetsRequest.Entry> asked) {
+    List<Listed> listOffsets(List<ListOffsetsRequest.OffsetQuery> asked) {
         return listOffsets(IsolationLevel.READ_UNCOMMITTED, asked);
     }
 
-    List<Listed> listOffsets(IsolationLevel isolation, List<ListOffsetsRequest.Entry> asked) {
+    List<Listed> listOffsets(IsolationLevel isolation, List<ListOffsetsRequest.OffsetQuery> asked) {
         return tidemark.listOffsets(new ListOffsetsRequest(isolation, false, asked)).stream()
                 .map(answer -> answered(answer, TidemarkLog::listed, refusal -> Listed.refused(errorOf(refusal))))
                 .toList();
@@ -114,7 +114,7 @@ final class TidemarkLog implements ComparedLog {
         Optional<Long> before = offset == -1 ? Optional.empty() : Optional.of(offset);
         return answered(
                 tidemark.deleteRecords(new DeleteRecordsRequest(
-                                new TopicName(topic), List.of(new DeleteRecordsRequest.Entry(partition, before))))
+                                new TopicName(topic), List.of(new DeleteRecordsRequest.PartitionDeletion(partition, before))))
                         .get(0),
                 low -> new Trimmed(Errors.NONE, low),
                 refusal -> new Trimmed(errorOf(refusal), -1));

@@ -71,7 +71,7 @@ final class TidemarkTransactions {
         }
         return log.listOffsets(
                         IsolationLevel.READ_COMMITTED,
-                        List.of(new ListOffsetsRequest.Entry(
+                        List.of(new ListOffsetsRequest.OffsetQuery(
                                 TidemarkLog.partition(topic, 0), timestamp, Optional.empty())))
                 .get(0);
     }

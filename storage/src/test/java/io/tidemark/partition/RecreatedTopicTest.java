@@ -43,7 +43,7 @@ final class RecreatedTopicTest {
         assertFailsOnce(process -> records(process, 0));
         assertFailsOnce(process -> list(process, 0, LATEST));
         assertFailsOnce(process -> process.deleteRecords(new DeleteRecordsRequest(
-                        TopicEnvironment.TOPIC, List.of(new DeleteRecordsRequest.Entry(0, Optional.of(0L)))))
+                        TopicEnvironment.TOPIC, List.of(new DeleteRecordsRequest.PartitionDeletion(0, Optional.of(0L)))))
                 .get(0));
     }
 
@@ -109,7 +109,7 @@ final class RecreatedTopicTest {
         NewRecord line = new NewRecord(1, Optional.empty(), Optional.of(Bytes.utf8("v")), List.of());
         return process.produceRecords(new ProduceRecordsRequest(
                         TopicEnvironment.TOPIC,
-                        List.of(new ProduceRecordsRequest.Entry(Optional.of(partition), line)),
+                        List.of(new ProduceRecordsRequest.RecordWithPartition(Optional.of(partition), line)),
                         Optional.empty(),
                         Optional.empty()))
                 .get(0);

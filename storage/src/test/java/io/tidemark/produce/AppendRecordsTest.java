@@ -52,12 +52,12 @@ final class AppendRecordsTest {
 
     @Test
     void keyedRecordIsPartitionedAsByKafkaProducer() {
-        List<ProduceRecordsRequest.Entry> entries = new ArrayList<>();
+        List<ProduceRecordsRequest.RecordWithPartition> entries = new ArrayList<>();
         for (int i = 0; i < 50; i++) {
             entries.add(keyed("key-" + i));
         }
 
-        List<ResultOrError<RecordAppendResult>> answers = produce(entries.toArray(ProduceRecordsRequest.Entry[]::new));
+        List<ResultOrError<RecordAppendResult>> answers = produce(entries.toArray(ProduceRecordsRequest.RecordWithPartition[]::new));
 
         for (int i = 0; i < 50; i++) {
             assertThat(value(answers.get(i)).partition())
@@ -99,7 +99,7 @@ final class AppendRecordsTest {
     @Test
     void validRecordsAreAppendedEvenIfManyOthersAreInvalid() {
         compacted();
-        List<ProduceRecordsRequest.Entry> entries = new ArrayList<>(Collections.nCopies(10_001, anywhere("keyless")));
+        List<ProduceRecordsRequest.RecordWithPartition> entries = new ArrayList<>(Collections.nCopies(10_001, anywhere("keyless")));
         entries.add(keyed("x"));
 
         List<ResultOrError<RecordAppendResult>> answers = process.produceRecords(
@@ -112,7 +112,7 @@ final class AppendRecordsTest {
     @Test
     void eachInvalidRecordGetsItsOwnError() {
         compacted();
-        ProduceRecordsRequest.Entry late = new ProduceRecordsRequest.Entry(
+        ProduceRecordsRequest.RecordWithPartition late = new ProduceRecordsRequest.RecordWithPartition(
                 Optional.of(0),
                 new NewRecord(Long.MAX_VALUE, Optional.of(Bytes.utf8("k")), Optional.empty(), List.of()));
 
@@ -236,10 +236,10 @@ final class AppendRecordsTest {
     void recordTooLargeToFetchIsRejected() {
         value(process.topics().create(new NewTopic("large", Optional.of(1), Map.of("max.message.bytes", "50000000"))));
         RecordHeader header = new RecordHeader("ab", Optional.of(Bytes.utf8("c")));
-        List<ProduceRecordsRequest.Entry> entries = new ArrayList<>();
+        List<ProduceRecordsRequest.RecordWithPartition> entries = new ArrayList<>();
         for (int above : List.of(-1, 1, 0)) {
             Bytes rest = Bytes.wrap(new byte[ProduceLimits.MAX_RECORD_BYTES + above - 4]);
-            entries.add(new ProduceRecordsRequest.Entry(
+            entries.add(new ProduceRecordsRequest.RecordWithPartition(
                     Optional.of(0),
                     new NewRecord(START_MS, Optional.of(Bytes.utf8("k")), Optional.of(rest), List.of(header))));
         }
@@ -256,31 +256,31 @@ final class AppendRecordsTest {
         value(process.topics().create(new NewTopic("compacted", Optional.of(1), Map.of("cleanup.policy", "compact"))));
     }
 
-    private List<ResultOrError<RecordAppendResult>> produce(ProduceRecordsRequest.Entry... entries) {
+    private List<ResultOrError<RecordAppendResult>> produce(ProduceRecordsRequest.RecordWithPartition... entries) {
         return process.produceRecords(new ProduceRecordsRequest(
                 TopicEnvironment.TOPIC, List.of(entries), Optional.empty(), Optional.empty()));
     }
 
     private static ProduceRecordsRequest idempotent(
-            ProducerIdAndSequence idAndSequence, ProduceRecordsRequest.Entry... entries) {
+            ProducerIdAndSequence idAndSequence, ProduceRecordsRequest.RecordWithPartition... entries) {
         return new ProduceRecordsRequest(
                 TopicEnvironment.TOPIC, List.of(entries), Optional.of(idAndSequence), Optional.empty());
     }
 
-    private static ProduceRecordsRequest.Entry to(int partition, String value, long timestampMs) {
-        return new ProduceRecordsRequest.Entry(
+    private static ProduceRecordsRequest.RecordWithPartition to(int partition, String value, long timestampMs) {
+        return new ProduceRecordsRequest.RecordWithPartition(
                 Optional.of(partition),
                 new NewRecord(timestampMs, Optional.empty(), Optional.of(Bytes.utf8(value)), List.of()));
     }
 
-    private static ProduceRecordsRequest.Entry keyed(String key) {
-        return new ProduceRecordsRequest.Entry(
+    private static ProduceRecordsRequest.RecordWithPartition keyed(String key) {
+        return new ProduceRecordsRequest.RecordWithPartition(
                 Optional.empty(),
                 new NewRecord(START_MS, Optional.of(Bytes.utf8(key)), Optional.of(Bytes.utf8("v")), List.of()));
     }
 
-    private static ProduceRecordsRequest.Entry anywhere(String value) {
-        return new ProduceRecordsRequest.Entry(
+    private static ProduceRecordsRequest.RecordWithPartition anywhere(String value) {
+        return new ProduceRecordsRequest.RecordWithPartition(
                 Optional.empty(), new NewRecord(START_MS, Optional.empty(), Optional.of(Bytes.utf8(value)), List.of()));
     }
 

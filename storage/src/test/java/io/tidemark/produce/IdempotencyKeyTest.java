@@ -29,7 +29,7 @@ final class IdempotencyKeyTest {
 
     @Test
     void repeatedRequestWithIdempotencyKeyReturnsTheOriginalOffsets() {
-        List<ProduceRecordsRequest.Entry> entries = new ArrayList<>();
+        List<ProduceRecordsRequest.RecordWithPartition> entries = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
             entries.add(entry(ANY_PARTITION, Optional.of("k" + i)));
         }
@@ -67,7 +67,7 @@ final class IdempotencyKeyTest {
         TopicEnvironment.value(env.process()
                 .topics()
                 .create(new NewTopic("compacted", Optional.of(1), Map.of("cleanup.policy", "compact"))));
-        ProduceRecordsRequest.Entry valid = entry(ANY_PARTITION, Optional.of("x"));
+        ProduceRecordsRequest.RecordWithPartition valid = entry(ANY_PARTITION, Optional.of("x"));
         FaultInjector gate = new FaultInjector();
 
         assertThat(env.process(gate).produceRecords(request(compacted, List.of(valid, entry(ANY_PARTITION, NO_KEY)))))
@@ -100,13 +100,13 @@ final class IdempotencyKeyTest {
                 .sum();
     }
 
-    private static ProduceRecordsRequest request(TopicName topic, List<ProduceRecordsRequest.Entry> entries) {
+    private static ProduceRecordsRequest request(TopicName topic, List<ProduceRecordsRequest.RecordWithPartition> entries) {
         return new ProduceRecordsRequest(topic, entries, Optional.empty(), Optional.empty())
                 .withIdempotencyKey(Optional.of("order 9"));
     }
 
-    private static ProduceRecordsRequest.Entry entry(Optional<Integer> partition, Optional<String> key) {
-        return new ProduceRecordsRequest.Entry(
+    private static ProduceRecordsRequest.RecordWithPartition entry(Optional<Integer> partition, Optional<String> key) {
+        return new ProduceRecordsRequest.RecordWithPartition(
                 partition, new NewRecord(START_MS, key.map(Bytes::utf8), Optional.of(Bytes.utf8("v")), List.of()));
     }
 }

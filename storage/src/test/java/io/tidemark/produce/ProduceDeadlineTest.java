@@ -143,7 +143,7 @@ final class ProduceDeadlineTest {
         NewRecord line = new NewRecord(1, Optional.empty(), Optional.of(Bytes.utf8("line")), List.of());
         return new ProduceRecordsRequest(
                 TopicEnvironment.TOPIC,
-                List.of(new ProduceRecordsRequest.Entry(Optional.of(0), line)),
+                List.of(new ProduceRecordsRequest.RecordWithPartition(Optional.of(0), line)),
                 Optional.empty(),
                 Optional.empty());
     }

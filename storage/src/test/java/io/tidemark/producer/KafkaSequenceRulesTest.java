@@ -106,7 +106,7 @@ final class KafkaSequenceRulesTest {
     }
 
     private static String summary(Verdict verdict) {
-        if (verdict instanceof Verdict.Duplicate duplicate) {
+        if (verdict instanceof Verdict.AlreadyAppended duplicate) {
             return "duplicate of " + duplicate.baseOffset();
         }
         return verdict instanceof Verdict.InvalidBatch refused

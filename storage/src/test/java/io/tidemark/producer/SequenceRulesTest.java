@@ -44,11 +44,11 @@ final class SequenceRulesTest {
 
     @Test
     void eachOfTheLastFiveBatchesIsRecognisedAsDuplicate() {
-        assertThat(decide(FIVE, 4, 20, 2)).isEqualTo(new Verdict.Duplicate(900));
-        assertThat(decide(FIVE, 4, 16, 4)).isEqualTo(new Verdict.Duplicate(800));
-        assertThat(decide(FIVE, 4, 15, 1)).isEqualTo(new Verdict.Duplicate(700));
-        assertThat(decide(FIVE, 4, 13, 2)).isEqualTo(new Verdict.Duplicate(600));
-        assertThat(decide(FIVE, 4, 10, 3)).isEqualTo(new Verdict.Duplicate(500));
+        assertThat(decide(FIVE, 4, 20, 2)).isEqualTo(new Verdict.AlreadyAppended(900));
+        assertThat(decide(FIVE, 4, 16, 4)).isEqualTo(new Verdict.AlreadyAppended(800));
+        assertThat(decide(FIVE, 4, 15, 1)).isEqualTo(new Verdict.AlreadyAppended(700));
+        assertThat(decide(FIVE, 4, 13, 2)).isEqualTo(new Verdict.AlreadyAppended(600));
+        assertThat(decide(FIVE, 4, 10, 3)).isEqualTo(new Verdict.AlreadyAppended(500));
     }
 
     @Test
@@ -57,7 +57,7 @@ final class SequenceRulesTest {
         ProducerState after =
                 new ProducerState((short) 4, 23, 1, ((Verdict.Next) sixth).kept()).withNewest(new Batch(1, 1_000));
 
-        assertThat(decide(after, 4, 13, 2)).isEqualTo(new Verdict.Duplicate(600));
+        assertThat(decide(after, 4, 13, 2)).isEqualTo(new Verdict.AlreadyAppended(600));
         assertRefused(decide(after, 4, 10, 3), KafkaError.OUT_OF_ORDER_SEQUENCE_NUMBER);
     }
 
@@ -101,11 +101,11 @@ final class SequenceRulesTest {
 
         assertThat(decide(full, 0, MAX, 1)).isEqualTo(new Verdict.Next(full.batches(), 0));
         assertThat(decide(full, 0, MAX, 3)).isEqualTo(new Verdict.Next(full.batches(), 2));
-        assertThat(decide(full, 0, MAX - 10, 10)).isEqualTo(new Verdict.Duplicate(50));
+        assertThat(decide(full, 0, MAX - 10, 10)).isEqualTo(new Verdict.AlreadyAppended(50));
 
         ProducerState wrapped = new ProducerState((short) 0, 2, 1, List.of(new Batch(3, 60), new Batch(10, 50)));
-        assertThat(decide(wrapped, 0, MAX, 3)).isEqualTo(new Verdict.Duplicate(60));
-        assertThat(decide(wrapped, 0, MAX - 10, 10)).isEqualTo(new Verdict.Duplicate(50));
+        assertThat(decide(wrapped, 0, MAX, 3)).isEqualTo(new Verdict.AlreadyAppended(60));
+        assertThat(decide(wrapped, 0, MAX - 10, 10)).isEqualTo(new Verdict.AlreadyAppended(50));
         assertThat(decide(wrapped, 0, 2, 1)).isEqualTo(new Verdict.Next(wrapped.batches(), 3));
         assertRefused(decide(wrapped, 0, 0, 2), KafkaError.OUT_OF_ORDER_SEQUENCE_NUMBER);
     }

@@ -51,7 +51,7 @@ final class TransactionalBatchRulesTest {
 
         switch (outcome) {
             case "next" -> assertThat(verdict).isInstanceOf(Verdict.Next.class);
-            case "duplicate" -> assertThat(verdict).isEqualTo(new Verdict.Duplicate(40));
+            case "duplicate" -> assertThat(verdict).isEqualTo(new Verdict.AlreadyAppended(40));
             default ->
                 assertThat(verdict)
                         .isInstanceOfSatisfying(

@@ -28,7 +28,7 @@ public record StoredPartition(PartitionHead head, List<BatchReferenceAtOffset> b
         PartitionHead head = PartitionHead.decode(key, items.get(key).orElseThrow());
         List<BatchReferenceAtOffset> batches = new ArrayList<>();
         long next = 0;
-        for (ItemQueryResult.Entry found :
+        for (ItemQueryResult.ItemWithKey found :
                 all(items, BatchReferencePage.between(partition, 0, Long.MAX_VALUE, ANY_NUMBER))) {
             BatchReferencePage page = BatchReferencePage.decode(found.key(), found.item());
             if (page.baseOffset() < head.offsets().sealed()) {
@@ -82,8 +82,8 @@ public record StoredPartition(PartitionHead head, List<BatchReferenceAtOffset> b
         return key.sortKey().startsWith("I") ? Optional.of(TimeIndexEntry.decode(key, item)) : Optional.empty();
     }
 
-    private static List<ItemQueryResult.Entry> all(ItemStore items, ItemRangeQuery range) {
-        List<ItemQueryResult.Entry> entries = new ArrayList<>();
+    private static List<ItemQueryResult.ItemWithKey> all(ItemStore items, ItemRangeQuery range) {
+        List<ItemQueryResult.ItemWithKey> entries = new ArrayList<>();
         Optional<ItemRangeQuery> rest = Optional.of(range);
         while (rest.isPresent()) {
             ItemQueryResult page = items.query(rest.get());

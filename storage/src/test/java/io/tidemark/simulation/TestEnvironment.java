@@ -155,7 +155,7 @@ public class TestEnvironment {
     }
 
     /** Returns all items that are stored for the partition. */
-    public final List<ItemQueryResult.Entry> itemsOf(PartitionId partition) {
+    public final List<ItemQueryResult.ItemWithKey> itemsOf(PartitionId partition) {
         ItemQueryResult page = items.query(PartitionItemKeys.everything(partition, MAX_ITEMS));
         assertThat(page.next()).isEmpty();
         return page.entries();
@@ -172,7 +172,7 @@ public class TestEnvironment {
 
     public static ResultOrError<OffsetLookupResult> list(
             Tidemark process, TopicPartition partition, long timestamp, IsolationLevel isolation) {
-        ListOffsetsRequest.Entry entry = new ListOffsetsRequest.Entry(partition, timestamp, Optional.empty());
+        ListOffsetsRequest.OffsetQuery entry = new ListOffsetsRequest.OffsetQuery(partition, timestamp, Optional.empty());
         return process.listOffsets(new ListOffsetsRequest(isolation, false, List.of(entry)))
                 .get(0);
     }
@@ -189,7 +189,7 @@ public class TestEnvironment {
     }
 
     public final void deleteBefore(TopicPartition partition, long offset) {
-        DeleteRecordsRequest.Entry entry = new DeleteRecordsRequest.Entry(partition.partition(), Optional.of(offset));
+        DeleteRecordsRequest.PartitionDeletion entry = new DeleteRecordsRequest.PartitionDeletion(partition.partition(), Optional.of(offset));
         process().deleteRecords(new DeleteRecordsRequest(partition.topic(), List.of(entry)));
     }
 

@@ -109,8 +109,8 @@ public final class TransactionWritingProcess {
     }
 
     public OffsetLookupResult listCommitted(int partition, long timestamp) {
-        ListOffsetsRequest.Entry entry =
-                new ListOffsetsRequest.Entry(TopicEnvironment.partition(partition), timestamp, Optional.empty());
+        ListOffsetsRequest.OffsetQuery entry =
+                new ListOffsetsRequest.OffsetQuery(TopicEnvironment.partition(partition), timestamp, Optional.empty());
         return TopicEnvironment.value(
                 tidemark.listOffsets(new ListOffsetsRequest(IsolationLevel.READ_COMMITTED, false, List.of(entry)))
                         .get(0));

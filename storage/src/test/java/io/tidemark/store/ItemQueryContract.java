@@ -46,7 +46,7 @@ interface ItemQueryContract extends ItemStoreTestMethods {
         given(new ItemKey(partition() + "0", "a0"), item(Map.of("n", ItemValue.of(3))));
         assertThat(items().query(ItemRangeQuery.ascending(partition(), "a", "b", 9))
                         .entries())
-                .containsExactly(new ItemQueryResult.Entry(key("a1"), item(Map.of("sort", ItemValue.of("a1")))));
+                .containsExactly(new ItemQueryResult.ItemWithKey(key("a1"), item(Map.of("sort", ItemValue.of("a1")))));
     }
 
     @Test

@@ -43,7 +43,7 @@ final class ConcurrentChangeDuringSweepTest {
         }),
         DELETE_RECORDS((env, topic) -> env.process()
                 .deleteRecords(new DeleteRecordsRequest(
-                        topic.name(), List.of(new DeleteRecordsRequest.Entry(0, Optional.of(20L)))))),
+                        topic.name(), List.of(new DeleteRecordsRequest.PartitionDeletion(0, Optional.of(20L)))))),
         CREATE_A_TOPIC((env, topic) -> {
             Topic created = env.create("created", 1);
             env.append(created, 0, 4_000);

@@ -62,7 +62,7 @@ final class DeletedTopicPurgeTest {
     @Test
     void itemWrittenAfterTopicPurgeIsDeletedOneHourLater() {
         Topic topic = filled("orders");
-        ItemQueryResult.Entry page = env.itemsOf(topic.partition(1)).stream()
+        ItemQueryResult.ItemWithKey page = env.itemsOf(topic.partition(1)).stream()
                 .filter(entry -> entry.key().sortKey().startsWith("B#"))
                 .findFirst()
                 .orElseThrow();

@@ -311,7 +311,7 @@ final class OrphanObjectSweepTest {
     private List<PartitionMaintenanceEntry> entries(Topic topic, int partition) {
         List<PartitionMaintenanceEntry> entries = new ArrayList<>();
         for (int shard = 0; shard < PartitionMaintenanceEntry.SHARDS; shard++) {
-            for (ItemQueryResult.Entry entry : env.items()
+            for (ItemQueryResult.ItemWithKey entry : env.items()
                     .query(PartitionMaintenanceEntry.due(shard, env.now().plus(DAY), 1_000))
                     .entries()) {
                 Optional.of(PartitionMaintenanceEntry.decode(entry.key(), entry.item()))

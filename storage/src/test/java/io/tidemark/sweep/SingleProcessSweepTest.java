@@ -67,7 +67,7 @@ final class SingleProcessSweepTest {
         env.process(slow)
                 .produceRecords(new ProduceRecordsRequest(
                         topic.name(),
-                        List.of(new ProduceRecordsRequest.Entry(Optional.of(0), tea)),
+                        List.of(new ProduceRecordsRequest.RecordWithPartition(Optional.of(0), tea)),
                         Optional.empty(),
                         Optional.empty()))
                 .forEach(SweepEnvironment::value);

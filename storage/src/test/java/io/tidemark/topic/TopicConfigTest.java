@@ -8,7 +8,7 @@ import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.record.TimestampType;
 import io.tidemark.record.TopicBatchRules;
-import io.tidemark.topic.DescribedTopicConfig.Source;
+import io.tidemark.topic.DescribedTopicConfig.ConfigValueSource;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -102,10 +102,10 @@ final class TopicConfigTest {
 
         assertThat(config.overrides()).isEqualTo(Map.of("retention.ms", " +5 ", "cleanup.policy", "delete ,delete"));
         assertThat(config.described())
-                .contains(new DescribedTopicConfig("retention.ms", "5", Source.DYNAMIC_TOPIC_CONFIG, true))
-                .contains(new DescribedTopicConfig("cleanup.policy", "delete", Source.DYNAMIC_TOPIC_CONFIG, true))
-                .contains(new DescribedTopicConfig("retention.bytes", "-1", Source.DEFAULT_CONFIG, true))
-                .contains(new DescribedTopicConfig("flush.ms", "9223372036854775807", Source.DEFAULT_CONFIG, false));
+                .contains(new DescribedTopicConfig("retention.ms", "5", ConfigValueSource.DYNAMIC_TOPIC_CONFIG, true))
+                .contains(new DescribedTopicConfig("cleanup.policy", "delete", ConfigValueSource.DYNAMIC_TOPIC_CONFIG, true))
+                .contains(new DescribedTopicConfig("retention.bytes", "-1", ConfigValueSource.DEFAULT_CONFIG, true))
+                .contains(new DescribedTopicConfig("flush.ms", "9223372036854775807", ConfigValueSource.DEFAULT_CONFIG, false));
     }
 
     @Test

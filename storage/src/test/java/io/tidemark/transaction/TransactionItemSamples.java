@@ -95,7 +95,7 @@ final class TransactionItemSamples {
 
     /** Returns the decision as text: the error, or the new transaction state with producer id and epoch. */
     static String summary(TransactionUpdateDecision decision) {
-        if (decision instanceof TransactionUpdateDecision.Reject refused) {
+        if (decision instanceof TransactionUpdateDecision.RejectRequest refused) {
             return refused.details().error().name();
         }
         if (decision instanceof TransactionUpdateDecision.FinishFirst) {
@@ -104,15 +104,15 @@ final class TransactionItemSamples {
         if (decision instanceof TransactionUpdateDecision.AlreadyDone done) {
             return "already done " + done.item().next();
         }
-        TransactionItem written = ((TransactionUpdateDecision.Write) decision).item();
+        TransactionItem written = ((TransactionUpdateDecision.WriteState) decision).item();
         return written.state().text() + " " + written.next();
     }
 
     static KafkaError error(TransactionUpdateDecision decision) {
-        return ((TransactionUpdateDecision.Reject) decision).details().error();
+        return ((TransactionUpdateDecision.RejectRequest) decision).details().error();
     }
 
     static TransactionItem written(TransactionUpdateDecision decision) {
-        return ((TransactionUpdateDecision.Write) decision).item();
+        return ((TransactionUpdateDecision.WriteState) decision).item();
     }
 }

@@ -22,7 +22,7 @@ public final class DeleteRecordsJson {
     public static DeleteRecordsRequest read(TopicName topic, String text) {
         JsonFieldReader body = JsonFieldReader.of("The body", StrictJsonMapper.read(text), List.of("partitions"));
         body.required("partitions", body.value("partitions"));
-        List<DeleteRecordsRequest.Entry> entries = new ArrayList<>();
+        List<DeleteRecordsRequest.PartitionDeletion> entries = new ArrayList<>();
         for (JsonNode node : body.list("partitions", HttpLimits.MAX_PARTITIONS)) {
             JsonFieldReader fields = JsonFieldReader.of(
                     "partitions[" + entries.size() + "]", node, List.of("partition_id", "before_offset"));
@@ -31,7 +31,7 @@ public final class DeleteRecordsJson {
                     .intValue();
             long before =
                     fields.required("before_offset", fields.number("before_offset", HIGH_WATERMARK, Long.MAX_VALUE));
-            entries.add(new DeleteRecordsRequest.Entry(
+            entries.add(new DeleteRecordsRequest.PartitionDeletion(
                     partition, before == HIGH_WATERMARK ? Optional.empty() : Optional.of(before)));
         }
         return new DeleteRecordsRequest(topic, entries);

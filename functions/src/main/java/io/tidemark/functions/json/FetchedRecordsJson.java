@@ -81,17 +81,17 @@ public final class FetchedRecordsJson {
      * all fit.
      */
     private Optional<Long> writeRecords(StoredBatch batch) {
-        Writer writer = new Writer(batch);
+        RecordJsonWriter writer = new RecordJsonWriter(batch);
         batch.read(HttpLimits.MAX_CARRIED_BYTES, writer);
         return writer.cutAt;
     }
 
     /** Adds the records of one batch to the response. Stops at the first record that does not fit. */
-    private final class Writer implements StoredBatch.RecordSink {
+    private final class RecordJsonWriter implements StoredBatch.RecordSink {
         private final StoredBatch batch;
         private Optional<Long> cutAt = Optional.empty();
 
-        Writer(StoredBatch batch) {
+        RecordJsonWriter(StoredBatch batch) {
             this.batch = batch;
         }
 

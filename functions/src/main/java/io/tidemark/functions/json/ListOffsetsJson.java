@@ -29,15 +29,15 @@ public final class ListOffsetsJson {
 
     private final IsolationLevel isolation;
     private final boolean includeTimestamps;
-    private final List<Entry> entries;
+    private final List<ParsedOffsetQuery> entries;
 
     /**
      * One partition in the request body. If the topic name is invalid, {@code request} contains the error for the
      * client.
      */
-    private record Entry(String topicName, int partition, ResultOrError<ListOffsetsRequest.Entry> request) {}
+    private record ParsedOffsetQuery(String topicName, int partition, ResultOrError<ListOffsetsRequest.OffsetQuery> request) {}
 
-    private ListOffsetsJson(IsolationLevel isolation, boolean includeTimestamps, List<Entry> entries) {
+    private ListOffsetsJson(IsolationLevel isolation, boolean includeTimestamps, List<ParsedOffsetQuery> entries) {
         this.isolation = isolation;
         this.includeTimestamps = includeTimestamps;
         this.entries = List.copyOf(entries);
@@ -49,7 +49,7 @@ public final class ListOffsetsJson {
                 StrictJsonMapper.read(text),
                 List.of("isolation_level", "include_timestamps", "partitions"));
         body.required("partitions", body.value("partitions"));
-        List<Entry> entries = new ArrayList<>();
+        List<ParsedOffsetQuery> entries = new ArrayList<>();
         for (JsonNode node : body.list("partitions", HttpLimits.MAX_PARTITIONS)) {
             JsonFieldReader fields = JsonFieldReader.of(
                     "partitions[" + entries.size() + "]", node, List.of("topic_name", "partition_id", "timestamp"));
@@ -59,11 +59,11 @@ public final class ListOffsetsJson {
                     .intValue();
             long timestamp = TimestampParser.requireMillis(
                     fields.required("timestamp", fields.number("timestamp", Long.MIN_VALUE, Long.MAX_VALUE)));
-            entries.add(new Entry(
+            entries.add(new ParsedOffsetQuery(
                     topicName,
                     partition,
                     TopicName.parse(topicName)
-                            .map(topic -> new ListOffsetsRequest.Entry(
+                            .map(topic -> new ListOffsetsRequest.OffsetQuery(
                                     new TopicPartition(topic, partition), timestamp, Optional.empty()))));
         }
         return new ListOffsetsJson(
@@ -77,9 +77,9 @@ public final class ListOffsetsJson {
      * errors.
      */
     public ListOffsetsRequest toRequest() {
-        List<ListOffsetsRequest.Entry> requests = new ArrayList<>();
+        List<ListOffsetsRequest.OffsetQuery> requests = new ArrayList<>();
         entries.forEach(entry -> {
-            if (entry.request() instanceof ResultOrError.Success<ListOffsetsRequest.Entry> success) {
+            if (entry.request() instanceof ResultOrError.Success<ListOffsetsRequest.OffsetQuery> success) {
                 requests.add(success.value());
             }
         });
@@ -95,7 +95,7 @@ public final class ListOffsetsJson {
         ObjectNode json = StrictJsonMapper.object();
         ArrayNode data = json.putArray("data");
         Iterator<ResultOrError<OffsetLookupResult>> next = answers.iterator();
-        for (Entry entry : entries) {
+        for (ParsedOffsetQuery entry : entries) {
             ObjectNode listed =
                     data.addObject().put("topic_name", entry.topicName()).put("partition_id", entry.partition());
             ResultOrError<OffsetLookupResult> answer = entry.request().then(asked -> next.next());

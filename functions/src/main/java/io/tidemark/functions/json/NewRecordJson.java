@@ -19,7 +19,7 @@ import java.util.Optional;
  * @param key the key as the client sent it; absent if there is none
  * @param value the value as the client sent it; absent if there is none
  */
-public record NewRecordJson(ProduceRecordsRequest.Entry entry, Optional<Payload> key, Optional<Payload> value) {
+public record NewRecordJson(ProduceRecordsRequest.RecordWithPartition entry, Optional<Payload> key, Optional<Payload> value) {
     static final List<String> FIELDS = List.of("partition_id", "headers", "key", "value", "timestamp");
 
     private static final int MAX_HEADERS = 1_000;
@@ -53,7 +53,7 @@ public record NewRecordJson(ProduceRecordsRequest.Entry entry, Optional<Payload>
                 key.flatMap(Payload::bytes),
                 value.flatMap(Payload::bytes),
                 headers(fields));
-        return new NewRecordJson(new ProduceRecordsRequest.Entry(partition, record), key, value);
+        return new NewRecordJson(new ProduceRecordsRequest.RecordWithPartition(partition, record), key, value);
     }
 
     private static Optional<Payload> payload(JsonFieldReader record, String name) {

@@ -87,7 +87,7 @@ class BackgroundHandlersTest {
         NewRecord tea = new NewRecord(clock.millis(), Optional.empty(), Optional.of(Bytes.utf8("tea")), List.of());
         tidemark.produceRecords(new ProduceRecordsRequest(
                 ORDERS,
-                List.of(new ProduceRecordsRequest.Entry(Optional.empty(), tea)),
+                List.of(new ProduceRecordsRequest.RecordWithPartition(Optional.empty(), tea)),
                 Optional.empty(),
                 Optional.empty()));
         return created;

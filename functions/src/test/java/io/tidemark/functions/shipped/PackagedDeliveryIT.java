@@ -127,7 +127,7 @@ class PackagedDeliveryIT {
             NewRecord tea = new NewRecord(-1, Optional.empty(), Optional.of(Bytes.utf8("tea")), List.of());
             log.produceRecords(new ProduceRecordsRequest(
                     ORDERS,
-                    List.of(new ProduceRecordsRequest.Entry(Optional.empty(), tea)),
+                    List.of(new ProduceRecordsRequest.RecordWithPartition(Optional.empty(), tea)),
                     Optional.empty(),
                     Optional.empty()));
             return topic;

@@ -115,7 +115,7 @@ final class JavaClientIT {
         NewRecord record = new NewRecord(1_000, Optional.empty(), Optional.of(Bytes.utf8(value)), List.of());
         ProduceRecordsRequest request = new ProduceRecordsRequest(
                 new TopicName(topic),
-                List.of(new ProduceRecordsRequest.Entry(Optional.empty(), record)),
+                List.of(new ProduceRecordsRequest.RecordWithPartition(Optional.empty(), record)),
                 Optional.empty(),
                 Optional.empty());
         assertThat(server.process().produceRecords(request))

@@ -22,7 +22,7 @@ public record AwsSettings(
         Optional<String> region,
         Optional<URI> endpoint,
         boolean checksums,
-        Limits limits) {
+        AwsCallLimits limits) {
 
     public AwsSettings {
         if (table.isBlank() || bucket.isBlank()) {
@@ -32,7 +32,7 @@ public record AwsSettings(
 
     /** Returns settings for this table and this bucket on AWS. All other settings have their default values. */
     public static AwsSettings of(String table, String bucket) {
-        return new AwsSettings(table, bucket, Optional.empty(), Optional.empty(), true, Limits.DEFAULT);
+        return new AwsSettings(table, bucket, Optional.empty(), Optional.empty(), true, AwsCallLimits.DEFAULT);
     }
 
     public AwsSettings withEndpoint(URI otherEndpoint) {
@@ -43,7 +43,7 @@ public record AwsSettings(
         return new AwsSettings(table, bucket, Optional.of(otherRegion), endpoint, checksums, limits);
     }
 
-    public AwsSettings withLimits(Limits otherLimits) {
+    public AwsSettings withLimits(AwsCallLimits otherLimits) {
         return new AwsSettings(table, bucket, region, endpoint, checksums, otherLimits);
     }
 
@@ -61,15 +61,15 @@ public record AwsSettings(
      * @param calls maximum number of concurrent calls to S3 and DynamoDB together. Additional calls wait, and fail
      *     after the {@code call} timeout.
      */
-    public record Limits(Duration connect, Duration attempt, Duration call, int attempts, int calls) {
+    public record AwsCallLimits(Duration connect, Duration attempt, Duration call, int attempts, int calls) {
         /**
          * The default limits. A call ends after 12 seconds at most, because a Lambda function has only 25 seconds for a
          * request.
          */
-        public static final Limits DEFAULT =
-                new Limits(Duration.ofSeconds(1), Duration.ofSeconds(5), Duration.ofSeconds(12), 3, 128);
+        public static final AwsCallLimits DEFAULT =
+                new AwsCallLimits(Duration.ofSeconds(1), Duration.ofSeconds(5), Duration.ofSeconds(12), 3, 128);
 
-        public Limits {
+        public AwsCallLimits {
             if (connect.isZero() || connect.isNegative() || attempt.compareTo(connect) < 0) {
                 throw new IllegalArgumentException("the timeout of an attempt (" + attempt
                         + ") must not be shorter than that of a connection (" + connect + "), which must be positive");

@@ -48,7 +48,7 @@ public final class AwsStores implements AutoCloseable {
     private final S3ObjectStore objects;
 
     private AwsStores(AwsSettings settings, RandomGenerator random) {
-        AwsSettings.Limits limits = settings.limits();
+        AwsSettings.AwsCallLimits limits = settings.limits();
         this.http = UrlConnectionHttpClient.builder()
                 .connectionTimeout(limits.connect())
                 .socketTimeout(limits.attempt())

@@ -101,7 +101,7 @@ final class DynamoExpressions {
         if (action instanceof ItemUpdateAction.Add add) {
             return path + " + " + number(add.value());
         }
-        if (action instanceof ItemUpdateAction.Append append) {
+        if (action instanceof ItemUpdateAction.AppendToList append) {
             List<AttributeValue> elements =
                     append.elements().stream().map(DynamoItemConverter::of).toList();
             return "list_append(" + path + ", " + value(AttributeValue.fromL(elements)) + ")";

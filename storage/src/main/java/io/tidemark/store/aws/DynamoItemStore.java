@@ -148,9 +148,9 @@ final class DynamoItemStore implements ItemStore {
                 .ifPresent(sort -> request.exclusiveStartKey(DynamoItemConverter.of(new ItemKey(partition, sort))));
         QueryResponse response =
                 calls.call(awsCall("Query", false), request, () -> retryingClient.query(request.build()));
-        List<ItemQueryResult.Entry> entries = response.items().stream()
+        List<ItemQueryResult.ItemWithKey> entries = response.items().stream()
                 .map(found ->
-                        new ItemQueryResult.Entry(DynamoItemConverter.key(found), DynamoItemConverter.item(found)))
+                        new ItemQueryResult.ItemWithKey(DynamoItemConverter.key(found), DynamoItemConverter.item(found)))
                 .toList();
         if (!response.hasLastEvaluatedKey()) {
             return new ItemQueryResult(entries, Optional.empty());

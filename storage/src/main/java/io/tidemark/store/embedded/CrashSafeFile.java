@@ -59,7 +59,7 @@ final class CrashSafeFile extends FileBaseDefault {
         byte[] bytes = new byte[count];
         file.read(position, bytes);
         for (JournaledFileChange change : pending) {
-            if (change instanceof JournaledFileChange.Write write) {
+            if (change instanceof JournaledFileChange.WriteBytes write) {
                 write.overlay(position, bytes);
             }
         }
@@ -71,7 +71,7 @@ final class CrashSafeFile extends FileBaseDefault {
     public synchronized int write(ByteBuffer source, long position) {
         Bytes bytes = Bytes.copyOf(source);
         source.position(source.limit());
-        change(new JournaledFileChange.Write(position, bytes));
+        change(new JournaledFileChange.WriteBytes(position, bytes));
         return bytes.size();
     }
 

@@ -62,7 +62,7 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
     /** The memory limit of an in-memory store; empty for a store on disk. */
     private final Optional<StoreMemoryLimiter> memory;
 
-    private final ConcurrentWriteBatcher<Write, ConditionalWriteResult<Item>> writes =
+    private final ConcurrentWriteBatcher<PendingItemWrite, ConditionalWriteResult<Item>> writes =
             new ConcurrentWriteBatcher<>(this::commit);
     private volatile boolean closed;
 
@@ -140,17 +140,17 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
     @Override
     public ConditionalWriteResult<Item> put(ItemKey key, Item item, List<ItemCondition> conditions) {
         ItemSize.check(key, item);
-        return writes.run(new Write(key, false, current -> ItemUpdateEvaluator.put(current, item, conditions)));
+        return writes.run(new PendingItemWrite(key, false, current -> ItemUpdateEvaluator.put(current, item, conditions)));
     }
 
     @Override
     public ConditionalWriteResult<Item> delete(ItemKey key, List<ItemCondition> conditions) {
-        return writes.run(new Write(key, true, current -> ItemUpdateEvaluator.put(current, Item.EMPTY, conditions)));
+        return writes.run(new PendingItemWrite(key, true, current -> ItemUpdateEvaluator.put(current, Item.EMPTY, conditions)));
     }
 
     @Override
     public ConditionalWriteResult<Item> update(ItemKey key, ItemUpdate update) {
-        return writes.run(new Write(key, false, current -> ItemUpdateEvaluator.update(current, update)));
+        return writes.run(new PendingItemWrite(key, false, current -> ItemUpdateEvaluator.update(current, update)));
     }
 
     /** Waits for the running commit, and then closes the files. Later writes fail. */
@@ -216,7 +216,7 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
         }
     }
 
-    private synchronized List<Supplier<ConditionalWriteResult<Item>>> commit(List<Write> group) {
+    private synchronized List<Supplier<ConditionalWriteResult<Item>>> commit(List<PendingItemWrite> group) {
         if (closed) {
             return failures(group, new StoreUnavailableException(Effect.NONE, "the item store is closed"));
         }
@@ -244,7 +244,7 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
      *
      * @return a supplier to call after the commit, which returns the write's result or throws its exception
      */
-    private static Supplier<ConditionalWriteResult<Item>> evaluate(Write write, ItemChanges changes) {
+    private static Supplier<ConditionalWriteResult<Item>> evaluate(PendingItemWrite write, ItemChanges changes) {
         ConditionalWriteResult<Item> outcome;
         try {
             outcome = write.evaluate().apply(changes.get(write.key()).map(EncodedItem::item));
@@ -329,7 +329,7 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
     }
 
     private static List<Supplier<ConditionalWriteResult<Item>>> failures(
-            List<Write> group, StoreUnavailableException failure) {
+            List<PendingItemWrite> group, StoreUnavailableException failure) {
         Supplier<ConditionalWriteResult<Item>> supplier = () -> {
             throw new StoreUnavailableException(
                     failure.effect(), failure.kind(), String.valueOf(failure.getMessage()), failure);
@@ -343,6 +343,6 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
      * @param deletes whether this write deletes the item
      * @param evaluate checks the conditions for the current item, and computes the result of the write
      */
-    private record Write(
+    private record PendingItemWrite(
             ItemKey key, boolean deletes, Function<Optional<Item>, ConditionalWriteResult<Item>> evaluate) {}
 }

@@ -23,7 +23,7 @@ final class ItemRangeQueryRunner {
         String last = descending ? range.from() : range.to();
         Cursor<ItemKey, EncodedItem> cursor =
                 items.cursor(new ItemKey(range.partition(), first), new ItemKey(range.partition(), last), descending);
-        List<ItemQueryResult.Entry> entries = new ArrayList<>();
+        List<ItemQueryResult.ItemWithKey> entries = new ArrayList<>();
         long bytes = 0;
         while (cursor.hasNext()) {
             ItemKey key = cursor.next();
@@ -35,7 +35,7 @@ final class ItemRangeQueryRunner {
             if (bytes > ItemSize.MAX_PAGE_BYTES) {
                 return pageWithNext(entries, range);
             }
-            entries.add(new ItemQueryResult.Entry(key, item));
+            entries.add(new ItemQueryResult.ItemWithKey(key, item));
             if (entries.size() == range.limit()) {
                 // like DynamoDB, a full page always points to a next page, even if no items are left
                 return pageWithNext(entries, range);
@@ -44,7 +44,7 @@ final class ItemRangeQueryRunner {
         return new ItemQueryResult(entries, Optional.empty());
     }
 
-    private static ItemQueryResult pageWithNext(List<ItemQueryResult.Entry> entries, ItemRangeQuery range) {
+    private static ItemQueryResult pageWithNext(List<ItemQueryResult.ItemWithKey> entries, ItemRangeQuery range) {
         String last = entries.get(entries.size() - 1).key().sortKey();
         return new ItemQueryResult(entries, Optional.of(range.continuedAfter(last)));
     }

@@ -72,7 +72,7 @@ final class ItemUpdateEvaluator {
         AttributePath path = action.path();
         if (action instanceof ItemUpdateAction.Add add) {
             write(after, path, sum(before, path, add.value()));
-        } else if (action instanceof ItemUpdateAction.Append append) {
+        } else if (action instanceof ItemUpdateAction.AppendToList append) {
             List<ItemValue> values = new ArrayList<>(listAt(before, path));
             append.elements().forEach(element -> values.add(new ItemValue.Blob(element)));
             write(after, path, new ItemValue.Sequence(values));

@@ -27,7 +27,7 @@ sealed interface JournaledFileChange {
         }
         ByteBuffer encoded = ByteBuffer.allocate(size);
         for (JournaledFileChange change : changes) {
-            encoded.put(change instanceof Write ? WRITE : TRUNCATE).putLong(change.position());
+            encoded.put(change instanceof WriteBytes ? WRITE : TRUNCATE).putLong(change.position());
             encoded.putInt(change.bytes().size()).put(change.bytes().asByteBuffer());
         }
         return Bytes.wrap(encoded.array());
@@ -40,7 +40,7 @@ sealed interface JournaledFileChange {
             long position = encoded.getLong();
             byte[] bytes = new byte[encoded.getInt()];
             encoded.get(bytes);
-            changes.add(write ? new Write(position, Bytes.wrap(bytes)) : new Truncate(position));
+            changes.add(write ? new WriteBytes(position, Bytes.wrap(bytes)) : new Truncate(position));
         }
         return changes;
     }
@@ -59,7 +59,7 @@ sealed interface JournaledFileChange {
     /** Returns the length that the file has after this change. */
     long lengthAfter(long lengthBefore);
 
-    record Write(long position, Bytes bytes) implements JournaledFileChange {
+    record WriteBytes(long position, Bytes bytes) implements JournaledFileChange {
         @Override
         public void applyTo(UninterruptibleFile file) throws IOException {
             file.write(position, bytes);

@@ -75,7 +75,7 @@ public final class MeteredItemStore implements ItemStore {
         meter.add(Count.ITEM_QUERIES, 1);
         ItemQueryResult page = items.query(range);
         long total = 0;
-        for (ItemQueryResult.Entry entry : page.entries()) {
+        for (ItemQueryResult.ItemWithKey entry : page.entries()) {
             long bytes = ItemSize.bytes(entry.key(), entry.item());
             sizes.put(entry.key(), bytes);
             total += bytes;

@@ -28,7 +28,7 @@ public final class MeteredObjectStore implements ObjectStore {
     @Override
     public ObjectWriter write(String key) {
         meter.add(Count.OBJECT_PUTS, 1);
-        return new Writer(objects.write(key));
+        return new MeteredObjectWriter(objects.write(key));
     }
 
     @Override
@@ -51,10 +51,10 @@ public final class MeteredObjectStore implements ObjectStore {
         objects.delete(keys);
     }
 
-    private final class Writer implements ObjectWriter {
+    private final class MeteredObjectWriter implements ObjectWriter {
         private final ObjectWriter writer;
 
-        private Writer(ObjectWriter writer) {
+        private MeteredObjectWriter(ObjectWriter writer) {
             this.writer = writer;
         }
 

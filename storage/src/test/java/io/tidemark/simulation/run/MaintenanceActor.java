@@ -56,7 +56,7 @@ record MaintenanceActor(
         long before = now.low() + random.nextLong(now.high() - now.low() + 1);
         Optional<ResultOrError<Long>> answer = process.ask(log -> log.deleteRecords(new DeleteRecordsRequest(
                         TopicEnvironment.TOPIC,
-                        List.of(new DeleteRecordsRequest.Entry(
+                        List.of(new DeleteRecordsRequest.PartitionDeletion(
                                 0, random.nextInt(5) == 0 ? Optional.empty() : Optional.of(before)))))
                 .get(0));
         if (answer.isPresent() && answer.get() instanceof ResultOrError.Success<Long> success) {
@@ -109,7 +109,7 @@ record MaintenanceActor(
             if (head.offsets().low() == 0) {
                 return true;
             }
-            for (ItemQueryResult.Entry entry : items.query(BatchReferencePage.between(
+            for (ItemQueryResult.ItemWithKey entry : items.query(BatchReferencePage.between(
                             partition, 0, head.offsets().low(), 3))
                     .entries()) {
                 if (BatchReferencePage.decode(entry.key(), entry.item()).lastOffset()

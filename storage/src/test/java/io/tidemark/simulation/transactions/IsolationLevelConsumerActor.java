@@ -105,7 +105,7 @@ final class IsolationLevelConsumerActor implements Runnable {
         Optional<ResultOrError<OffsetLookupResult>> answer = process.ask(log -> log.listOffsets(new ListOffsetsRequest(
                         isolation,
                         false,
-                        List.of(new ListOffsetsRequest.Entry(
+                        List.of(new ListOffsetsRequest.OffsetQuery(
                                 TopicEnvironment.partition(number), LATEST, Optional.empty()))))
                 .get(0));
         if (answer.isPresent() && answer.get() instanceof ResultOrError.Success<OffsetLookupResult> success) {

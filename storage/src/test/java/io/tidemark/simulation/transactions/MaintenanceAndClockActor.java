@@ -121,7 +121,7 @@ final class MaintenanceAndClockActor implements Runnable {
         long before = now.low() + random.nextLong((now.high() - now.low()) / 2 + 1);
         Optional<ResultOrError<Long>> answer = process.ask(log -> log.deleteRecords(new DeleteRecordsRequest(
                         TopicEnvironment.TOPIC,
-                        List.of(new DeleteRecordsRequest.Entry(partition, Optional.of(before)))))
+                        List.of(new DeleteRecordsRequest.PartitionDeletion(partition, Optional.of(before)))))
                 .get(0));
         if (answer.isPresent() && answer.get() instanceof ResultOrError.Success<Long> success) {
             assertThat(success.value())

@@ -3,7 +3,7 @@ package io.tidemark.store.aws;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.store.aws.AwsSettings.Limits;
+import io.tidemark.store.aws.AwsSettings.AwsCallLimits;
 import java.time.Duration;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
@@ -31,7 +31,7 @@ class AwsSettingsTest {
     void invalidAwsTimeoutsAndRetryLimitsAreRejected(String limits, boolean allowed) {
         int[] given =
                 Arrays.stream(limits.split(" ")).mapToInt(Integer::parseInt).toArray();
-        Runnable make = () -> new Limits(
+        Runnable make = () -> new AwsCallLimits(
                 Duration.ofSeconds(given[0]),
                 Duration.ofSeconds(given[1]),
                 Duration.ofSeconds(given[2]),

@@ -1,6 +1,6 @@
 package io.tidemark.store.aws;
 
-import io.tidemark.store.aws.AwsSettings.Limits;
+import io.tidemark.store.aws.AwsSettings.AwsCallLimits;
 import java.net.URI;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -26,8 +26,8 @@ public final class AwsTestEndpoint {
     static final String REGION = "us-east-1";
 
     /** Limits for AWS requests in tests. The timeouts are long, because the emulator is slow if the machine is busy. */
-    static final Limits LONG_TIMEOUT =
-            new Limits(Duration.ofSeconds(10), Duration.ofSeconds(40), Duration.ofSeconds(60), 3, 128);
+    static final AwsCallLimits LONG_TIMEOUT =
+            new AwsCallLimits(Duration.ofSeconds(10), Duration.ofSeconds(40), Duration.ofSeconds(60), 3, 128);
 
     private AwsTestEndpoint() {}
 

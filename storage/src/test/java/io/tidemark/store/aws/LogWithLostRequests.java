@@ -66,7 +66,7 @@ final class LogWithLostRequests {
     }
 
     ResultOrError<Optional<Long>> lookUp(long timestampMs) {
-        ListOffsetsRequest.Entry target = new ListOffsetsRequest.Entry(partition, timestampMs, Optional.empty());
+        ListOffsetsRequest.OffsetQuery target = new ListOffsetsRequest.OffsetQuery(partition, timestampMs, Optional.empty());
         return lossy.listOffsets(new ListOffsetsRequest(IsolationLevel.READ_UNCOMMITTED, false, List.of(target)))
                 .get(0)
                 .map(OffsetLookupResult::offset);

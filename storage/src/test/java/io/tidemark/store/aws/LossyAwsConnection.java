@@ -6,14 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoreUnavailableException.Effect;
 import io.tidemark.store.StoreUnavailableException.Kind;
-import io.tidemark.store.aws.AwsSettings.Limits;
+import io.tidemark.store.aws.AwsSettings.AwsCallLimits;
 import java.time.Duration;
 
 /** Two connections to the same S3 bucket and DynamoDB table: a direct one, and one through a {@link FaultProxy}. */
 final class LossyAwsConnection implements AutoCloseable {
     /** Use only in tests that expect a timeout. Other tests would become flaky. */
-    private static final Limits SHORT_TIMEOUT =
-            new Limits(Duration.ofSeconds(2), Duration.ofSeconds(2), AwsTestEndpoint.LONG_TIMEOUT.call(), 3, 8);
+    private static final AwsCallLimits SHORT_TIMEOUT =
+            new AwsCallLimits(Duration.ofSeconds(2), Duration.ofSeconds(2), AwsTestEndpoint.LONG_TIMEOUT.call(), 3, 8);
 
     private final AwsSettings settings;
     private final FaultProxy proxy;

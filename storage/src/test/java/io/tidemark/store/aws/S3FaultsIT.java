@@ -9,7 +9,7 @@ import io.tidemark.store.ObjectWriter;
 import io.tidemark.store.SeededTestRunner;
 import io.tidemark.store.StoreUnavailableException.Effect;
 import io.tidemark.store.StoreUnavailableException.Kind;
-import io.tidemark.store.aws.AwsSettings.Limits;
+import io.tidemark.store.aws.AwsSettings.AwsCallLimits;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests which failed requests to S3 are retried, and which errors Tidemark reports for the others. */
 class S3FaultsIT {
-    private static final Limits WITHOUT_RETRY = new Limits(
+    private static final AwsCallLimits WITHOUT_RETRY = new AwsCallLimits(
             AwsTestEndpoint.LONG_TIMEOUT.connect(),
             AwsTestEndpoint.LONG_TIMEOUT.attempt(),
             AwsTestEndpoint.LONG_TIMEOUT.call(),

@@ -143,13 +143,13 @@ class CrashAfterEachFileChangeTest {
         }
 
         private static List<JournaledFileChange> sectors(JournaledFileChange change) {
-            if (!(change instanceof JournaledFileChange.Write write)) {
+            if (!(change instanceof JournaledFileChange.WriteBytes write)) {
                 return List.of(change);
             }
             List<JournaledFileChange> sectors = new ArrayList<>();
             for (int from = 0; from < write.bytes().size(); from += SECTOR) {
                 int size = Math.min(SECTOR, write.bytes().size() - from);
-                sectors.add(new JournaledFileChange.Write(
+                sectors.add(new JournaledFileChange.WriteBytes(
                         write.position() + from, write.bytes().slice(from, size)));
             }
             return sectors;
@@ -157,7 +157,7 @@ class CrashAfterEachFileChangeTest {
 
         private static byte[] changed(byte[] before, JournaledFileChange change) {
             byte[] after = Arrays.copyOf(before, (int) change.lengthAfter(before.length));
-            if (change instanceof JournaledFileChange.Write write) {
+            if (change instanceof JournaledFileChange.WriteBytes write) {
                 write.overlay(0, after);
             }
             return after;

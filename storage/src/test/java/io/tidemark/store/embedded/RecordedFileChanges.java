@@ -109,7 +109,7 @@ public final class RecordedFileChanges extends FilePathWrapper {
 
         @Override
         public synchronized void write(long position, Bytes bytes) throws IOException {
-            Event event = new Event.Changed(file, new JournaledFileChange.Write(position, bytes));
+            Event event = new Event.Changed(file, new JournaledFileChange.WriteBytes(position, bytes));
             failOn(event);
             super.write(position, bytes);
             EVENTS.add(event);

@@ -3,7 +3,7 @@ package io.tidemark.server.kafka.admin;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.DescribedTopicConfig;
-import io.tidemark.topic.DescribedTopicConfig.Source;
+import io.tidemark.topic.DescribedTopicConfig.ConfigValueSource;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicConfigChange;
 import java.util.ArrayList;
@@ -19,7 +19,7 @@ final class TopicConfigConverter {
     private TopicConfigConverter() {}
 
     static byte source(DescribedTopicConfig config) {
-        return config.source() == Source.DYNAMIC_TOPIC_CONFIG
+        return config.source() == ConfigValueSource.DYNAMIC_TOPIC_CONFIG
                 ? ConfigSource.TOPIC_CONFIG.id()
                 : ConfigSource.DEFAULT_CONFIG.id();
     }

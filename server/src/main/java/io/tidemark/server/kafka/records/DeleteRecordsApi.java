@@ -1,7 +1,7 @@
 package io.tidemark.server.kafka.records;
 
 import io.tidemark.Tidemark;
-import io.tidemark.log.DeleteRecordsRequest.Entry;
+import io.tidemark.log.DeleteRecordsRequest.PartitionDeletion;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.TopicName;
 import java.util.List;
@@ -45,15 +45,15 @@ public final class DeleteRecordsApi {
                     .map(partition -> ResultOrError.<Long>failure(refused.details()))
                     .toList();
         }
-        List<Entry> entries =
+        List<PartitionDeletion> entries =
                 topic.partitions().stream().map(DeleteRecordsApi::entry).toList();
         return tidemark.deleteRecords(
                 new io.tidemark.log.DeleteRecordsRequest(((ResultOrError.Success<TopicName>) name).value(), entries));
     }
 
-    private static Entry entry(DeleteRecordsPartition partition) {
+    private static PartitionDeletion entry(DeleteRecordsPartition partition) {
         Optional<Long> before = Optional.of(partition.offset()).filter(offset -> offset != ALL_RECORDS);
-        return new Entry(partition.partitionIndex(), before);
+        return new PartitionDeletion(partition.partitionIndex(), before);
     }
 
     private static DeleteRecordsPartitionResult result(int partition, ResultOrError<Long> answer) {

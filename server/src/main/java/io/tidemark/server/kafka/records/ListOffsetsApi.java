@@ -1,7 +1,7 @@
 package io.tidemark.server.kafka.records;
 
 import io.tidemark.Tidemark;
-import io.tidemark.log.ListOffsetsRequest.Entry;
+import io.tidemark.log.ListOffsetsRequest.OffsetQuery;
 import io.tidemark.log.OffsetLookupResult;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
@@ -34,7 +34,7 @@ public final class ListOffsetsApi {
     }
 
     public AbstractResponse answer(ListOffsetsRequest request) {
-        List<Entry> entries = new ArrayList<>();
+        List<OffsetQuery> entries = new ArrayList<>();
         for (ListOffsetsTopic topic : request.topics()) {
             ResultOrError<TopicName> name = TopicName.parse(topic.name());
             topic.partitions().stream()
@@ -67,8 +67,8 @@ public final class ListOffsetsApi {
         return request.version() >= FIRST_VERSIONS.getOrDefault(partition.timestamp(), 0);
     }
 
-    private static Entry entry(TopicName topic, ListOffsetsPartition partition) {
-        return new Entry(
+    private static OffsetQuery entry(TopicName topic, ListOffsetsPartition partition) {
+        return new OffsetQuery(
                 new TopicPartition(topic, partition.partitionIndex()),
                 partition.timestamp(),
                 ConsumerRequestFieldParser.leaderEpoch(partition.currentLeaderEpoch()));

@@ -81,7 +81,7 @@ final class FileObjectStore implements ObjectStore {
     public ObjectWriter write(String key) {
         Path target = path(key);
         try {
-            return new Writer(target, temporary.resolve(Long.toString(temporaryFiles.incrementAndGet())));
+            return new FileObjectWriter(target, temporary.resolve(Long.toString(temporaryFiles.incrementAndGet())));
         } catch (IOException e) {
             throw unavailable(Effect.NONE, Kind.DISK, "cannot write object " + key, e);
         }
@@ -238,13 +238,13 @@ final class FileObjectStore implements ObjectStore {
      * Writes an object to a temporary file. Readers do not see the object until {@link #commitIfAbsent} gives the file
      * its final name.
      */
-    private final class Writer implements ObjectWriter {
+    private final class FileObjectWriter implements ObjectWriter {
         private final Path target;
         private final Path file;
         private final FileOutputStream output;
         private boolean committed;
 
-        private Writer(Path target, Path file) throws IOException {
+        private FileObjectWriter(Path target, Path file) throws IOException {
             this.target = target;
             this.file = file;
             this.output = new FileOutputStream(file.toFile());

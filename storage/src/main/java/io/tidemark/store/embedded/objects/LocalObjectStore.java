@@ -70,11 +70,11 @@ public final class LocalObjectStore implements ObjectStore, Closeable {
 
     /** Opens the store in this directory. */
     public static LocalObjectStore open(Path directory) throws IOException {
-        return open(directory, UninterruptibleFile::new, PackFileStore.Limits.DEFAULT, RESERVED_BYTES);
+        return open(directory, UninterruptibleFile::new, PackFileStore.CapacityLimits.DEFAULT, RESERVED_BYTES);
     }
 
     static LocalObjectStore open(
-            Path directory, PackFileStore.FileOpener opener, PackFileStore.Limits limits, long reservedBytes)
+            Path directory, PackFileStore.FileOpener opener, PackFileStore.CapacityLimits limits, long reservedBytes)
             throws IOException {
         FileObjectStore files = FileObjectStore.open(directory.resolve(FILES), directory.resolve(TEMPORARY_FILES));
         PackFileStore packed = PackFileStore.open(directory.resolve(PACKED), opener, limits);
@@ -140,7 +140,7 @@ public final class LocalObjectStore implements ObjectStore, Closeable {
 
     @Override
     public ObjectWriter write(String key) {
-        return new Writer(key, files.write(key));
+        return new LocalObjectWriter(key, files.write(key));
     }
 
     private Object lock(String key) {
@@ -187,11 +187,11 @@ public final class LocalObjectStore implements ObjectStore, Closeable {
     }
 
     /** Writes an object to its own file. */
-    private final class Writer implements ObjectWriter {
+    private final class LocalObjectWriter implements ObjectWriter {
         private final String key;
         private final ObjectWriter file;
 
-        private Writer(String key, ObjectWriter file) {
+        private LocalObjectWriter(String key, ObjectWriter file) {
             this.key = key;
             this.file = file;
         }

@@ -19,7 +19,7 @@ public final class MemoryObjectStore implements ObjectStore {
      */
     private static final int PIECE_BYTES = 256 << 10;
 
-    private final ObjectIndex<Content> objects = new ObjectIndex<>();
+    private final ObjectIndex<ChunkedBytes> objects = new ObjectIndex<>();
     private final StoreMemoryLimiter memory;
 
     public MemoryObjectStore(StoreMemoryLimiter memory) {
@@ -27,17 +27,17 @@ public final class MemoryObjectStore implements ObjectStore {
     }
 
     /** The bytes of an object, split into chunks. */
-    private record Content(List<Bytes> pieces) {
-        static Content of(Bytes bytes) {
+    private record ChunkedBytes(List<Bytes> pieces) {
+        static ChunkedBytes of(Bytes bytes) {
             if (bytes.size() <= PIECE_BYTES) {
-                return new Content(List.of(bytes));
+                return new ChunkedBytes(List.of(bytes));
             }
             List<Bytes> pieces = new ArrayList<>();
             for (int from = 0; from < bytes.size(); from += PIECE_BYTES) {
                 int size = Math.min(PIECE_BYTES, bytes.size() - from);
                 pieces.add(Bytes.wrap(bytes.slice(from, size).toByteArray()));
             }
-            return new Content(pieces);
+            return new ChunkedBytes(pieces);
         }
 
         long sizeBytes() {
@@ -63,7 +63,7 @@ public final class MemoryObjectStore implements ObjectStore {
     public boolean putIfAbsent(String key, Bytes content) {
         ObjectStore.checkKey(key);
         memory.addObject(content.size());
-        boolean isNew = objects.putIfAbsent(key, Content.of(content));
+        boolean isNew = objects.putIfAbsent(key, ChunkedBytes.of(content));
         if (!isNew) {
             memory.removeObject(content.size());
         }
@@ -72,13 +72,13 @@ public final class MemoryObjectStore implements ObjectStore {
 
     @Override
     public ObjectWriter write(String key) {
-        return new Writer(ObjectStore.checkKey(key));
+        return new MemoryObjectWriter(ObjectStore.checkKey(key));
     }
 
     @Override
     public Optional<Bytes> get(String key, long position, int length) {
         ObjectStore.checkRange(position, length);
-        Optional<Content> found = objects.get(key);
+        Optional<ChunkedBytes> found = objects.get(key);
         if (found.isEmpty()) {
             // Validate the key only on a miss: the key of a stored object is always valid.
             ObjectStore.checkKey(key);
@@ -94,7 +94,7 @@ public final class MemoryObjectStore implements ObjectStore {
     @Override
     public List<StoredObject> list(String prefix, String after, int limit) {
         ObjectStore.checkLimit(limit);
-        return objects.list(new ObjectListing(prefix, after, limit), Content::sizeBytes);
+        return objects.list(new ObjectListing(prefix, after, limit), ChunkedBytes::sizeBytes);
     }
 
     @Override
@@ -104,7 +104,7 @@ public final class MemoryObjectStore implements ObjectStore {
         }
     }
 
-    private final class Writer implements ObjectWriter {
+    private final class MemoryObjectWriter implements ObjectWriter {
         private final String key;
         private final List<Bytes> pieces = new ArrayList<>();
 
@@ -115,7 +115,7 @@ public final class MemoryObjectStore implements ObjectStore {
         private long countedBytes;
         private boolean committed;
 
-        private Writer(String key) {
+        private MemoryObjectWriter(String key) {
             this.key = key;
         }
 
@@ -132,7 +132,7 @@ public final class MemoryObjectStore implements ObjectStore {
         }
 
         private void joinParts() {
-            pieces.addAll(Content.of(Bytes.concat(parts)).pieces());
+            pieces.addAll(ChunkedBytes.of(Bytes.concat(parts)).pieces());
             parts.clear();
             partBytes = 0;
         }
@@ -142,7 +142,7 @@ public final class MemoryObjectStore implements ObjectStore {
             checkNotCommitted();
             committed = true;
             joinParts();
-            boolean isNew = objects.putIfAbsent(key, new Content(List.copyOf(pieces)));
+            boolean isNew = objects.putIfAbsent(key, new ChunkedBytes(List.copyOf(pieces)));
             if (isNew) {
                 countedBytes = 0;
             }

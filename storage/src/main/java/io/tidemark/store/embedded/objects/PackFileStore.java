@@ -42,7 +42,7 @@ final class PackFileStore implements Closeable {
 
     private final Path directory;
     private final FileOpener opener;
-    private final Limits limits;
+    private final CapacityLimits limits;
     private final ObjectIndex<PackedObject> index = new ObjectIndex<>();
     private final Set<PackFile> files = ConcurrentHashMap.newKeySet();
 
@@ -63,11 +63,11 @@ final class PackFileStore implements Closeable {
      * @param files maximum number of files. All of them are open.
      * @param fileBytes size at which a file is full. The last write can make the file larger.
      */
-    record Limits(int objects, int files, int fileBytes) {
-        static final Limits DEFAULT = new Limits(500_000, 500, 64 << 20);
+    record CapacityLimits(int objects, int files, int fileBytes) {
+        static final CapacityLimits DEFAULT = new CapacityLimits(500_000, 500, 64 << 20);
     }
 
-    private PackFileStore(Path directory, FileOpener opener, Limits limits) {
+    private PackFileStore(Path directory, FileOpener opener, CapacityLimits limits) {
         this.directory = directory;
         this.opener = opener;
         this.limits = limits;
@@ -78,7 +78,7 @@ final class PackFileStore implements Closeable {
      *
      * @throws IOException if a file cannot be read or is damaged
      */
-    static PackFileStore open(Path directory, FileOpener opener, Limits limits) throws IOException {
+    static PackFileStore open(Path directory, FileOpener opener, CapacityLimits limits) throws IOException {
         DirectorySync.createDirectories(directory);
         PackFileStore store = new PackFileStore(directory, opener, limits);
         try {

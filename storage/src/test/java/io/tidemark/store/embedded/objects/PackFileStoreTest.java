@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class PackFileStoreTest {
     /** Four objects fill a file. */
-    private static final PackFileStore.Limits LIMITS = new PackFileStore.Limits(10_000, 1_000, 4_000);
+    private static final PackFileStore.CapacityLimits LIMITS = new PackFileStore.CapacityLimits(10_000, 1_000, 4_000);
 
     private static final int OBJECT_BYTES = 1_000;
 

@@ -32,7 +32,7 @@ class PackedObjectsCrashTest {
     private static final int MAX_OBJECT_BYTES = 1_500;
 
     /** Limits that allow only a few objects per file, so that the store often creates, copies and removes files. */
-    private static final PackFileStore.Limits SMALL_FILES = new PackFileStore.Limits(CALLS, CALLS, 5_000);
+    private static final PackFileStore.CapacityLimits SMALL_FILES = new PackFileStore.CapacityLimits(CALLS, CALLS, 5_000);
 
     @TempDir
     Path directory;
