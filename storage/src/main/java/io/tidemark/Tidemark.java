@@ -20,13 +20,13 @@ import io.tidemark.log.PartitionStatusReader.ActiveProducer;
 import io.tidemark.maintenance.MaintenanceReport;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.maintenance.MaintenanceRunner;
-import io.tidemark.partition.PartitionFinder;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.PartitionReader;
 import io.tidemark.partition.RecentObjectCache;
 import io.tidemark.partition.SizeRoutingObjectStore;
 import io.tidemark.partition.TailWriter;
 import io.tidemark.partition.TopicCache;
+import io.tidemark.partition.TopicPartitionLookup;
 import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.BatchProduceService;
 import io.tidemark.produce.ProduceRecordsRequest;
@@ -42,7 +42,7 @@ import io.tidemark.topic.TopicPartition;
 import io.tidemark.transaction.AddPartitionsToTxnService;
 import io.tidemark.transaction.EndTransactionRequest;
 import io.tidemark.transaction.EndTransactionResult;
-import io.tidemark.transaction.InitProducerRequest;
+import io.tidemark.transaction.InitProducerIdParameters;
 import io.tidemark.transaction.TransactionCoordinator;
 import io.tidemark.transaction.TransactionDescription;
 import io.tidemark.transaction.TransactionMarkerWriter;
@@ -89,7 +89,7 @@ public final class Tidemark {
     public Tidemark(ObjectStore bucket, ItemStore items, RuntimeEnvironment environment, TidemarkSettings settings) {
         ObjectStore objects = SizeRoutingObjectStore.of(bucket, items, environment.executor());
         TopicCache topicCache = new TopicCache(items, environment.clock());
-        PartitionFinder partitions = new PartitionFinder(topicCache);
+        TopicPartitionLookup partitions = new TopicPartitionLookup(topicCache);
         PartitionHeadStore heads = new PartitionHeadStore(items);
         // Local objects need no cache. They are in memory, or the operating system caches their files.
         ObjectStore cached = objects.isLocal() ? objects : new RecentObjectCache(objects, settings.cacheBytes());
@@ -277,7 +277,7 @@ public final class Tidemark {
      * the call. If one of them has an open transaction, this call aborts the transaction and returns
      * CONCURRENT_TRANSACTIONS. Then the client must retry.
      */
-    public ResultOrError<ProducerEpoch> initProducer(InitProducerRequest request) {
+    public ResultOrError<ProducerEpoch> initProducer(InitProducerIdParameters request) {
         return transactions.initProducer(request);
     }
 

@@ -21,9 +21,9 @@ import io.tidemark.store.SeededTestRunner;
 import io.tidemark.store.embedded.EmbeddedStore;
 import io.tidemark.store.metered.MeteredItemStore;
 import io.tidemark.store.metered.MeteredObjectStore;
-import io.tidemark.store.metered.StoreMeter;
 import io.tidemark.store.metered.StoreUsage;
 import io.tidemark.store.metered.StoreUsage.ItemWrites;
+import io.tidemark.store.metered.StoreUsageCounter;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import java.time.Duration;
@@ -42,7 +42,7 @@ final class RequestCostTest {
     private static final List<Integer> LENGTHS = List.of(10, 1_000, SeededTestRunner.THOROUGH ? 100_000 : 10_000);
     private static final int APPENDS_PER_AVERAGE = 320;
 
-    private final StoreMeter meter = new StoreMeter();
+    private final StoreUsageCounter meter = new StoreUsageCounter();
     private final EmbeddedStore store = EmbeddedStore.inMemory();
     private final MeteredItemStore items = new MeteredItemStore(store.items(), meter);
     private final MeteredObjectStore objects = new MeteredObjectStore(store.objects(), meter);

@@ -75,7 +75,8 @@ final class InMemoryBenchmarkLog {
         return checked(tidemark.listOffsets(new ListOffsetsRequest(
                         IsolationLevel.READ_UNCOMMITTED,
                         false,
-                        List.of(new ListOffsetsRequest.OffsetQuery(PARTITION, beginMs + batch * STEP_MS, Optional.empty()))))
+                        List.of(new ListOffsetsRequest.OffsetQuery(
+                                PARTITION, beginMs + batch * STEP_MS, Optional.empty()))))
                 .get(0));
     }
 

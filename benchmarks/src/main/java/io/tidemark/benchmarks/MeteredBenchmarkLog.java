@@ -19,8 +19,8 @@ import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.embedded.EmbeddedStore;
 import io.tidemark.store.metered.MeteredItemStore;
 import io.tidemark.store.metered.MeteredObjectStore;
-import io.tidemark.store.metered.StoreMeter;
 import io.tidemark.store.metered.StoreUsage;
+import io.tidemark.store.metered.StoreUsageCounter;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import java.security.SecureRandom;
@@ -41,7 +41,7 @@ final class MeteredBenchmarkLog {
     private static final int MAX_PARTITIONS = 1_000;
     private static final Duration BUDGET = Duration.ofMinutes(14);
 
-    private final StoreMeter meter = new StoreMeter();
+    private final StoreUsageCounter meter = new StoreUsageCounter();
     private final Tidemark tidemark;
     private Duration passed = Duration.ZERO;
 

@@ -153,7 +153,7 @@ record FunctionSettings(
     private static StoreLocation stores(EnvironmentVariables variables, AwsSettings.AwsCallLimits limits) {
         String store = variables.text(STORE).orElse("");
         if (store.equals(AWS)) {
-            return new StoreLocation.Aws(aws(variables, limits));
+            return new StoreLocation.AwsLocation(aws(variables, limits));
         }
         if (store.startsWith(EMBEDDED) && !store.equals(EMBEDDED)) {
             return new StoreLocation.Embedded(Path.of(store.substring(EMBEDDED.length())));

@@ -15,7 +15,7 @@ import io.tidemark.store.aws.AwsStores;
 import io.tidemark.store.embedded.EmbeddedStore;
 import io.tidemark.store.metered.MeteredItemStore;
 import io.tidemark.store.metered.MeteredObjectStore;
-import io.tidemark.store.metered.StoreMeter;
+import io.tidemark.store.metered.StoreUsageCounter;
 import jakarta.annotation.PreDestroy;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.inject.Produces;
@@ -70,7 +70,7 @@ final class HandlerDependencyFactory {
     HandlerDependencies service(Map<String, String> variables) {
         FunctionSettings settings = FunctionSettings.of(variables);
         RuntimeEnvironment environment = ProductionRuntimeEnvironment.create();
-        if (settings.stores() instanceof FunctionSettings.StoreLocation.Aws aws) {
+        if (settings.stores() instanceof FunctionSettings.StoreLocation.AwsLocation aws) {
             AwsStores opened = AwsStores.open(aws.settings(), environment.random());
             closeStores = opened::close;
             return service(opened.objects(), opened.items(), environment, settings);
@@ -83,7 +83,7 @@ final class HandlerDependencyFactory {
 
     private HandlerDependencies service(
             ObjectStore objects, ItemStore items, RuntimeEnvironment environment, FunctionSettings settings) {
-        StoreMeter meter = new StoreMeter();
+        StoreUsageCounter meter = new StoreUsageCounter();
         InvocationLogger observer =
                 new InvocationLogger(environment.clock(), log, meter, settings.metrics(), System.out::println);
         ObjectStore meteredObjects = new MeteredObjectStore(objects, meter);
@@ -107,7 +107,7 @@ final class HandlerDependencyFactory {
     }
 
     private static SubscriberInvocationConfig delivery(FunctionSettings settings) {
-        return settings.stores() instanceof FunctionSettings.StoreLocation.Aws
+        return settings.stores() instanceof FunctionSettings.StoreLocation.AwsLocation
                 ? LambdaSubscriberInvoker.access(
                         settings.delivery(), FunctionSettings.DELIVERY_HANDLERS.contains(settings.handler()))
                 : SubscriberInvocationConfig.NONE;

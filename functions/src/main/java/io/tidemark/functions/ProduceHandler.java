@@ -13,9 +13,9 @@ import io.tidemark.functions.http.HttpEventDispatcher;
 import io.tidemark.functions.http.StrictJsonMapper;
 import io.tidemark.functions.invocation.FunctionInvocation;
 import io.tidemark.functions.invocation.InvocationMetric;
+import io.tidemark.functions.json.IdempotenceAndTransactionFields;
 import io.tidemark.functions.json.ProduceReplyJson;
 import io.tidemark.functions.json.ProduceRequestJson;
-import io.tidemark.functions.json.ProducerRequestFields;
 import io.tidemark.functions.route.HttpLambdaFunction;
 import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.PartitionBatch;
@@ -114,11 +114,11 @@ public final class ProduceHandler implements RequestHandler<APIGatewayV2HTTPEven
 
     private ApiReply batch(ApiRequest request) {
         TopicPartition partition = request.partition();
-        ProducerRequestFields.requireNoIdempotencyKey(request);
+        IdempotenceAndTransactionFields.requireNoIdempotencyKey(request);
         FunctionInvocation invocation = request.invocation();
         BatchAppendResult produced = HttpErrorConverter.valueOfProduce(service.tidemark()
                 .produce(new ProduceRequest(
-                        ProducerRequestFields.transactionalId(request),
+                        IdempotenceAndTransactionFields.transactionalId(request),
                         List.of(new PartitionBatch(partition, request.body())),
                         invocation.deadline()))
                 .get(0));

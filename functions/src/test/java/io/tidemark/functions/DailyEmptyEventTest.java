@@ -14,8 +14,8 @@ import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.embedded.EmbeddedStore;
 import io.tidemark.store.metered.MeteredItemStore;
 import io.tidemark.store.metered.MeteredObjectStore;
-import io.tidemark.store.metered.StoreMeter;
 import io.tidemark.store.metered.StoreUsage;
+import io.tidemark.store.metered.StoreUsageCounter;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 class DailyEmptyEventTest {
     private static final Logger LOG = Logger.getLogger("io.tidemark");
 
-    private final StoreMeter meter = new StoreMeter();
+    private final StoreUsageCounter meter = new StoreUsageCounter();
     private final List<String> metricLines = new ArrayList<>();
     private final HandlerDependencies service = service();
     private final List<RequestHandler<APIGatewayV2HTTPEvent, APIGatewayV2HTTPResponse>> handlers = List.of(

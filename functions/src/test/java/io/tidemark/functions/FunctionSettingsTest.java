@@ -31,7 +31,7 @@ class FunctionSettingsTest {
     void missingEnvironmentVariablesGetDefaultValues() {
         FunctionSettings settings = FunctionSettings.of(AWS);
         assertThat(settings.handler()).isEqualTo("lookup");
-        assertThat(settings.stores()).isEqualTo(new StoreLocation.Aws(AwsSettings.of("the-table", "the-bucket")));
+        assertThat(settings.stores()).isEqualTo(new StoreLocation.AwsLocation(AwsSettings.of("the-table", "the-bucket")));
         assertThat(settings.clusterId()).isEqualTo("tidemark");
         assertThat(settings.commitMargin()).isEqualTo(Duration.ofSeconds(6));
         assertThat(settings.maintenanceMargin()).isEqualTo(Duration.ofSeconds(15));
@@ -60,8 +60,8 @@ class FunctionSettingsTest {
         variables.put("TIDEMARK_SUBSCRIBER_FUNCTIONS", "arn:a,arn:b");
         variables.put("TIDEMARK_MAX_SUBSCRIBED_PARTITIONS", "7");
         variables.put("TIDEMARK_DELIVER_FUNCTION", "prod-deliver:live");
-        AwsSettings.AwsCallLimits limits =
-                new AwsSettings.AwsCallLimits(Duration.ofSeconds(1), Duration.ofSeconds(2), Duration.ofSeconds(7), 4, 128);
+        AwsSettings.AwsCallLimits limits = new AwsSettings.AwsCallLimits(
+                Duration.ofSeconds(1), Duration.ofSeconds(2), Duration.ofSeconds(7), 4, 128);
         AwsSettings aws = new AwsSettings(
                 "the-table",
                 "the-bucket",
@@ -73,7 +73,7 @@ class FunctionSettingsTest {
         assertThat(FunctionSettings.of(variables))
                 .isEqualTo(new FunctionSettings(
                         "maintenance",
-                        new StoreLocation.Aws(aws),
+                        new StoreLocation.AwsLocation(aws),
                         "prod_1",
                         Duration.ofSeconds(3),
                         Duration.ofSeconds(30),
@@ -85,7 +85,7 @@ class FunctionSettingsTest {
 
     @Test
     void connectTimeoutIsAtMostTheTimeoutPerAttempt() {
-        assertThat(((StoreLocation.Aws) FunctionSettings.of(with("TIDEMARK_STORE_ATTEMPT_MS", "100"))
+        assertThat(((StoreLocation.AwsLocation) FunctionSettings.of(with("TIDEMARK_STORE_ATTEMPT_MS", "100"))
                                 .stores())
                         .settings()
                         .limits()
@@ -95,7 +95,7 @@ class FunctionSettingsTest {
 
     @Test
     void totalTimeoutIsAtLeastTheTimeoutPerAttempt() {
-        assertThat(((StoreLocation.Aws) FunctionSettings.of(with("TIDEMARK_STORE_ATTEMPT_MS", "20000"))
+        assertThat(((StoreLocation.AwsLocation) FunctionSettings.of(with("TIDEMARK_STORE_ATTEMPT_MS", "20000"))
                                 .stores())
                         .settings()
                         .limits()

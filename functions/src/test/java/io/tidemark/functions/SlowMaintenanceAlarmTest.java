@@ -72,7 +72,8 @@ class SlowMaintenanceAlarmTest {
         tidemark.produceRecords(new ProduceRecordsRequest(
                 topic,
                 IntStream.range(0, PARTITIONS)
-                        .mapToObj(partition -> new ProduceRecordsRequest.RecordWithPartition(Optional.of(partition), line))
+                        .mapToObj(partition ->
+                                new ProduceRecordsRequest.RecordWithPartition(Optional.of(partition), line))
                         .toList(),
                 Optional.empty(),
                 Optional.empty()));

@@ -1,6 +1,5 @@
 package io.tidemark.functions;
 
-import io.tidemark.simulation.FaultInjector;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
@@ -8,14 +7,11 @@ import com.amazonaws.services.lambda.runtime.events.APIGatewayV2HTTPResponse;
 import io.tidemark.Tidemark;
 import io.tidemark.functions.http.StrictJsonMapper;
 import io.tidemark.layout.ObjectId;
+import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.InterceptedItemStore;
 import io.tidemark.simulation.InterceptedObjectStore;
-import io.tidemark.simulation.StoreCall;
-import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.RuntimeEnvironment;
-import io.tidemark.store.StoreUnavailableException;
-import io.tidemark.store.StoreUnavailableException.Effect;
 import io.tidemark.store.StoreUnavailableException.Kind;
 import io.tidemark.store.embedded.EmbeddedStore;
 import java.io.ByteArrayInputStream;
@@ -28,10 +24,8 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.crac.Context;
 import org.crac.Core;

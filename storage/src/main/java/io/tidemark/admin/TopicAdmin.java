@@ -1,8 +1,8 @@
 package io.tidemark.admin;
 
 import io.tidemark.layout.TopicItem;
-import io.tidemark.partition.PartitionFinder;
 import io.tidemark.partition.TopicCache;
+import io.tidemark.partition.TopicPartitionLookup;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.store.ItemStore;
@@ -152,7 +152,7 @@ public final class TopicAdmin {
      * store.
      */
     public ResultOrError<Topic> find(TopicName name, Collection<Integer> partitions) {
-        return new PartitionFinder(cache).topic(name, partitions);
+        return new TopicPartitionLookup(cache).topic(name, partitions);
     }
 
     /**

@@ -1,7 +1,7 @@
 package io.tidemark.audit;
 
 import io.tidemark.layout.BatchReference;
-import io.tidemark.layout.BatchReferenceAtOffset;
+import io.tidemark.layout.BatchReferenceWithOffset;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.CorruptBatchException;
 import io.tidemark.record.KafkaError;
@@ -20,7 +20,7 @@ record BatchAudit(
         TimeIndexAudit index,
         TransactionAudit transactions,
         AuditReportBuilder findings) {
-    void check(BatchReferenceAtOffset batch) {
+    void check(BatchReferenceWithOffset batch) {
         index.check(batch.baseOffset(), batch.baseOffset(), batch.maxTimestampMs());
         if (batch.lastOffset() < partition.offsets().low()) {
             return;
@@ -38,7 +38,7 @@ record BatchAudit(
      * Checks that an object contains this batch. A deep audit reads and checks the whole batch. Other audits read only
      * its last byte, to see whether the object is long enough.
      */
-    private void checkObject(BatchReferenceAtOffset batch, BatchReference.InObject reference, String where) {
+    private void checkObject(BatchReferenceWithOffset batch, BatchReference.InObject reference, String where) {
         String key = reference.object().objectKey();
         int firstByte = partition.deep() ? 0 : reference.sizeBytes() - 1;
         int sizeBytes = reference.sizeBytes() - firstByte;
@@ -52,7 +52,7 @@ record BatchAudit(
         }
     }
 
-    private void checkContent(BatchReferenceAtOffset batch, Bytes bytes, String where) {
+    private void checkContent(BatchReferenceWithOffset batch, Bytes bytes, String where) {
         try {
             StoredBatch stored = StoredBatch.at(batch.baseOffset(), bytes);
             if (stored.sizeBytes() != bytes.size()

@@ -3,9 +3,9 @@ package io.tidemark.cluster;
 import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.partition.PartitionErrorConverter;
-import io.tidemark.partition.PartitionFinder;
-import io.tidemark.partition.PartitionFinder.ResolvedPartition;
 import io.tidemark.partition.PartitionHeadStore;
+import io.tidemark.partition.TopicPartitionLookup;
+import io.tidemark.partition.TopicPartitionLookup.ResolvedPartition;
 import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.BatchProduceService;
 import io.tidemark.produce.PartitionBatch;
@@ -36,13 +36,13 @@ import java.util.stream.IntStream;
  * <p>Thread-safe.
  */
 public final class InternalTopicWriter {
-    private final PartitionFinder partitions;
+    private final TopicPartitionLookup partitions;
     private final PartitionHeadStore heads;
     private final BatchProduceService append;
     private final TransactionPartitionAdder partitionAdder;
 
     public InternalTopicWriter(
-            PartitionFinder partitions,
+            TopicPartitionLookup partitions,
             PartitionHeadStore heads,
             BatchProduceService append,
             TransactionPartitionAdder partitionAdder) {

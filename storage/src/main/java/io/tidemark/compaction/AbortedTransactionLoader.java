@@ -65,8 +65,8 @@ final class AbortedTransactionLoader {
      *
      * @param openProducers ids of the producers with an open transaction at the first offset to read
      */
-    RemovableTransactionTracker newTracker(Set<Long> openProducers) {
-        return new RemovableTransactionTracker(loaded, openProducers);
+    CompactionTransactionTracker newTracker(Set<Long> openProducers) {
+        return new CompactionTransactionTracker(loaded, openProducers);
     }
 
     /**

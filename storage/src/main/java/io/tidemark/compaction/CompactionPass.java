@@ -6,9 +6,9 @@ import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.partition.BatchLoader;
-import io.tidemark.partition.DataMovedException;
 import io.tidemark.partition.LogIterator;
 import io.tidemark.partition.PartitionHeadStore;
+import io.tidemark.partition.StalePartitionHeadException;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;
@@ -91,13 +91,13 @@ final class CompactionPass {
      * deadline only after a segment, so that every compaction makes progress.
      */
     private void readKeys(KeyOffsetTableBuilder keys, long from, AbortedTransactionLoader aborted, Instant until) {
-        RemovableTransactionTracker transactions = aborted.newTracker(Set.of());
+        CompactionTransactionTracker transactions = aborted.newTracker(Set.of());
         LogIterator<LogSegment> dirty = LogIterator.ofSegments(items, task.partition(), from, aborted.end());
         while (dirty.hasNext() && !keys.isFull()) {
             LogSegment segment = dirty.next();
             try {
                 keys.add(task.partition(), segment, batches, transactions);
-            } catch (DataMovedException e) {
+            } catch (StalePartitionHeadException e) {
                 throw overtakenOrDamaged(segment, e);
             }
             if (isOver(until)) {
@@ -113,7 +113,7 @@ final class CompactionPass {
      */
     private void rewriteSegments(
             CompactionStartPoint startPoint, KeyOffsetTableBuilder keys, AbortedTransactionLoader aborted) {
-        RemovableTransactionTracker transactions = aborted.newTracker(startPoint.openProducers());
+        CompactionTransactionTracker transactions = aborted.newTracker(startPoint.openProducers());
         OutdatedRecordRemover filter = new OutdatedRecordRemover(
                 keys, transactions, task.now(), task.config().deleteRetention());
         LogIterator<LogSegment> segments =
@@ -122,7 +122,7 @@ final class CompactionPass {
             LogSegment segment = segments.next();
             try {
                 rewrite(segment, filter).ifPresent(rewritten -> replace(segment, rewritten));
-            } catch (DataMovedException e) {
+            } catch (StalePartitionHeadException e) {
                 throw overtakenOrDamaged(segment, e);
             }
             aborted.deleteWithoutMarker(filter, segment.beginOffset(), segment.lastOffset());
@@ -166,7 +166,7 @@ final class CompactionPass {
      * segment, the exception only stops this compaction. Otherwise the segment is damaged, and the exception reports a
      * store error.
      */
-    private RuntimeException overtakenOrDamaged(LogSegment segment, DataMovedException missing) {
+    private RuntimeException overtakenOrDamaged(LogSegment segment, StalePartitionHeadException missing) {
         boolean isUnchanged = items.get(key(segment))
                 .map(item -> LogSegment.decode(key(segment), item))
                 .filter(current -> current.object().equals(segment.object()))
@@ -183,7 +183,7 @@ final class CompactionPass {
     }
 
     /** Saves the progress, so that the next maintenance run can resume this compaction. */
-    private void saveCursor(KeyOffsetTableBuilder keys, long next, RemovableTransactionTracker transactions) {
+    private void saveCursor(KeyOffsetTableBuilder keys, long next, CompactionTransactionTracker transactions) {
         CompactionCursor cursor =
                 new CompactionCursor(task.head().offsets().cleaned(), keys.end(), next, transactions.openProducers());
         items.put(CompactionCursor.key(task.partition()), cursor.encode(), List.of());

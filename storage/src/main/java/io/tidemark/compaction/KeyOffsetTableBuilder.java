@@ -49,7 +49,8 @@ final class KeyOffsetTableBuilder {
      * Adds the record keys of a segment, until the key-to-offset map reaches its size limit. Ignores the records of
      * aborted transactions, because compaction removes them anyway.
      */
-    void add(PartitionId partition, LogSegment segment, BatchLoader batches, RemovableTransactionTracker transactions) {
+    void add(
+            PartitionId partition, LogSegment segment, BatchLoader batches, CompactionTransactionTracker transactions) {
         for (List<BatchRange> piece : BatchLoader.chunks(partition, List.of(segment), from)) {
             for (StoredBatch batch : batches.load(piece)) {
                 if (!isFull && !batch.isControl() && batch.lastOffset() >= from && !transactions.isAborted(batch)) {

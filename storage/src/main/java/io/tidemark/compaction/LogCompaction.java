@@ -2,10 +2,10 @@ package io.tidemark.compaction;
 
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PartitionHead;
-import io.tidemark.partition.DataMovedException;
 import io.tidemark.partition.LogIterator;
 import io.tidemark.partition.ParallelCalls;
 import io.tidemark.partition.PartitionHeadStore;
+import io.tidemark.partition.StalePartitionHeadException;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
@@ -58,7 +58,7 @@ public final class LogCompaction {
         }
         try {
             return runIfDue(task);
-        } catch (DataMovedException e) {
+        } catch (StalePartitionHeadException e) {
             return overtakenOrDamaged(task, e);
         }
     }
@@ -100,7 +100,7 @@ public final class LogCompaction {
         String key = segment.objectKey(partition);
         return objects.get(key, StoredBatch.MAX_TIMESTAMP_POSITION, Long.BYTES)
                 .filter(bytes -> bytes.size() == Long.BYTES)
-                .orElseThrow(() -> new DataMovedException("object " + key + " is missing or too short"))
+                .orElseThrow(() -> new StalePartitionHeadException("object " + key + " is missing or too short"))
                 .asByteBuffer()
                 .getLong();
     }
@@ -109,7 +109,7 @@ public final class LogCompaction {
      * Handles a missing segment. Returns {@code Overtaken} if the log start has moved, which means that another process
      * deleted the segment. Throws if the log start is unchanged, because the partition is then damaged.
      */
-    private CompactionOutcome overtakenOrDamaged(CompactionInput task, DataMovedException missing) {
+    private CompactionOutcome overtakenOrDamaged(CompactionInput task, StalePartitionHeadException missing) {
         long logStart = task.head().offsets().low();
         boolean isUnmoved = heads.read(task.partition())
                 .filter(head -> head.offsets().low() == logStart)

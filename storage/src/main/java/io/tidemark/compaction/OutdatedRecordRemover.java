@@ -20,7 +20,7 @@ import java.util.Set;
 final class OutdatedRecordRemover {
     private final KeyOffsetTable keys;
     private final long mappedTo;
-    private final RemovableTransactionTracker transactions;
+    private final CompactionTransactionTracker transactions;
     private final Instant now;
     private final long horizonMs;
     private final Set<Long> keptMarkers = new HashSet<>();
@@ -31,7 +31,7 @@ final class OutdatedRecordRemover {
      */
     OutdatedRecordRemover(
             KeyOffsetTableBuilder dirty,
-            RemovableTransactionTracker transactions,
+            CompactionTransactionTracker transactions,
             Instant now,
             Duration deleteRetention) {
         this.keys = dirty.newestOffsets();
@@ -63,7 +63,7 @@ final class OutdatedRecordRemover {
         if (transactions.isAborted(batch)) {
             return Optional.empty();
         }
-        return BatchCompactor.compact(batch, NewestRecordFilter.of(keys, mappedTo, batch, now), horizonMs);
+        return BatchCompactor.compact(batch, NewestPerKeyFilter.of(keys, mappedTo, batch, now), horizonMs);
     }
 
     private Optional<StoredBatch> applyToMarker(StoredBatch marker) {

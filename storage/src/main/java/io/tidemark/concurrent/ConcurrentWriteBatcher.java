@@ -48,7 +48,9 @@ public final class ConcurrentWriteBatcher<Q, R> {
      *     throws fails only its own request.
      */
     public ConcurrentWriteBatcher(
-            CommitLimits<Q> limits, Consumer<CompletableFuture<?>> waiter, Function<List<Q>, List<Supplier<R>>> commit) {
+            CommitLimits<Q> limits,
+            Consumer<CompletableFuture<?>> waiter,
+            Function<List<Q>, List<Supplier<R>>> commit) {
         this.limits = limits;
         this.waiter = waiter;
         this.commit = commit;

@@ -13,8 +13,8 @@ import io.tidemark.log.FetchResult;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.log.PartitionFetcher;
-import io.tidemark.partition.PartitionFinder;
-import io.tidemark.partition.PartitionFinder.ResolvedPartition;
+import io.tidemark.partition.TopicPartitionLookup;
+import io.tidemark.partition.TopicPartitionLookup.ResolvedPartition;
 import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.record.WriteStartDeadline;
@@ -57,7 +57,7 @@ final class PartitionDeliveryWorker {
     private final RuntimeEnvironment environment;
 
     /** Finds partitions and reads their records. */
-    record Reader(PartitionFinder partitions, PartitionFetcher fetch) {}
+    record Reader(TopicPartitionLookup partitions, PartitionFetcher fetch) {}
 
     PartitionDeliveryWorker(
             SubscriptionStore subscriptions,

@@ -35,14 +35,14 @@ final class SubscriptionCreator {
 
     private final TopicAdmin topics;
     private final SubscriptionStore store;
-    private final SubscriptionStartFinder startFinder;
+    private final SubscriptionStartOffsetLookup startFinder;
     private final DeadLetterTopics deadLetters;
     private final RuntimeEnvironment environment;
 
     SubscriptionCreator(
             TopicAdmin topics,
             SubscriptionStore store,
-            SubscriptionStartFinder startFinder,
+            SubscriptionStartOffsetLookup startFinder,
             DeadLetterTopics deadLetters,
             RuntimeEnvironment environment) {
         this.topics = topics;

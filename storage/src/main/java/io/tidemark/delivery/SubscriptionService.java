@@ -10,10 +10,10 @@ import io.tidemark.layout.SubscriptionCursor.State;
 import io.tidemark.log.ListOffsetsService;
 import io.tidemark.log.PartitionFetcher;
 import io.tidemark.partition.BatchRange;
-import io.tidemark.partition.PartitionFinder;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.PartitionReader;
 import io.tidemark.partition.PartitionSnapshot;
+import io.tidemark.partition.TopicPartitionLookup;
 import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.ProduceRequest;
 import io.tidemark.record.KafkaError;
@@ -48,7 +48,7 @@ import java.util.stream.Stream;
 public final class SubscriptionService {
     private final TopicAdmin topics;
     private final SubscriptionStore store;
-    private final SubscriptionStartFinder startFinder;
+    private final SubscriptionStartOffsetLookup startFinder;
     private final SubscriptionCreator creation;
     private final PartitionDeliveryWorker delivery;
     private final DeliveryStarter starter;
@@ -62,7 +62,7 @@ public final class SubscriptionService {
      */
     public record LogAccess(
             TopicAdmin topics,
-            PartitionFinder partitions,
+            TopicPartitionLookup partitions,
             PartitionHeadStore heads,
             PartitionReader reader,
             PartitionFetcher fetch,
@@ -74,7 +74,7 @@ public final class SubscriptionService {
         DeadLetterTopics deadLetters = new DeadLetterTopics(log.topics(), log.produce());
         this.topics = log.topics();
         this.store = new SubscriptionStore(items, environment);
-        this.startFinder = new SubscriptionStartFinder(log.listOffsets());
+        this.startFinder = new SubscriptionStartOffsetLookup(log.listOffsets());
         this.creation = new SubscriptionCreator(topics, store, startFinder, deadLetters, environment);
         this.delivery = new PartitionDeliveryWorker(
                 store,

@@ -58,8 +58,8 @@ public record BatchReferencePage(long baseOffset, List<BatchReference> reference
                 PartitionItemKeys.partitionKey(partition), sortKey(0), sortKey(before - 1), limit);
     }
 
-    public List<BatchReferenceAtOffset> referencesWithOffsets() {
-        return BatchReferenceAtOffset.assignOffsets(baseOffset, references);
+    public List<BatchReferenceWithOffset> referencesWithOffsets() {
+        return BatchReferenceWithOffset.assignOffsets(baseOffset, references);
     }
 
     @Override
@@ -84,7 +84,7 @@ public record BatchReferencePage(long baseOffset, List<BatchReference> reference
     public Optional<Long> firstOffsetAbove(long timestampMs) {
         return referencesWithOffsets().stream()
                 .filter(batch -> batch.maxTimestampMs() > timestampMs)
-                .map(BatchReferenceAtOffset::baseOffset)
+                .map(BatchReferenceWithOffset::baseOffset)
                 .findFirst();
     }
 

@@ -5,7 +5,7 @@ import io.tidemark.store.ItemKey;
 import java.time.Instant;
 
 /** An entry in the maintenance queue. It says what maintenance must check, and when. */
-public sealed interface MaintenanceQueueEntry permits PartitionMaintenanceEntry, TransactionMaintenanceEntry {
+public sealed interface MaintenanceQueueEntry permits ScheduledPartitionCheck, ScheduledTransactionCheck {
     ItemKey key();
 
     Instant at();
@@ -18,8 +18,8 @@ public sealed interface MaintenanceQueueEntry permits PartitionMaintenanceEntry,
      * @throws UnreadableItemException if the key contains neither a partition nor a transactional id
      */
     static MaintenanceQueueEntry decode(ItemKey key, Item item) {
-        return TransactionMaintenanceEntry.isAt(key)
-                ? TransactionMaintenanceEntry.decode(key, item)
-                : PartitionMaintenanceEntry.decode(key, item);
+        return ScheduledTransactionCheck.isAt(key)
+                ? ScheduledTransactionCheck.decode(key, item)
+                : ScheduledPartitionCheck.decode(key, item);
     }
 }

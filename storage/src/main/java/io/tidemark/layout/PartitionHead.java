@@ -154,8 +154,8 @@ public record PartitionHead(
         return fencing.objectCutoffMs();
     }
 
-    public List<BatchReferenceAtOffset> tailWithOffsets() {
-        return BatchReferenceAtOffset.assignOffsets(offsets.sealed(), tail);
+    public List<BatchReferenceWithOffset> tailWithOffsets() {
+        return BatchReferenceWithOffset.assignOffsets(offsets.sealed(), tail);
     }
 
     public Optional<ProducerState> knownProducer(long producerId) {

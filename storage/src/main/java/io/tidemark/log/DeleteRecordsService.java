@@ -4,10 +4,10 @@ import io.tidemark.layout.PartitionHead;
 import io.tidemark.partition.LogStartUpdateBuilder;
 import io.tidemark.partition.ParallelCalls;
 import io.tidemark.partition.PartitionErrorConverter;
-import io.tidemark.partition.PartitionFinder;
-import io.tidemark.partition.PartitionFinder.ResolvedPartition;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.TailWriter;
+import io.tidemark.partition.TopicPartitionLookup;
+import io.tidemark.partition.TopicPartitionLookup.ResolvedPartition;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.store.ConditionalWriteResult;
@@ -28,12 +28,12 @@ import java.util.concurrent.Executor;
 public final class DeleteRecordsService {
     private static final int MAX_ATTEMPTS = 20;
 
-    private final PartitionFinder partitions;
+    private final TopicPartitionLookup partitions;
     private final TailWriter tails;
     private final PartitionHeadStore heads;
     private final Executor executor;
 
-    public DeleteRecordsService(PartitionFinder partitions, TailWriter tails, Executor executor) {
+    public DeleteRecordsService(TopicPartitionLookup partitions, TailWriter tails, Executor executor) {
         this.partitions = partitions;
         this.tails = tails;
         this.heads = tails.heads();

@@ -2,9 +2,9 @@ package io.tidemark.log;
 
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.partition.PartitionErrorConverter;
-import io.tidemark.partition.PartitionFinder;
-import io.tidemark.partition.PartitionFinder.ResolvedPartition;
 import io.tidemark.partition.PartitionHeadStore;
+import io.tidemark.partition.TopicPartitionLookup;
+import io.tidemark.partition.TopicPartitionLookup.ResolvedPartition;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.store.RuntimeEnvironment;
 import java.time.Duration;
@@ -40,7 +40,7 @@ public final class FetchPrefetcher {
     private static final Logger LOG = LoggerFactory.getLogger(FetchPrefetcher.class);
 
     private final PartitionFetcher fetch;
-    private final PartitionFinder partitions;
+    private final TopicPartitionLookup partitions;
     private final PartitionHeadStore heads;
     private final RuntimeEnvironment environment;
     private final boolean hasLocalStores;
@@ -58,7 +58,7 @@ public final class FetchPrefetcher {
 
     public FetchPrefetcher(
             PartitionFetcher fetch,
-            PartitionFinder partitions,
+            TopicPartitionLookup partitions,
             PartitionHeadStore heads,
             RuntimeEnvironment environment,
             boolean hasLocalStores) {

@@ -4,10 +4,10 @@ import io.tidemark.log.ListOffsetsRequest.OffsetQuery;
 import io.tidemark.partition.BatchRange;
 import io.tidemark.partition.ParallelCalls;
 import io.tidemark.partition.PartitionErrorConverter;
-import io.tidemark.partition.PartitionFinder;
-import io.tidemark.partition.PartitionFinder.ResolvedPartition;
 import io.tidemark.partition.PartitionReader;
 import io.tidemark.partition.PartitionSnapshot;
+import io.tidemark.partition.TopicPartitionLookup;
+import io.tidemark.partition.TopicPartitionLookup.ResolvedPartition;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.OffsetAndTimestamp;
 import io.tidemark.record.ResultOrError;
@@ -57,11 +57,11 @@ public final class ListOffsetsService {
      */
     static final int MAX_AT_ONCE = 32;
 
-    private final PartitionFinder partitions;
+    private final TopicPartitionLookup partitions;
     private final PartitionReader reader;
     private final Executor executor;
 
-    public ListOffsetsService(PartitionFinder partitions, PartitionReader reader, Executor executor) {
+    public ListOffsetsService(TopicPartitionLookup partitions, PartitionReader reader, Executor executor) {
         this.partitions = partitions;
         this.reader = reader;
         this.executor = executor;
@@ -71,8 +71,9 @@ public final class ListOffsetsService {
     public List<ResultOrError<OffsetLookupResult>> list(ListOffsetsRequest request) {
         return list(
                 request,
-                DuplicatePartitionDetector.of(
-                        request.partitions().stream().map(OffsetQuery::partition).toList()));
+                DuplicatePartitionDetector.of(request.partitions().stream()
+                        .map(OffsetQuery::partition)
+                        .toList()));
     }
 
     /** Like {@link #list}, but the request may name the same partition more than once. */

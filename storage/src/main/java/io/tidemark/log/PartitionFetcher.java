@@ -1,10 +1,10 @@
 package io.tidemark.log;
 
 import io.tidemark.partition.PartitionErrorConverter;
-import io.tidemark.partition.PartitionFinder;
-import io.tidemark.partition.PartitionFinder.ResolvedPartition;
 import io.tidemark.partition.PartitionReader;
 import io.tidemark.partition.PartitionSnapshot;
+import io.tidemark.partition.TopicPartitionLookup;
+import io.tidemark.partition.TopicPartitionLookup.ResolvedPartition;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ResultOrError;
@@ -28,11 +28,11 @@ public final class PartitionFetcher {
     /** How often a fetch reads the head again while it waits for new records. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
-    private final PartitionFinder partitions;
+    private final TopicPartitionLookup partitions;
     private final PartitionReader reader;
     private final RuntimeEnvironment environment;
 
-    public PartitionFetcher(PartitionFinder partitions, PartitionReader reader, RuntimeEnvironment environment) {
+    public PartitionFetcher(TopicPartitionLookup partitions, PartitionReader reader, RuntimeEnvironment environment) {
         this.partitions = partitions;
         this.reader = reader;
         this.environment = environment;

@@ -2,9 +2,9 @@ package io.tidemark.log;
 
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.partition.PartitionErrorConverter;
-import io.tidemark.partition.PartitionFinder;
-import io.tidemark.partition.PartitionFinder.ResolvedPartition;
 import io.tidemark.partition.PartitionHeadStore;
+import io.tidemark.partition.TopicPartitionLookup;
+import io.tidemark.partition.TopicPartitionLookup.ResolvedPartition;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.producer.ProducerState;
 import io.tidemark.record.ResultOrError;
@@ -23,7 +23,7 @@ import java.util.Optional;
 
 /** Describes partitions with the data in their heads. Reads no batches. Thread-safe. */
 public final class PartitionStatusReader {
-    private final PartitionFinder partitions;
+    private final TopicPartitionLookup partitions;
     private final PartitionHeadStore heads;
     private final Clock clock;
 
@@ -40,7 +40,7 @@ public final class PartitionStatusReader {
             Instant lastAppend,
             Optional<Long> transactionStart) {}
 
-    public PartitionStatusReader(PartitionFinder partitions, PartitionHeadStore heads, Clock clock) {
+    public PartitionStatusReader(TopicPartitionLookup partitions, PartitionHeadStore heads, Clock clock) {
         this.partitions = partitions;
         this.heads = heads;
         this.clock = clock;

@@ -2,8 +2,8 @@ package io.tidemark.log;
 
 import io.tidemark.layout.SegmentOrPage;
 import io.tidemark.partition.BatchRange;
-import io.tidemark.partition.DataMovedException;
 import io.tidemark.partition.PartitionSnapshot;
+import io.tidemark.partition.StalePartitionHeadException;
 import io.tidemark.record.OffsetAndTimestamp;
 import java.util.Iterator;
 import java.util.Optional;
@@ -92,7 +92,7 @@ final class TimestampLookup {
         }
         Optional<OffsetAndTimestamp> match = atOrAfter(largestMs);
         if (match.isEmpty() && largestMs > SegmentOrPage.NO_TIMESTAMP) {
-            throw new DataMovedException("a compaction has deleted the record with the largest timestamp");
+            throw new StalePartitionHeadException("a compaction has deleted the record with the largest timestamp");
         }
         return match;
     }

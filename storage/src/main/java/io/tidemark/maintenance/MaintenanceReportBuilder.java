@@ -1,19 +1,11 @@
 package io.tidemark.maintenance;
 
-import io.tidemark.maintenance.DeadlineEnforcingItemStore.RunTooOldException;
-import io.tidemark.maintenance.MaintenanceReport.Incident;
-import io.tidemark.producer.TransactionalId;
 import io.tidemark.sweep.OrphanSweepResult;
-import io.tidemark.topic.TopicName;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Collects the results of one maintenance run for its report. Thread-safe. */
 final class MaintenanceReportBuilder {

@@ -4,8 +4,8 @@ import io.tidemark.compaction.LogCompaction;
 import io.tidemark.concurrent.LruCache;
 import io.tidemark.layout.LastMaintenanceRun;
 import io.tidemark.layout.MaintenanceQueueEntry;
-import io.tidemark.layout.PartitionMaintenanceEntry;
-import io.tidemark.layout.TransactionMaintenanceEntry;
+import io.tidemark.layout.ScheduledPartitionCheck;
+import io.tidemark.layout.ScheduledTransactionCheck;
 import io.tidemark.partition.ParallelCalls;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.SizeRoutingObjectStore;
@@ -124,7 +124,7 @@ public final class MaintenanceRunner {
             MaintenanceTimeLimits time,
             MaintenanceReportBuilder report) {
         for (MaintenanceQueueEntry entry : due) {
-            if (!(entry instanceof TransactionMaintenanceEntry transaction)) {
+            if (!(entry instanceof ScheduledTransactionCheck transaction)) {
                 continue;
             }
             if (time.isOverForPartitions()) {
@@ -147,10 +147,10 @@ public final class MaintenanceRunner {
      * Distributes the queued partitions over the threads, one list per thread. Queue entries for the same partition go
      * to the same thread.
      */
-    private List<List<PartitionMaintenanceEntry>> groups(List<MaintenanceQueueEntry> due) {
-        Map<Integer, List<PartitionMaintenanceEntry>> groups = new TreeMap<>();
+    private List<List<ScheduledPartitionCheck>> groups(List<MaintenanceQueueEntry> due) {
+        Map<Integer, List<ScheduledPartitionCheck>> groups = new TreeMap<>();
         for (MaintenanceQueueEntry entry : due) {
-            if (entry instanceof PartitionMaintenanceEntry partition) {
+            if (entry instanceof ScheduledPartitionCheck partition) {
                 int group = Math.floorMod(partition.key().partitionKey().hashCode(), settings.parallel());
                 groups.computeIfAbsent(group, any -> new ArrayList<>()).add(partition);
             }
@@ -172,7 +172,7 @@ public final class MaintenanceRunner {
             return;
         }
         for (int partition = 0; partition < topic.partitionCount(); partition++) {
-            partitions.run(new PartitionMaintenanceEntry(name, topic.partition(partition), time.start()), report);
+            partitions.run(new ScheduledPartitionCheck(name, topic.partition(partition), time.start()), report);
         }
     }
 }

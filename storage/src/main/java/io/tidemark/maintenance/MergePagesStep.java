@@ -8,8 +8,8 @@ import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.partition.BatchLoader;
 import io.tidemark.partition.BatchRange;
-import io.tidemark.partition.DataMovedException;
 import io.tidemark.partition.PartitionHeadStore;
+import io.tidemark.partition.StalePartitionHeadException;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;
@@ -159,7 +159,7 @@ final class MergePagesStep implements MaintenanceStep {
                             .mapToLong(BatchReferencePage::newestObjectMs)
                             .max()
                             .orElseThrow());
-        } catch (DataMovedException e) {
+        } catch (StalePartitionHeadException e) {
             throw new StoreUnavailableException(Effect.NONE, "a batch is missing, although a page refers to it", e);
         }
         ItemKey key = LogSegment.key(job.partition(), begin);

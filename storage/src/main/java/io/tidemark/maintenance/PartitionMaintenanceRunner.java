@@ -1,7 +1,7 @@
 package io.tidemark.maintenance;
 
 import io.tidemark.layout.PartitionHead;
-import io.tidemark.layout.PartitionMaintenanceEntry;
+import io.tidemark.layout.ScheduledPartitionCheck;
 import io.tidemark.maintenance.DeadlineEnforcingItemStore.RunTooOldException;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.TopicCache;
@@ -71,7 +71,7 @@ final class PartitionMaintenanceRunner {
      * Runs the steps for the partition of this queue entry. Reports a failure instead of throwing it, so that
      * maintenance continues with the other partitions.
      */
-    void run(PartitionMaintenanceEntry entry, MaintenanceReportBuilder report) {
+    void run(ScheduledPartitionCheck entry, MaintenanceReportBuilder report) {
         if (time.isOverForPartitions()) {
             report.leftDue();
             return;
@@ -85,7 +85,7 @@ final class PartitionMaintenanceRunner {
         }
     }
 
-    private void maintain(PartitionMaintenanceEntry entry, MaintenanceReportBuilder report) {
+    private void maintain(ScheduledPartitionCheck entry, MaintenanceReportBuilder report) {
         Optional<MaintenanceStepInput> job = read(entry);
         if (job.isEmpty()) {
             // The topic was deleted, so only remove the queue entry. The PURGE step deletes the partition's data.
@@ -101,7 +101,7 @@ final class PartitionMaintenanceRunner {
         }
     }
 
-    private Optional<MaintenanceStepInput> read(PartitionMaintenanceEntry entry) {
+    private Optional<MaintenanceStepInput> read(ScheduledPartitionCheck entry) {
         Optional<Topic> topic = topics.fresh(entry.topic())
                 .filter(found -> found.id().equals(entry.partition().topic()));
         if (topic.isEmpty()) {
@@ -175,7 +175,7 @@ final class PartitionMaintenanceRunner {
             outcome = step.run(job);
         } catch (RunTooOldException e) {
             report.failures().missedDeadline(job, step.name(), e);
-report.leftDue();
+            report.leftDue();
             return MaintenanceStepResult.Unfinished.INSTANCE;
         } catch (RuntimeException e) {
             if (!hasMoved(job)) {
@@ -216,7 +216,7 @@ report.leftDue();
                 head.sealedMax().indexVersion());
     }
 
-    private void postponeAfterFailure(PartitionMaintenanceEntry entry) {
+    private void postponeAfterFailure(ScheduledPartitionCheck entry) {
         try {
             queue.postpone(entry, time.start());
         } catch (RuntimeException e) {

@@ -2,7 +2,7 @@ package io.tidemark.partition;
 
 import io.tidemark.layout.AbortedTransaction;
 import io.tidemark.layout.BatchReference;
-import io.tidemark.layout.BatchReferenceAtOffset;
+import io.tidemark.layout.BatchReferenceWithOffset;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.record.TransactionResult;
 import io.tidemark.store.ItemIterator;
@@ -67,17 +67,17 @@ public record AbortedTransactionList(List<AbortedTransaction> transactions, long
      *
      * <p>Ignores aborts that are still in progress, because the reader stops before their records.
      *
-     * @throws DataMovedException if an aborted transaction is missing
+     * @throws StalePartitionHeadException if an aborted transaction is missing
      */
     private static void checkTail(PartitionHead head, List<AbortedTransaction> found, long from, long to) {
         Set<Long> known = found.stream().map(AbortedTransaction::markerOffset).collect(Collectors.toSet());
         known.addAll(head.transactions().aborting().values());
-        for (BatchReferenceAtOffset batch : head.tailWithOffsets()) {
+        for (BatchReferenceWithOffset batch : head.tailWithOffsets()) {
             long offset = batch.baseOffset();
             boolean isAbort = batch.reference() instanceof BatchReference.Marker marker
                     && marker.result() == TransactionResult.ABORT;
             if (isAbort && from <= offset && offset <= to && !known.contains(offset)) {
-                throw new DataMovedException(
+                throw new StalePartitionHeadException(
                         "the aborted transaction of the marker at offset " + offset + " is missing");
             }
         }

@@ -56,7 +56,7 @@ public final class BatchLoader {
     /**
      * Reads all batches in these {@link BatchRange}s, in order.
      *
-     * @throws DataMovedException if an object does not exist any more, because maintenance has compacted or deleted it
+     * @throws StalePartitionHeadException if an object does not exist any more, because maintenance has compacted or deleted it
      */
     public List<StoredBatch> load(List<BatchRange> ranges) {
         List<List<BatchRange>> groups = adjacent(ranges);
@@ -111,7 +111,7 @@ public final class BatchLoader {
     /** Splits the result of one ranged GET into batches, and adds them to {@code batches}. */
     private static void addBatches(List<StoredBatch> batches, List<BatchRange> adjacent, Optional<Bytes> content) {
         String key = ((BatchSource.Stored) adjacent.get(0).source()).objectKey();
-        Bytes bytes = content.orElseThrow(() -> new DataMovedException("object " + key + " is gone"));
+        Bytes bytes = content.orElseThrow(() -> new StalePartitionHeadException("object " + key + " is gone"));
         int position = 0;
         for (BatchRange range : adjacent) {
             if (bytes.size() < position + range.sizeBytes()) {

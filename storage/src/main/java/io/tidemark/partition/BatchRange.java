@@ -1,8 +1,8 @@
 package io.tidemark.partition;
 
 import io.tidemark.layout.BatchReference;
-import io.tidemark.layout.BatchReferenceAtOffset;
 import io.tidemark.layout.BatchReferencePage;
+import io.tidemark.layout.BatchReferenceWithOffset;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.SegmentOrPage;
 import io.tidemark.record.TransactionMarker;
@@ -52,13 +52,13 @@ public record BatchRange(BatchSource source, int sizeBytes, long baseOffset, lon
 
     private static List<BatchRange> of(BatchReferencePage page) {
         List<BatchRange> ranges = new ArrayList<>(page.references().size());
-        for (BatchReferenceAtOffset batch : page.referencesWithOffsets()) {
+        for (BatchReferenceWithOffset batch : page.referencesWithOffsets()) {
             ranges.add(of(batch));
         }
         return ranges;
     }
 
-    static BatchRange of(BatchReferenceAtOffset batch) {
+    static BatchRange of(BatchReferenceWithOffset batch) {
         return new BatchRange(
                 source(batch.reference()),
                 batch.reference().sizeBytes(),

@@ -1,7 +1,7 @@
 package io.tidemark.partition;
 
-import io.tidemark.layout.BatchReferenceAtOffset;
 import io.tidemark.layout.BatchReferencePage;
+import io.tidemark.layout.BatchReferenceWithOffset;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.SegmentOrPage;
@@ -19,7 +19,7 @@ import java.util.NoSuchElementException;
  * Iterates over the log of a partition: first the segments, then the pages, then the tail. Reads the stored items only
  * when the caller needs them. Used by one thread.
  *
- * <p>{@link #next} throws {@link DataMovedException} if a part of the log is missing. The usual reason is that
+ * <p>{@link #next} throws {@link StalePartitionHeadException} if a part of the log is missing. The usual reason is that
  * maintenance has moved this part since the head was read.
  */
 public final class LogIterator<T extends SegmentOrPage> implements Iterator<T> {
@@ -32,7 +32,7 @@ public final class LogIterator<T extends SegmentOrPage> implements Iterator<T> {
     private final PartitionId partition;
     private final Class<T> type;
     private final Bounds bounds;
-    private final Iterator<BatchReferenceAtOffset> tail;
+    private final Iterator<BatchReferenceWithOffset> tail;
     private Iterator<ItemQueryResult.ItemWithKey> entries = Collections.emptyIterator();
 
     /** End offset (exclusive) of the current query. When the iterator reaches this offset, it sends a new query. */
@@ -53,7 +53,7 @@ public final class LogIterator<T extends SegmentOrPage> implements Iterator<T> {
     private record Bounds(long from, long merged, long sealed, long end) {}
 
     private LogIterator(
-            ItemStore items, PartitionId partition, Class<T> type, Bounds bounds, List<BatchReferenceAtOffset> tail) {
+            ItemStore items, PartitionId partition, Class<T> type, Bounds bounds, List<BatchReferenceWithOffset> tail) {
         this.items = items;
         this.partition = partition;
         this.type = type;
@@ -70,7 +70,7 @@ public final class LogIterator<T extends SegmentOrPage> implements Iterator<T> {
     public static LogIterator<SegmentOrPage> of(ItemStore items, PartitionId partition, PartitionHead head, long from) {
         PartitionHead.Offsets offsets = head.offsets();
         Bounds bounds = new Bounds(from, offsets.merged(), offsets.sealed(), offsets.high());
-        List<BatchReferenceAtOffset> tail = head.tailWithOffsets().stream()
+        List<BatchReferenceWithOffset> tail = head.tailWithOffsets().stream()
                 .filter(batch -> batch.lastOffset() >= from)
                 .toList();
         return new LogIterator<>(items, partition, SegmentOrPage.class, bounds, tail);
@@ -159,11 +159,11 @@ public final class LogIterator<T extends SegmentOrPage> implements Iterator<T> {
     }
 
     private BatchReferencePage nextOfTail() {
-        BatchReferenceAtOffset batch = tail.next();
+        BatchReferenceWithOffset batch = tail.next();
         return new BatchReferencePage(batch.baseOffset(), List.of(batch.reference()));
     }
 
-    private DataMovedException missing() {
-        return new DataMovedException("no item of " + partition + " contains offset " + next);
+    private StalePartitionHeadException missing() {
+        return new StalePartitionHeadException("no item of " + partition + " contains offset " + next);
     }
 }

@@ -1,7 +1,7 @@
 package io.tidemark.partition;
 
 import io.tidemark.concurrent.LruCache;
-import io.tidemark.layout.PartitionMaintenanceEntry;
+import io.tidemark.layout.ScheduledPartitionCheck;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.StoreUnavailableException;
@@ -30,7 +30,7 @@ final class MaintenanceScheduler {
 
     private final ItemStore items;
     private final RuntimeEnvironment environment;
-    private final LruCache<PartitionId, PartitionMaintenanceEntry> written = new LruCache<>(MAX_REMEMBERED);
+    private final LruCache<PartitionId, ScheduledPartitionCheck> written = new LruCache<>(MAX_REMEMBERED);
 
     MaintenanceScheduler(ItemStore items, RuntimeEnvironment environment) {
         this.items = items;
@@ -43,7 +43,7 @@ final class MaintenanceScheduler {
      */
     void schedule(TopicName topic, PartitionId partition) {
         Instant time = environment.clock().instant().plus(DELAY);
-        PartitionMaintenanceEntry entry = PartitionMaintenanceEntry.notBefore(topic, partition, time);
+        ScheduledPartitionCheck entry = ScheduledPartitionCheck.notBefore(topic, partition, time);
         if (written.put(partition, entry).filter(entry::equals).isPresent()) {
             return;
         }

@@ -44,7 +44,7 @@ public final class PartitionReader {
             }
             try {
                 return Optional.of(query.apply(new PartitionSnapshot(partition, head.get(), heads, loader)));
-            } catch (DataMovedException e) {
+            } catch (StalePartitionHeadException e) {
                 reason = String.valueOf(e.getMessage());
                 LOG.debug("data has moved, partition={} attempt={} reason={}", partition, attempt, reason);
             }

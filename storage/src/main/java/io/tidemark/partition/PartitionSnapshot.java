@@ -17,7 +17,7 @@ import java.util.Queue;
 /**
  * The state of a partition at the moment when its head was read. Used by one thread.
  *
- * <p>Methods throw {@link DataMovedException} if maintenance has moved data since then. {@link PartitionReader} catches
+ * <p>Methods throw {@link StalePartitionHeadException} if maintenance has moved data since then. {@link PartitionReader} catches
  * the exception and retries with a new snapshot.
  */
 public final class PartitionSnapshot {
@@ -71,13 +71,13 @@ public final class PartitionSnapshot {
      * <p>Example: {@code bound} is 10, and a key has records at offsets 5 and 12. Compaction deletes offset 5 during
      * the search, so the search sees neither record.
      *
-     * @throws DataMovedException if records above {@code bound} may have been compacted
+     * @throws StalePartitionHeadException if records above {@code bound} may have been compacted
      */
     public void requireNoneCompactedAbove(long bound) {
         PartitionHead now = heads.read(partition)
-                .orElseThrow(() -> new DataMovedException("the head of " + partition + " is gone"));
+                .orElseThrow(() -> new StalePartitionHeadException("the head of " + partition + " is gone"));
         if (Math.min(now.offsets().merged(), now.lastStableOffset()) > bound) {
-            throw new DataMovedException("offsets above " + bound + " may have been compacted");
+            throw new StalePartitionHeadException("offsets above " + bound + " may have been compacted");
         }
     }
 

@@ -57,7 +57,7 @@ final class AppendPlan {
         this.minute = ProducerState.minuteOf(now);
         this.maxPerProducer = maxPerProducer;
         int freeInTail = AppendDecision.MAX_TAIL_LENGTH - seen.head().tail().size();
-        this.room = Math.min(freeInTail, BatchGroupAppender.MAX_GROUP);
+        this.room = Math.min(freeInTail, GroupCommitAppender.MAX_GROUP);
     }
 
     List<PendingBatch> batches() {

@@ -1,9 +1,9 @@
 package io.tidemark.produce;
 
 import io.tidemark.partition.PartitionErrorConverter;
-import io.tidemark.partition.PartitionFinder;
-import io.tidemark.partition.PartitionFinder.ResolvedPartition;
 import io.tidemark.partition.TailWriter;
+import io.tidemark.partition.TopicPartitionLookup;
+import io.tidemark.partition.TopicPartitionLookup.ResolvedPartition;
 import io.tidemark.producer.IdempotencyKey;
 import io.tidemark.record.BatchValidator;
 import io.tidemark.record.KafkaError;
@@ -33,22 +33,22 @@ import java.util.function.Supplier;
  * <p>Thread-safe.
  */
 public final class BatchProduceService {
-    private final PartitionFinder partitions;
+    private final TopicPartitionLookup partitions;
     private final BatchValidator validator;
     private final ProducerBatchOrderEnforcer order = new ProducerBatchOrderEnforcer();
-    private final AppendStages stages;
+    private final BatchAppendPipeline stages;
     private final TailWriter tails;
     private final RuntimeEnvironment environment;
 
     public BatchProduceService(
             ObjectStore objects,
-            PartitionFinder partitions,
+            TopicPartitionLookup partitions,
             TailWriter tails,
             TransactionPartitionAdder partitionAdder,
             RuntimeEnvironment environment) {
         this.partitions = partitions;
         this.validator = new BatchValidator(ProduceLimits.MAX_APPENDED_INFLATED_BYTES);
-        this.stages = new AppendStages(objects, partitions, tails, partitionAdder, environment);
+        this.stages = new BatchAppendPipeline(objects, partitions, tails, partitionAdder, environment);
         this.tails = tails;
         this.environment = environment;
     }

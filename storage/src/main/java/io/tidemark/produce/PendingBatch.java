@@ -4,7 +4,7 @@ import io.tidemark.layout.BatchReference;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.partition.PartitionErrorConverter;
-import io.tidemark.partition.PartitionFinder.ResolvedPartition;
+import io.tidemark.partition.TopicPartitionLookup.ResolvedPartition;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.producer.ProducerState;
 import io.tidemark.producer.ProducerTransaction;

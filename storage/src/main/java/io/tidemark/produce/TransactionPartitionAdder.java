@@ -1,6 +1,6 @@
 package io.tidemark.produce;
 
-import io.tidemark.partition.PartitionFinder.ResolvedPartition;
+import io.tidemark.partition.TopicPartitionLookup.ResolvedPartition;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.producer.ProducerTransaction;
 import io.tidemark.record.ResultOrError;

@@ -1,8 +1,8 @@
 package io.tidemark.produce;
 
 import io.tidemark.layout.BatchReference;
-import io.tidemark.layout.BatchReferenceAtOffset;
 import io.tidemark.layout.BatchReferencePage;
+import io.tidemark.layout.BatchReferenceWithOffset;
 import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.partition.PartitionHeadStore;
@@ -124,7 +124,7 @@ final class UncertainAppendResolver {
     }
 
     private static Optional<Result> find(
-            List<BatchReferenceAtOffset> batches, BatchReference reference, PartitionHead head) {
+            List<BatchReferenceWithOffset> batches, BatchReference reference, PartitionHead head) {
         return batches.stream()
                 .filter(candidate -> candidate.reference().equals(reference))
                 .findFirst()

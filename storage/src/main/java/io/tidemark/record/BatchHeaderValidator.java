@@ -21,14 +21,14 @@ final class BatchHeaderValidator {
 
     private BatchHeaderValidator() {}
 
-    static ResultOrError<BatchBytes> check(BatchBytes batch, TopicBatchRules rules) {
+    static ResultOrError<BatchBytes> check(BatchBytes batch, BatchValidationSettings rules) {
         return checkSizeAndChecksum(batch, rules)
                 .then(BatchHeaderValidator::checkCounts)
                 .then(BatchHeaderValidator::checkProducer)
                 .then(BatchHeaderValidator::checkAttributes);
     }
 
-    private static ResultOrError<BatchBytes> checkSizeAndChecksum(BatchBytes batch, TopicBatchRules rules) {
+    private static ResultOrError<BatchBytes> checkSizeAndChecksum(BatchBytes batch, BatchValidationSettings rules) {
         DefaultRecordBatch header = batch.kafka();
         if (header.baseOffset() != 0) {
             return invalid("the base offset is " + header.baseOffset() + "; send 0, the server assigns offsets");
@@ -43,7 +43,7 @@ final class BatchHeaderValidator {
         return ResultOrError.of(batch);
     }
 
-    static <T> ResultOrError<T> tooLarge(int sizeBytes, TopicBatchRules rules) {
+    static <T> ResultOrError<T> tooLarge(int sizeBytes, BatchValidationSettings rules) {
         return ResultOrError.failure(
                 KafkaError.MESSAGE_TOO_LARGE,
                 "the batch has " + sizeBytes + " bytes, max.message.bytes allows " + rules.maxBatchSizeBytes());

@@ -32,7 +32,7 @@ final class BatchRecordsValidator {
 
     private static final long NO_TIMESTAMP = -1;
 
-    private final TopicBatchRules rules;
+    private final BatchValidationSettings rules;
     private final CompressionCodec source;
     private final CompressionCodec target;
     private final boolean claimsLogAppendTime;
@@ -42,7 +42,7 @@ final class BatchRecordsValidator {
     private long maxTimestampMs = NO_TIMESTAMP;
     private long sizeBytes = BatchBytes.HEADER_SIZE_BYTES;
 
-    BatchRecordsValidator(TopicBatchRules rules, BatchBytes batch, CompressionCodec source, long nowMs) {
+    BatchRecordsValidator(BatchValidationSettings rules, BatchBytes batch, CompressionCodec source, long nowMs) {
         this.rules = rules;
         this.source = source;
         this.target = rules.compression().orElse(source);

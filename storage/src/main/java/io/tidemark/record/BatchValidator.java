@@ -56,7 +56,7 @@ public final class BatchValidator {
      * @param raw the bytes that the client sent for one partition
      * @param now the time of the append
      */
-    public ResultOrError<ValidatedBatch> prepare(Bytes raw, TopicBatchRules rules, Instant now) {
+    public ResultOrError<ValidatedBatch> prepare(Bytes raw, BatchValidationSettings rules, Instant now) {
         try {
             return BatchBytes.parseSingle(raw)
                     .then(batch -> BatchHeaderValidator.check(batch, rules))
@@ -66,7 +66,7 @@ public final class BatchValidator {
         }
     }
 
-    private ResultOrError<ValidatedBatch> prepare(BatchBytes batch, TopicBatchRules rules, long nowMs) {
+    private ResultOrError<ValidatedBatch> prepare(BatchBytes batch, BatchValidationSettings rules, long nowMs) {
         try (BufferSupplier buffers = BufferSupplier.create()) {
             BatchRecordsValidator checked = checkRecords(batch, rules, nowMs, buffers);
             Optional<KafkaErrorDetails> refusal = checked.details();
@@ -81,7 +81,7 @@ public final class BatchValidator {
     }
 
     private BatchRecordsValidator checkRecords(
-            BatchBytes batch, TopicBatchRules rules, long nowMs, BufferSupplier buffers) {
+            BatchBytes batch, BatchValidationSettings rules, long nowMs, BufferSupplier buffers) {
         BatchRecordsValidator checked =
                 new BatchRecordsValidator(rules, batch, batch.codec().orElseThrow(), nowMs);
         try (RecordReader records = RecordReader.open(batch, 0, maxInflatedBytes, buffers)) {
@@ -100,7 +100,7 @@ public final class BatchValidator {
      */
     private BatchBytes changeCodec(
             BatchBytes batch,
-            TopicBatchRules rules,
+            BatchValidationSettings rules,
             BatchRecordsValidator checked,
             long nowMs,
             BufferSupplier buffers) {
@@ -129,14 +129,14 @@ public final class BatchValidator {
         return BatchBytes.parseFirst(Bytes.copyOf(builder.build().buffer()));
     }
 
-    private static BatchBytes correctHeader(BatchBytes batch, TopicBatchRules rules, long maxTimestampMs) {
+    private static BatchBytes correctHeader(BatchBytes batch, BatchValidationSettings rules, long maxTimestampMs) {
         BatchBytes stored = batch.copy();
         stored.kafka().setMaxTimestamp(rules.timestampType().kafka(), maxTimestampMs);
         stored.kafka().setPartitionLeaderEpoch(0);
         return stored;
     }
 
-    private static ResultOrError<BatchBytes> checkSize(BatchBytes stored, TopicBatchRules rules) {
+    private static ResultOrError<BatchBytes> checkSize(BatchBytes stored, BatchValidationSettings rules) {
         int size = stored.bytes().size();
         if (size > rules.maxBatchSizeBytes()) {
             return BatchHeaderValidator.tooLarge(size, rules);
@@ -149,7 +149,7 @@ public final class BatchValidator {
         return ResultOrError.of(stored);
     }
 
-    private static ValidatedBatch prepared(BatchBytes stored, TopicBatchRules rules, long nowMs) {
+    private static ValidatedBatch prepared(BatchBytes stored, BatchValidationSettings rules, long nowMs) {
         boolean isLogAppendTime = rules.timestampType() == TimestampType.LOG_APPEND_TIME;
         return new ValidatedBatch(
                 stored.bytes(),

@@ -2,9 +2,9 @@ package io.tidemark.sweep;
 
 import io.tidemark.layout.MaintenanceQueueEntry;
 import io.tidemark.layout.PartitionHead;
-import io.tidemark.layout.PartitionMaintenanceEntry;
+import io.tidemark.layout.ScheduledPartitionCheck;
+import io.tidemark.layout.ScheduledTransactionCheck;
 import io.tidemark.layout.TransactionItem;
-import io.tidemark.layout.TransactionMaintenanceEntry;
 import io.tidemark.layout.UnreadableItemException;
 import io.tidemark.partition.OffloadedProducerStore;
 import io.tidemark.producer.TransactionalId;
@@ -61,9 +61,9 @@ final class MaintenanceQueueRepair {
      * that add missing entries.
      */
     void readQueue() {
-        for (int shard = 0; shard < PartitionMaintenanceEntry.SHARDS; shard++) {
+        for (int shard = 0; shard < ScheduledPartitionCheck.SHARDS; shard++) {
             ItemIterator stored =
-                    new ItemIterator(items, PartitionMaintenanceEntry.due(shard, END_OF_TIME, ENTRIES_PER_QUERY));
+                    new ItemIterator(items, ScheduledPartitionCheck.due(shard, END_OF_TIME, ENTRIES_PER_QUERY));
             while (queuedPartitions.size() + queuedTransactions.size() < MAX_QUEUED && stored.hasNext()) {
                 readEntry(stored.next());
             }
@@ -79,9 +79,9 @@ final class MaintenanceQueueRepair {
             LOG.error("cannot read an entry of the maintenance queue, key={}", stored.key(), e);
             return;
         }
-        if (entry instanceof PartitionMaintenanceEntry partition) {
+        if (entry instanceof ScheduledPartitionCheck partition) {
             queuedPartitions.add(partition.partition());
-        } else if (entry instanceof TransactionMaintenanceEntry transaction) {
+        } else if (entry instanceof ScheduledTransactionCheck transaction) {
             queuedTransactions.merge(transaction.id(), transaction.at(), BinaryOperator.minBy(Instant::compareTo));
         }
     }
@@ -94,8 +94,8 @@ final class MaintenanceQueueRepair {
                 || !needsMaintenance(checked)) {
             return;
         }
-        PartitionMaintenanceEntry entry =
-                PartitionMaintenanceEntry.notBefore(checked.topic().name(), checked.partition(), now);
+        ScheduledPartitionCheck entry =
+                ScheduledPartitionCheck.notBefore(checked.topic().name(), checked.partition(), now);
         items.put(entry.key(), entry.encode(), List.of());
         restored++;
     }
@@ -134,7 +134,7 @@ final class MaintenanceQueueRepair {
             if (queued.isPresent() && !queued.get().isAfter(due)) {
                 return;
             }
-            TransactionMaintenanceEntry entry = new TransactionMaintenanceEntry(item.id(), due);
+            ScheduledTransactionCheck entry = new ScheduledTransactionCheck(item.id(), due);
             items.put(entry.key(), entry.encode(), List.of());
             restored++;
         } catch (UnreadableItemException | IllegalArgumentException e) {

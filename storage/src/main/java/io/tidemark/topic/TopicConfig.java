@@ -1,10 +1,10 @@
 package io.tidemark.topic;
 
+import io.tidemark.record.BatchValidationSettings;
 import io.tidemark.record.CompressionCodec;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.record.TimestampType;
-import io.tidemark.record.TopicBatchRules;
 import io.tidemark.topic.DescribedTopicConfig.ConfigValueSource;
 import java.time.Duration;
 import java.util.Arrays;
@@ -34,7 +34,7 @@ public final class TopicConfig {
 
     private final Map<String, String> overrides;
     private final Map<String, String> normalized;
-    private final TopicBatchRules batchRules;
+    private final BatchValidationSettings batchRules;
 
     private TopicConfig(Map<String, String> overrides, Map<String, String> normalized) {
         this.overrides = Map.copyOf(overrides);
@@ -116,12 +116,12 @@ public final class TopicConfig {
         return TopicConfigKeys.all().stream().map(this::describe).toList();
     }
 
-    public TopicBatchRules batchRules() {
+    public BatchValidationSettings batchRules() {
         return batchRules;
     }
 
-    private TopicBatchRules parseBatchRules() {
-        return new TopicBatchRules(
+    private BatchValidationSettings parseBatchRules() {
+        return new BatchValidationSettings(
                 timestampType(),
                 number(TopicConfigKeys.MESSAGE_TIMESTAMP_BEFORE_MAX_MS),
                 number(TopicConfigKeys.MESSAGE_TIMESTAMP_AFTER_MAX_MS),
@@ -258,7 +258,9 @@ public final class TopicConfig {
     }
 
     private DescribedTopicConfig describe(TopicConfigKey key) {
-        ConfigValueSource source = overrides.containsKey(key.name()) ? ConfigValueSource.DYNAMIC_TOPIC_CONFIG : ConfigValueSource.DEFAULT_CONFIG;
+        ConfigValueSource source = overrides.containsKey(key.name())
+                ? ConfigValueSource.DYNAMIC_TOPIC_CONFIG
+                : ConfigValueSource.DEFAULT_CONFIG;
         return new DescribedTopicConfig(key.name(), value(key), source, key.hasEffect());
     }
 

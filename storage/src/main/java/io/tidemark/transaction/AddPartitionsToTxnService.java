@@ -1,8 +1,8 @@
 package io.tidemark.transaction;
 
 import io.tidemark.partition.PartitionErrorConverter;
-import io.tidemark.partition.PartitionFinder;
-import io.tidemark.partition.PartitionFinder.ResolvedPartition;
+import io.tidemark.partition.TopicPartitionLookup;
+import io.tidemark.partition.TopicPartitionLookup.ResolvedPartition;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.producer.ProducerTransaction;
 import io.tidemark.record.KafkaError;
@@ -13,10 +13,10 @@ import java.util.List;
 
 /** Adds partitions to an open transaction before the producer writes to them, like Kafka's AddPartitionsToTxn. */
 public final class AddPartitionsToTxnService {
-    private final PartitionFinder partitions;
+    private final TopicPartitionLookup partitions;
     private final TransactionCoordinator coordinator;
 
-    public AddPartitionsToTxnService(PartitionFinder partitions, TransactionCoordinator coordinator) {
+    public AddPartitionsToTxnService(TopicPartitionLookup partitions, TransactionCoordinator coordinator) {
         this.partitions = partitions;
         this.coordinator = coordinator;
     }

@@ -12,12 +12,12 @@ import java.util.Optional;
  * deletes unused transactional ids. Thread-safe.
  */
 public final class ExpiredTransactionCleaner {
-    private final TransactionalIdStore store;
+    private final TransactionStateStore store;
     private final TransactionFinalizer completion;
     private final ProducerIdAllocator producerIds;
 
     ExpiredTransactionCleaner(
-            TransactionalIdStore store, TransactionFinalizer completion, ProducerIdAllocator producerIds) {
+            TransactionStateStore store, TransactionFinalizer completion, ProducerIdAllocator producerIds) {
         this.store = store;
         this.completion = completion;
         this.producerIds = producerIds;
@@ -63,7 +63,7 @@ public final class ExpiredTransactionCleaner {
 
     private Optional<CheckResult> abort(TransactionItem item, TransactionState.Ongoing open) {
         TransactionItem aborted =
-                EndTransactionRules.end(item, open, false, item.next().next(producerIds::take));
+                EndTransactionDecider.end(item, open, false, item.next().next(producerIds::take));
         if (store.replace(Optional.of(item), aborted)
                 instanceof ConditionalWriteResult.Applied<TransactionItem> applied) {
             return Optional.of(finish(applied.item()));

@@ -3,7 +3,7 @@ package io.tidemark.transaction;
 import io.tidemark.layout.PartitionInTransaction;
 import io.tidemark.layout.TransactionItem;
 import io.tidemark.layout.TransactionState;
-import io.tidemark.partition.PartitionFinder.ResolvedPartition;
+import io.tidemark.partition.TopicPartitionLookup.ResolvedPartition;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.producer.ProducerTransaction;
 import io.tidemark.producer.TransactionalId;
@@ -38,9 +38,9 @@ public final class TransactionCoordinator {
     /** Maximum number of partitions in one page of {@link #list}. Keeps the HTTP response below its limit of 6 MB. */
     private static final int MAX_PAGE_PARTITIONS = 10_000;
 
-    private final TransactionalIdStore store;
+    private final TransactionStateStore store;
     private final ProducerIdAllocator producerIds;
-    private final TransactionalIdUpdater updater;
+    private final TransactionStateUpdater updater;
     private final ExpiredTransactionCleaner expiry;
     private final RuntimeEnvironment environment;
     private final Duration maxTimeout;
@@ -52,11 +52,11 @@ public final class TransactionCoordinator {
     /** @param maxTimeout longest timeout that a producer can request for its transactions */
     public TransactionCoordinator(
             ItemStore items, TransactionMarkerWriter markers, RuntimeEnvironment environment, Duration maxTimeout) {
-        this.store = new TransactionalIdStore(items, environment);
+        this.store = new TransactionStateStore(items, environment);
         this.producerIds = new ProducerIdAllocator(items);
         TransactionFinalizer completion = new TransactionFinalizer(store, markers, environment);
         this.updater =
-                new TransactionalIdUpdater(store, completion, new TransactionTimeoutScheduler(items, environment));
+                new TransactionStateUpdater(store, completion, new TransactionTimeoutScheduler(items, environment));
         this.expiry = new ExpiredTransactionCleaner(store, completion, producerIds);
         this.environment = environment;
         this.maxTimeout = maxTimeout;
@@ -69,8 +69,8 @@ public final class TransactionCoordinator {
      * @return the producer id and epoch. If a transaction is still open, returns CONCURRENT_TRANSACTIONS: the
      *     coordinator aborts the transaction, and the producer must send the request again.
      */
-    public ResultOrError<ProducerEpoch> initProducer(InitProducerRequest request) {
-        Optional<KafkaErrorDetails> invalid = InitProducerRules.validate(request, maxTimeout);
+    public ResultOrError<ProducerEpoch> initProducer(InitProducerIdParameters request) {
+        Optional<KafkaErrorDetails> invalid = InitProducerIdDecider.validate(request, maxTimeout);
         if (request.transactionalId().isEmpty()) {
             return invalid.isPresent() ? ResultOrError.failure(invalid.get()) : newProducerId();
         }
@@ -87,12 +87,12 @@ public final class TransactionCoordinator {
         }
     }
 
-    private ResultOrError<ProducerEpoch> nextEpoch(TransactionalId id, InitProducerRequest request) {
+    private ResultOrError<ProducerEpoch> nextEpoch(TransactionalId id, InitProducerIdParameters request) {
         Instant now = environment.clock().instant();
         // Bypass the cache. With stale transaction state, a delayed request could fence a newer producer.
         store.removeCached(id);
         ResultOrError<TransactionItem> updated =
-                updater.apply(id, stored -> InitProducerRules.decide(id, request, stored, producerIds::take, now));
+                updater.apply(id, stored -> InitProducerIdDecider.decide(id, request, stored, producerIds::take, now));
         return updated.then(item -> {
             if (item.state() instanceof TransactionState.Empty) {
                 return ResultOrError.of(item.next());
@@ -120,15 +120,16 @@ public final class TransactionCoordinator {
                 .then(id -> updater.apply(
                         id,
                         stored -> adds
-                                ? AddPartitionsRules.decide(id, producer, added, stored, now)
-                                : AddPartitionsRules.verify(id, producer, added, stored)))
+                                ? AddToTransactionDecider.decide(id, producer, added, stored, now)
+                                : AddToTransactionDecider.verify(id, producer, added, stored)))
                 .map(item -> new ProducerTransaction(producer, item.number()));
     }
 
     /** Commits or aborts a transaction, like Kafka's EndTxn. On success, the decision is durable. */
     public ResultOrError<EndTransactionResult> endTransaction(EndTransactionRequest request) {
         return TransactionalId.parse(request.transactionalId())
-                .then(id -> updater.apply(id, stored -> EndTransactionRules.decide(request, stored, producerIds::take)))
+                .then(id ->
+                        updater.apply(id, stored -> EndTransactionDecider.decide(request, stored, producerIds::take)))
                 .map(item -> new EndTransactionResult(item.state().text(), item.next()));
     }
 

@@ -24,11 +24,11 @@ final class TransactionFinalizer {
                     (PartitionInTransaction added) -> added.topic().value())
             .thenComparing(added -> added.partition().partition());
 
-    private final TransactionalIdStore store;
+    private final TransactionStateStore store;
     private final TransactionMarkerWriter markers;
     private final RuntimeEnvironment environment;
 
-    TransactionFinalizer(TransactionalIdStore store, TransactionMarkerWriter markers, RuntimeEnvironment environment) {
+    TransactionFinalizer(TransactionStateStore store, TransactionMarkerWriter markers, RuntimeEnvironment environment) {
         this.store = store;
         this.markers = markers;
         this.environment = environment;

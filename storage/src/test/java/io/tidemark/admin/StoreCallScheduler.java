@@ -1,17 +1,14 @@
 package io.tidemark.admin;
 
-import java.util.Optional;
-import io.tidemark.simulation.FaultInjector.Loss;
 import io.tidemark.simulation.FaultInjector;
-import io.tidemark.simulation.StoreCall;
+import io.tidemark.simulation.FaultInjector.Loss;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.run.ActorScheduler;
 import io.tidemark.store.StoreUnavailableException;
-import io.tidemark.store.StoreUnavailableException.Effect;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
-import java.util.function.Supplier;
 
 /**
  * Runs several operations concurrently, but only one store call at a time. The seed decides which operation makes the
@@ -33,7 +30,7 @@ final class StoreCallScheduler {
         this.random = new Random(seed);
         this.stopOneIn = stopOneIn;
         this.invariant = invariant;
-        this.scheduler = new ActorScheduler(random, invariant);
+        this.scheduler = new ActorScheduler(random, () -> {});
     }
 
     /**
@@ -42,7 +39,8 @@ final class StoreCallScheduler {
      */
     StoreInterceptor newOperation() {
         FaultInjector faults = new FaultInjector().beforeEach((call, number) -> scheduler.awaitTurn(0));
-        return faults.loseIf(call -> crash(faults.triggered())).before(new FaultInjector().afterEach(call -> invariant.run()));
+        return faults.loseIf(call -> crash(faults.triggered()))
+                .before(new FaultInjector().afterEach(call -> invariant.run()));
     }
 
     /**

@@ -22,7 +22,7 @@ import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import io.tidemark.transaction.EndTransactionRequest;
-import io.tidemark.transaction.InitProducerRequest;
+import io.tidemark.transaction.InitProducerIdParameters;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -66,7 +66,7 @@ class InternalTopicWriterTest {
         value(process.internalTopicWriter().becomeLeader(OFFSETS, Optional.empty(), "leader"));
         for (long transaction = 0; transaction < 2; transaction++) {
             ProducerEpoch producer =
-                    value(process.initProducer(InitProducerRequest.begin(Optional.of(ID), Duration.ofMinutes(1))));
+                    value(process.initProducer(InitProducerIdParameters.begin(Optional.of(ID), Duration.ofMinutes(1))));
             ProducerTransaction joined =
                     value(process.internalTopicWriter().addToTransaction(OFFSETS, ID, producer, true));
             for (long i = 0; i < 3; i++) {
@@ -90,7 +90,7 @@ class InternalTopicWriterTest {
             Tidemark process = other.process(gate);
             value(process.internalTopicWriter().becomeLeader(OFFSETS, Optional.empty(), "leader"));
             ProducerEpoch producer =
-                    value(process.initProducer(InitProducerRequest.begin(Optional.of(ID), Duration.ofMinutes(1))));
+                    value(process.initProducer(InitProducerIdParameters.begin(Optional.of(ID), Duration.ofMinutes(1))));
             ProducerTransaction joined =
                     value(process.internalTopicWriter().addToTransaction(OFFSETS, ID, producer, true));
             gate.lose(StoreCall::isHeadUpdate, 1, loss);

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.store.embedded.EmbeddedStore;
 import io.tidemark.store.metered.MeteredItemStore;
-import io.tidemark.store.metered.StoreMeter;
 import io.tidemark.store.metered.StoreUsage;
 import io.tidemark.store.metered.StoreUsage.ItemReads;
 import io.tidemark.store.metered.StoreUsage.ItemWrites;
+import io.tidemark.store.metered.StoreUsageCounter;
 import java.time.Duration;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
  * the same numbers.
  */
 final class DeliveryCostTest {
-    private final StoreMeter meter = new StoreMeter();
+    private final StoreUsageCounter meter = new StoreUsageCounter();
     private final EmbeddedStore store = EmbeddedStore.inMemory();
     private final DeliveryEnvironment env =
             new DeliveryEnvironment(new MeteredItemStore(store.items(), meter), store, 1);

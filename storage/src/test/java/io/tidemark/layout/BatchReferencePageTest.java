@@ -34,10 +34,10 @@ final class BatchReferencePageTest {
     void batchesInAPageHaveContiguousOffsets() {
         assertThat(PAGE.referencesWithOffsets())
                 .containsExactly(
-                        new BatchReferenceAtOffset(42, SMALL),
-                        new BatchReferenceAtOffset(43, LARGE),
-                        new BatchReferenceAtOffset(1_043, TIMELESS));
-        assertThat(PAGE.referencesWithOffsets().stream().map(BatchReferenceAtOffset::lastOffset))
+                        new BatchReferenceWithOffset(42, SMALL),
+                        new BatchReferenceWithOffset(43, LARGE),
+                        new BatchReferenceWithOffset(1_043, TIMELESS));
+        assertThat(PAGE.referencesWithOffsets().stream().map(BatchReferenceWithOffset::lastOffset))
                 .containsExactly(42L, 1_042L, 1_045L);
         assertThat(PAGE.lastOffset()).isEqualTo(1_045);
     }

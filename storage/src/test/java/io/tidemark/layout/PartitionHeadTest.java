@@ -57,9 +57,9 @@ final class PartitionHeadTest {
     void batchesInTheHeadGetConsecutiveOffsets() {
         assertThat(HEAD.tailWithOffsets())
                 .containsExactly(
-                        new BatchReferenceAtOffset(42, SMALL),
-                        new BatchReferenceAtOffset(43, LARGE),
-                        new BatchReferenceAtOffset(1_043, TIMELESS));
+                        new BatchReferenceWithOffset(42, SMALL),
+                        new BatchReferenceWithOffset(43, LARGE),
+                        new BatchReferenceWithOffset(1_043, TIMELESS));
     }
 
     @Test

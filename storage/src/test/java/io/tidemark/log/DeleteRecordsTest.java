@@ -162,7 +162,8 @@ final class DeleteRecordsTest {
         append(3);
         FaultInjector faults = new FaultInjector().beforeFirst(StoreCall::isHeadUpdate, () -> append(2));
 
-        assertThat(delete(env.process(faults), new PartitionDeletion(0, Optional.empty()))).containsExactly(ResultOrError.of(3L));
+        assertThat(delete(env.process(faults), new PartitionDeletion(0, Optional.empty())))
+                .containsExactly(ResultOrError.of(3L));
         assertThat(TopicEnvironment.readFrom(process, 0, 3)).hasSize(2);
     }
 
@@ -194,8 +195,8 @@ final class DeleteRecordsTest {
     }
 
     private ResultOrError<Long> deleteOf(String topic) {
-        return process.deleteRecords(
-                        new DeleteRecordsRequest(new TopicName(topic), List.of(new PartitionDeletion(0, Optional.of(0L)))))
+        return process.deleteRecords(new DeleteRecordsRequest(
+                        new TopicName(topic), List.of(new PartitionDeletion(0, Optional.of(0L)))))
                 .get(0);
     }
 

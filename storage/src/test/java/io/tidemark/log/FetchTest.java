@@ -18,8 +18,8 @@ import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.metered.MeteredItemStore;
-import io.tidemark.store.metered.StoreMeter;
 import io.tidemark.store.metered.StoreUsage;
+import io.tidemark.store.metered.StoreUsageCounter;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import java.time.Duration;
@@ -111,7 +111,7 @@ final class FetchTest {
 
     /** Runs one fetch, and returns its reads from the item store. Reads of batch data are not counted. */
     private StoreUsage.ItemReads itemReads(long offset, int sizeBytes) {
-        StoreMeter meter = new StoreMeter();
+        StoreUsageCounter meter = new StoreUsageCounter();
         Tidemark metered = new Tidemark(env.objects(), new MeteredItemStore(env.items(), meter), env.environment());
         assertThat(TopicEnvironment.fetch(metered, 0, offset, sizeBytes)).isInstanceOf(FetchedBatches.class);
         return meter.reading().itemReads();
@@ -127,7 +127,8 @@ final class FetchTest {
         assertOutOfRange(-1, 0);
 
         TopicEnvironment.value(process.deleteRecords(new DeleteRecordsRequest(
-                        TopicEnvironment.TOPIC, List.of(new DeleteRecordsRequest.PartitionDeletion(0, Optional.of(1L)))))
+                        TopicEnvironment.TOPIC,
+                        List.of(new DeleteRecordsRequest.PartitionDeletion(0, Optional.of(1L)))))
                 .get(0));
         assertOutOfRange(0, 1);
         assertThat(fetched(1).batches()).hasSize(1);
@@ -202,7 +203,8 @@ final class FetchTest {
         }
         FaultInjector faults = new FaultInjector().beforeFirst(call -> call.kind() == Kind.QUERY, () -> {
             TopicEnvironment.value(process.deleteRecords(new DeleteRecordsRequest(
-                            TopicEnvironment.TOPIC, List.of(new DeleteRecordsRequest.PartitionDeletion(0, Optional.of(16L)))))
+                            TopicEnvironment.TOPIC,
+                            List.of(new DeleteRecordsRequest.PartitionDeletion(0, Optional.of(16L)))))
                     .get(0));
             env.items().delete(BatchReferencePage.key(env.topic().partition(0), 0), List.of());
         });

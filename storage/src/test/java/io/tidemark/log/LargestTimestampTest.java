@@ -70,7 +70,8 @@ final class LargestTimestampTest {
 
     private void deleteTo(long offset) {
         value(process.deleteRecords(new DeleteRecordsRequest(
-                        TopicEnvironment.TOPIC, List.of(new DeleteRecordsRequest.PartitionDeletion(0, Optional.of(offset)))))
+                        TopicEnvironment.TOPIC,
+                        List.of(new DeleteRecordsRequest.PartitionDeletion(0, Optional.of(offset)))))
                 .get(0));
     }
 

@@ -84,7 +84,8 @@ final class ListOffsetsTest {
         }
         assertThat(env.head(0).offsets().merged()).isEqualTo(4);
         value(process.deleteRecords(new DeleteRecordsRequest(
-                        TopicEnvironment.TOPIC, List.of(new DeleteRecordsRequest.PartitionDeletion(0, Optional.of(1L)))))
+                        TopicEnvironment.TOPIC,
+                        List.of(new DeleteRecordsRequest.PartitionDeletion(0, Optional.of(1L)))))
                 .get(0));
 
         OffsetLookupResult found = value(list(process, 0, MAX_TIMESTAMP));
@@ -227,7 +228,8 @@ final class ListOffsetsTest {
 
     private void deleteTo(long offset) {
         value(process.deleteRecords(new DeleteRecordsRequest(
-                        TopicEnvironment.TOPIC, List.of(new DeleteRecordsRequest.PartitionDeletion(0, Optional.of(offset)))))
+                        TopicEnvironment.TOPIC,
+                        List.of(new DeleteRecordsRequest.PartitionDeletion(0, Optional.of(offset)))))
                 .get(0));
     }
 

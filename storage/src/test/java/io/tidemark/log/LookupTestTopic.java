@@ -82,8 +82,8 @@ final class LookupTestTopic {
     }
 
     void deleteUpTo(long offset) {
-        given(tidemark.deleteRecords(
-                        new DeleteRecordsRequest(NAME, List.of(new DeleteRecordsRequest.PartitionDeletion(0, Optional.of(offset)))))
+        given(tidemark.deleteRecords(new DeleteRecordsRequest(
+                        NAME, List.of(new DeleteRecordsRequest.PartitionDeletion(0, Optional.of(offset)))))
                 .get(0));
     }
 

@@ -17,7 +17,7 @@ import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.TopicEnvironment;
-import io.tidemark.transaction.InitProducerRequest;
+import io.tidemark.transaction.InitProducerIdParameters;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -51,8 +51,8 @@ final class PartitionStatusReaderTest {
     @Test
     void producersAreListedWithTheirSequenceAndOpenTransaction() {
         value(produce(process, 0, idempotent(idAndSequence(900, 3, 0), "r", 1, 2)));
-        ProducerEpoch transaction =
-                value(process.initProducer(InitProducerRequest.begin(Optional.of("payments"), Duration.ofMinutes(1))));
+        ProducerEpoch transaction = value(
+                process.initProducer(InitProducerIdParameters.begin(Optional.of("payments"), Duration.ofMinutes(1))));
         PartitionBatch batch = new PartitionBatch(
                 partition(0), transactional(idAndSequence(transaction.producerId(), transaction.epoch(), 0), "r", 3));
         value(process.produce(new ProduceRequest(Optional.of("payments"), List.of(batch)))

@@ -129,7 +129,8 @@ final class ReadCommittedDuringMaintenanceTest {
         maintain(env, Duration.ofMinutes(20));
         value(process.tidemark()
                 .deleteRecords(new DeleteRecordsRequest(
-                        TopicEnvironment.TOPIC, List.of(new DeleteRecordsRequest.PartitionDeletion(0, Optional.of(2L)))))
+                        TopicEnvironment.TOPIC,
+                        List.of(new DeleteRecordsRequest.PartitionDeletion(0, Optional.of(2L)))))
                 .get(0));
         return env;
     }
@@ -186,7 +187,8 @@ final class ReadCommittedDuringMaintenanceTest {
     private static void deleteAll(TopicEnvironment env) {
         value(env.process()
                 .deleteRecords(new DeleteRecordsRequest(
-                        TopicEnvironment.TOPIC, List.of(new DeleteRecordsRequest.PartitionDeletion(0, Optional.empty()))))
+                        TopicEnvironment.TOPIC,
+                        List.of(new DeleteRecordsRequest.PartitionDeletion(0, Optional.empty()))))
                 .get(0));
     }
 

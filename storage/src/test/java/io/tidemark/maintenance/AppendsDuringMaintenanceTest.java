@@ -1,7 +1,5 @@
 package io.tidemark.maintenance;
 
-import java.util.concurrent.atomic.AtomicInteger;
-import io.tidemark.simulation.FaultInjector;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Tidemark;
@@ -10,8 +8,7 @@ import io.tidemark.layout.PartitionHead;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
 import io.tidemark.record.ResultOrError;
-import io.tidemark.simulation.StoreCall;
-import io.tidemark.simulation.StoreInterceptor;
+import io.tidemark.simulation.FaultInjector;
 import io.tidemark.sweep.SweepEnvironment;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicPartition;
@@ -20,7 +17,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.store.metered.MeteredItemStore;
 import io.tidemark.store.metered.MeteredObjectStore;
-import io.tidemark.store.metered.StoreMeter;
 import io.tidemark.store.metered.StoreUsage;
+import io.tidemark.store.metered.StoreUsageCounter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -66,7 +66,7 @@ final class CompactionCostTest {
     }
 
     private StoreUsage metered() {
-        StoreMeter meter = new StoreMeter();
+        StoreUsageCounter meter = new StoreUsageCounter();
         MaintenanceRunner maintenance = new MaintenanceRunner(
                 new MeteredObjectStore(compacted.objects(), meter),
                 new MeteredItemStore(compacted.items(), meter),

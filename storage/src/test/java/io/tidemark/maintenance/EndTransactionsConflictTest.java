@@ -31,7 +31,7 @@ import io.tidemark.sweep.SweepEnvironment;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicPartition;
 import io.tidemark.transaction.EndTransactionRequest;
-import io.tidemark.transaction.InitProducerRequest;
+import io.tidemark.transaction.InitProducerIdParameters;
 import io.tidemark.transaction.TransactionCoordinator;
 import io.tidemark.transaction.TransactionMarkerWriter;
 import java.time.Duration;
@@ -169,7 +169,7 @@ final class EndTransactionsConflictTest {
         for (int i = 0; i < TRANSACTIONS; i++) {
             String id = "payments-" + i;
             ProducerEpoch producer = SweepEnvironment.value(
-                    env.process().initProducer(InitProducerRequest.begin(Optional.of(id), TIMEOUT)));
+                    env.process().initProducer(InitProducerIdParameters.begin(Optional.of(id), TIMEOUT)));
             producers.add(producer);
             NewRecord sent = new NewRecord(
                     env.now().toEpochMilli(), Optional.empty(), Optional.of(Bytes.utf8("of " + id)), List.of());

@@ -19,7 +19,7 @@ import io.tidemark.sweep.SweepEnvironment;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicPartition;
 import io.tidemark.transaction.EndTransactionRequest;
-import io.tidemark.transaction.InitProducerRequest;
+import io.tidemark.transaction.InitProducerIdParameters;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -65,7 +65,8 @@ final class KafkaToolReadsSegmentTest {
         produce(REQUESTS / 2, REQUESTS);
         env.process()
                 .deleteRecords(new DeleteRecordsRequest(
-                        topic.name(), List.of(new DeleteRecordsRequest.PartitionDeletion(1, Optional.of((long) LOG_START)))));
+                        topic.name(),
+                        List.of(new DeleteRecordsRequest.PartitionDeletion(1, Optional.of((long) LOG_START)))));
         env.mergeAll();
 
         for (int partition = 0; partition < 2; partition++) {
@@ -108,7 +109,7 @@ final class KafkaToolReadsSegmentTest {
     /** Writes a transaction with two requests, and commits or aborts it. Each request writes to both partitions. */
     private void transaction(String id, boolean committed) {
         ProducerEpoch producer = SweepEnvironment.value(
-                env.process().initProducer(InitProducerRequest.begin(Optional.of(id), Duration.ofMinutes(1))));
+                env.process().initProducer(InitProducerIdParameters.begin(Optional.of(id), Duration.ofMinutes(1))));
         for (int request = 0; request < 2; request++) {
             ProducerIdAndSequence idAndSequence =
                     new ProducerIdAndSequence(producer.producerId(), producer.epoch(), 3 * request);

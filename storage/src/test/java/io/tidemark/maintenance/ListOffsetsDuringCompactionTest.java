@@ -110,8 +110,8 @@ final class ListOffsetsDuringCompactionTest {
     }
 
     private static OffsetLookupResult committed(Tidemark tidemark, CompactedTopicEnvironment compacted, long target) {
-        ListOffsetsRequest.OffsetQuery entry =
-                new ListOffsetsRequest.OffsetQuery(new TopicPartition(compacted.topic.name(), 0), target, Optional.empty());
+        ListOffsetsRequest.OffsetQuery entry = new ListOffsetsRequest.OffsetQuery(
+                new TopicPartition(compacted.topic.name(), 0), target, Optional.empty());
         return SweepEnvironment.value(
                 tidemark.listOffsets(new ListOffsetsRequest(IsolationLevel.READ_COMMITTED, true, List.of(entry)))
                         .get(0));

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.layout.BatchReferencePage;
 import io.tidemark.layout.SegmentOrPage;
-import io.tidemark.partition.DataMovedException;
 import io.tidemark.partition.LogIterator;
+import io.tidemark.partition.StalePartitionHeadException;
 import io.tidemark.simulation.StoreInterceptor;
 import java.time.Duration;
 import java.time.Instant;
@@ -46,7 +46,8 @@ final class LogIteratorTest {
         MaintenanceStepInput seen = appendThreeParts();
         anotherRunMerges(seen);
 
-        assertThatThrownBy(() -> new RetentionStep(env.items()).run(seen)).isInstanceOf(DataMovedException.class);
+        assertThatThrownBy(() -> new RetentionStep(env.items()).run(seen))
+                .isInstanceOf(StalePartitionHeadException.class);
         assertThat(env.head().offsets().low()).isZero();
 
         new RetentionStep(env.items()).run(env.job());
@@ -63,7 +64,7 @@ final class LogIteratorTest {
 
         assertThatThrownBy(() -> new TimeIndexBuilder(env.items(), seen.partition(), seen.head())
                         .extendTo(seen.head(), () -> false))
-                .isInstanceOf(DataMovedException.class);
+                .isInstanceOf(StalePartitionHeadException.class);
         env.assertSound("after the step");
     }
 

@@ -10,8 +10,8 @@ import io.tidemark.store.ItemStore;
 import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ItemValue;
 import io.tidemark.store.metered.MeteredItemStore;
-import io.tidemark.store.metered.StoreMeter;
 import io.tidemark.store.metered.StoreUsage;
+import io.tidemark.store.metered.StoreUsageCounter;
 import io.tidemark.sweep.SweepEnvironment;
 import java.util.List;
 import java.util.Random;
@@ -27,7 +27,7 @@ final class LogWithStoreCallCounter {
 
     final OnePartitionEnvironment env = new OnePartitionEnvironment(61);
     private final Random random = new Random(62);
-    private final StoreMeter meter = new StoreMeter();
+    private final StoreUsageCounter meter = new StoreUsageCounter();
     private int parts;
 
     /** Creates a log of segments followed by pages, with increasing timestamps. */

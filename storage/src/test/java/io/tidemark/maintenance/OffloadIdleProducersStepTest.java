@@ -1,9 +1,5 @@
 package io.tidemark.maintenance;
 
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Supplier;
-import java.util.ArrayList;
-import io.tidemark.simulation.FaultInjector.Loss;
 import static io.tidemark.simulation.RawBatchBuilder.idAndSequence;
 import static io.tidemark.simulation.RawBatchBuilder.idempotent;
 import static io.tidemark.simulation.RawBatchBuilder.transactional;
@@ -18,10 +14,10 @@ import io.tidemark.layout.OpenTransactions;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.ProducerStateCodec;
 import io.tidemark.partition.OffloadedProducerStore;
-import io.tidemark.partition.PartitionFinder;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.TailWriter;
 import io.tidemark.partition.TopicCache;
+import io.tidemark.partition.TopicPartitionLookup;
 import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.BatchProduceService;
 import io.tidemark.produce.PartitionBatch;
@@ -34,6 +30,7 @@ import io.tidemark.record.Bytes;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.FaultInjector;
+import io.tidemark.simulation.FaultInjector.Loss;
 import io.tidemark.simulation.ManualClock;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.StoreCall.Kind;
@@ -48,9 +45,12 @@ import io.tidemark.topic.TopicPartition;
 import io.tidemark.transaction.TransactionMarkerWriter;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -214,7 +214,10 @@ final class OffloadIdleProducersStepTest {
     void delayedAppendIsRejectedAfterItsTransactionHasEnded() {
         // Delay every attempt to append. Between two attempts, one head update fences the previous attempt.
         AtomicInteger updates = new AtomicInteger();
-        FaultInjector faults = new FaultInjector().loseIf(call -> call.isHeadUpdate() && updates.getAndIncrement() % 2 == 0 ? Optional.of(Loss.LATE) : Optional.empty());
+        FaultInjector faults = new FaultInjector()
+                .loseIf(call -> call.isHeadUpdate() && updates.getAndIncrement() % 2 == 0
+                        ? Optional.of(Loss.LATE)
+                        : Optional.empty());
         assertThat(append(faults, transactional(idAndSequence(5, 3, 0), "a", 7)))
                 .isInstanceOf(ResultOrError.Failure.class);
         new TransactionMarkerWriter(
@@ -228,10 +231,10 @@ final class OffloadIdleProducersStepTest {
     }
 
     private ResultOrError<BatchAppendResult> append(FaultInjector faults, Bytes batch) {
- ItemStore items = heads.items(faults.delayWith(lateUpdates::add));
+        ItemStore items = heads.items(faults.delayWith(lateUpdates::add));
         return new BatchProduceService(
                         heads.objects(),
-                        new PartitionFinder(
+                        new TopicPartitionLookup(
                                 new TopicCache(items, heads.environment().clock())),
                         new TailWriter(new PartitionHeadStore(items), heads.environment()),
                         TransactionWritingProcess.ALLOW_ALL,
@@ -271,8 +274,7 @@ final class OffloadIdleProducersStepTest {
     private void assertLateUpdatesAreRejected(long high) {
         assertThat(lateUpdates).isNotEmpty();
         for (Supplier<?> late : lateUpdates) {
-            assertThat(late.get())
-                    .isInstanceOf(ConditionalWriteResult.ConditionFailed.class);
+            assertThat(late.get()).isInstanceOf(ConditionalWriteResult.ConditionFailed.class);
         }
         assertThat(heads.head().offsets().high()).isEqualTo(high);
         assertThat(heads.head().transactions()).isEqualTo(OpenTransactions.NONE);

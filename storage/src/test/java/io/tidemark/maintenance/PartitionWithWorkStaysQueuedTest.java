@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.layout.MaintenanceQueueEntry;
 import io.tidemark.layout.PartitionHead;
-import io.tidemark.layout.PartitionMaintenanceEntry;
+import io.tidemark.layout.ScheduledPartitionCheck;
 import io.tidemark.log.DeleteRecordsRequest;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreInterceptor;
@@ -53,15 +53,15 @@ final class PartitionWithWorkStaysQueuedTest {
         compacted.merge();
         compacted.swept();
         deleteDueEntries(compacted, compacted.partition);
-        PartitionMaintenanceEntry only =
-                PartitionMaintenanceEntry.notAfter(compacted.topic.name(), compacted.partition, compacted.now());
+        ScheduledPartitionCheck only =
+                ScheduledPartitionCheck.notAfter(compacted.topic.name(), compacted.partition, compacted.now());
         compacted.items().put(only.key(), only.encode(), List.of());
 
         compacted.runDue(StoreInterceptor.NONE);
         assertThat(compacted.offsets().cleaned()).isEqualTo(2);
         Instant over = Instant.ofEpochMilli(young).plus(LAG);
         assertThat(due(compacted, compacted.partition))
-                .containsExactly(PartitionMaintenanceEntry.notBefore(compacted.topic.name(), compacted.partition, over)
+                .containsExactly(ScheduledPartitionCheck.notBefore(compacted.topic.name(), compacted.partition, over)
                         .at());
 
         compacted.passes(LAG);
@@ -78,7 +78,7 @@ final class PartitionWithWorkStaysQueuedTest {
         Topic topic = merged();
 
         deleteBefore(topic, 20);
-        env.passes(PartitionMaintenanceEntry.STEP.multipliedBy(2));
+        env.passes(ScheduledPartitionCheck.STEP.multipliedBy(2));
         MaintenanceReport report = run(new FaultInjector());
 
         assertThat(report.done()).containsEntry(MaintenanceStepName.REMOVE, 1);
@@ -94,7 +94,7 @@ final class PartitionWithWorkStaysQueuedTest {
 
         env.passes(Duration.ofDays(2));
         run(new FaultInjector());
-        env.passes(PartitionMaintenanceEntry.STEP);
+        env.passes(ScheduledPartitionCheck.STEP);
         run(new FaultInjector());
 
         assertThat(segments(topic)).isEqualTo(1);
@@ -113,7 +113,7 @@ final class PartitionWithWorkStaysQueuedTest {
 
         env.passes(Duration.ofDays(2));
         run(new FaultInjector());
-        env.passes(PartitionMaintenanceEntry.STEP);
+        env.passes(ScheduledPartitionCheck.STEP);
         MaintenanceReport report = run(new FaultInjector());
 
         assertThat(report.done()).containsEntry(MaintenanceStepName.REBUILD_INDEX, 1);
@@ -166,7 +166,8 @@ final class PartitionWithWorkStaysQueuedTest {
     }
 
     private void deleteBefore(Topic topic, long offset) {
-        DeleteRecordsRequest.PartitionDeletion entry = new DeleteRecordsRequest.PartitionDeletion(0, Optional.of(offset));
+        DeleteRecordsRequest.PartitionDeletion entry =
+                new DeleteRecordsRequest.PartitionDeletion(0, Optional.of(offset));
         assertThat(SweepEnvironment.value(env.process()
                         .deleteRecords(new DeleteRecordsRequest(topic.name(), List.of(entry)))
                         .get(0)))
@@ -194,18 +195,18 @@ final class PartitionWithWorkStaysQueuedTest {
     }
 
     private static List<Instant> due(SweepEnvironment env, PartitionId partition) {
-        return entries(env, partition).map(PartitionMaintenanceEntry::at).toList();
+        return entries(env, partition).map(ScheduledPartitionCheck::at).toList();
     }
 
-    private static Stream<PartitionMaintenanceEntry> entries(SweepEnvironment env, PartitionId partition) {
-        return IntStream.range(0, PartitionMaintenanceEntry.SHARDS)
-                .mapToObj(shard -> PartitionMaintenanceEntry.due(shard, Instant.ofEpochMilli(Long.MAX_VALUE), 100))
+    private static Stream<ScheduledPartitionCheck> entries(SweepEnvironment env, PartitionId partition) {
+        return IntStream.range(0, ScheduledPartitionCheck.SHARDS)
+                .mapToObj(shard -> ScheduledPartitionCheck.due(shard, Instant.ofEpochMilli(Long.MAX_VALUE), 100))
                 .map(range -> env.items().query(range))
                 .map(ItemQueryResult::entries)
                 .flatMap(List::stream)
                 .map(entry -> MaintenanceQueueEntry.decode(entry.key(), entry.item()))
-                .filter(PartitionMaintenanceEntry.class::isInstance)
-                .map(PartitionMaintenanceEntry.class::cast)
+                .filter(ScheduledPartitionCheck.class::isInstance)
+                .map(ScheduledPartitionCheck.class::cast)
                 .filter(entry -> entry.partition().equals(partition));
     }
 }

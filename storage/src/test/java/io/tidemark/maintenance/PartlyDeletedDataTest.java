@@ -53,7 +53,8 @@ final class PartlyDeletedDataTest {
     private void deleteBefore(long offset) {
         Object unused = heads.process()
                 .deleteRecords(new DeleteRecordsRequest(
-                        heads.topic.name(), List.of(new DeleteRecordsRequest.PartitionDeletion(0, Optional.of(offset)))));
+                        heads.topic.name(),
+                        List.of(new DeleteRecordsRequest.PartitionDeletion(0, Optional.of(offset)))));
     }
 
     private MaintenanceStepResult remove() {

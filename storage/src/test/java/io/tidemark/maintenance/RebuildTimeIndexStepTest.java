@@ -1,17 +1,13 @@
 package io.tidemark.maintenance;
 
-import io.tidemark.simulation.InterceptedItemStore;
-import io.tidemark.simulation.StoreCall;
-import io.tidemark.simulation.FaultInjector;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.TimeIndexEntry;
 import io.tidemark.partition.LogStartUpdateBuilder;
-import io.tidemark.store.ConditionalWriteResult;
-import io.tidemark.store.ForwardingItemStore;
-import io.tidemark.store.Item;
-import io.tidemark.store.ItemKey;
+import io.tidemark.simulation.FaultInjector;
+import io.tidemark.simulation.InterceptedItemStore;
+import io.tidemark.simulation.StoreCall;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ItemValue;
@@ -133,8 +129,9 @@ final class RebuildTimeIndexStepTest {
             log.page(LogWithStoreCallCounter.timestampMs(i));
         }
         log.moveLow(1);
-        FaultInjector faults = new FaultInjector().beforeFirst(call -> call.kind() == StoreCall.Kind.UPDATE, () -> log.moveLow(2));
-ItemStore items = new InterceptedItemStore(log.plain(), faults);
+        FaultInjector faults =
+                new FaultInjector().beforeFirst(call -> call.kind() == StoreCall.Kind.UPDATE, () -> log.moveLow(2));
+        ItemStore items = new InterceptedItemStore(log.plain(), faults);
 
         SweepEnvironment env = log.env;
         new MaintenanceRunner(env.objects(), items, env.environment())

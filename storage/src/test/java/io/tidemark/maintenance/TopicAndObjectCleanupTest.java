@@ -12,8 +12,8 @@ import io.tidemark.simulation.StoreCall.Kind;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.metered.MeteredItemStore;
-import io.tidemark.store.metered.StoreMeter;
 import io.tidemark.store.metered.StoreUsage;
+import io.tidemark.store.metered.StoreUsageCounter;
 import io.tidemark.sweep.SweepEnvironment;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
@@ -98,7 +98,7 @@ final class TopicAndObjectCleanupTest {
 
     @Test
     void idleMaintenanceReadsOnlyItsQueue() {
-        StoreMeter meter = new StoreMeter();
+        StoreUsageCounter meter = new StoreUsageCounter();
         MaintenanceRunner metered =
                 new MaintenanceRunner(env.objects(), new MeteredItemStore(env.items(), meter), env.environment());
         metered.run(MaintenanceRequest.due(BUDGET));

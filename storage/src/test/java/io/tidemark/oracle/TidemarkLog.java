@@ -114,7 +114,8 @@ final class TidemarkLog implements ComparedLog {
         Optional<Long> before = offset == -1 ? Optional.empty() : Optional.of(offset);
         return answered(
                 tidemark.deleteRecords(new DeleteRecordsRequest(
-                                new TopicName(topic), List.of(new DeleteRecordsRequest.PartitionDeletion(partition, before))))
+                                new TopicName(topic),
+                                List.of(new DeleteRecordsRequest.PartitionDeletion(partition, before))))
                         .get(0),
                 low -> new Trimmed(Errors.NONE, low),
                 refusal -> new Trimmed(errorOf(refusal), -1));

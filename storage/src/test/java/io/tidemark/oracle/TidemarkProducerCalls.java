@@ -8,7 +8,7 @@ import io.tidemark.record.Bytes;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.transaction.EndTransactionRequest;
 import io.tidemark.transaction.EndTransactionResult;
-import io.tidemark.transaction.InitProducerRequest;
+import io.tidemark.transaction.InitProducerIdParameters;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +27,7 @@ final class TidemarkProducerCalls implements ComparedProducer {
 
     @Override
     public Given init(Optional<String> transactionalId, int timeoutMs, long producerId, int epoch) {
-        return success(tidemark.initProducer(new InitProducerRequest(
+        return success(tidemark.initProducer(new InitProducerIdParameters(
                 transactionalId,
                 Duration.ofMillis(timeoutMs),
                 producerId == NONE ? Optional.empty() : Optional.of(producerId),

@@ -6,10 +6,10 @@ import io.tidemark.log.IsolationLevel;
 import io.tidemark.log.ListOffsetsRequest;
 import io.tidemark.oracle.ComparedLog.Appended;
 import io.tidemark.oracle.ComparedLog.Listed;
-import io.tidemark.partition.PartitionFinder;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.TailWriter;
 import io.tidemark.partition.TopicCache;
+import io.tidemark.partition.TopicPartitionLookup;
 import io.tidemark.produce.BatchProduceService;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
@@ -45,7 +45,11 @@ final class TidemarkTransactions {
         this.overNetwork = both.connection().map(KafkaTransactions::new);
         this.topics = new TopicCache(stores.items(), clock);
         this.append = new BatchProduceService(
-                stores.objects(), new PartitionFinder(topics), tails, TransactionWritingProcess.ALLOW_ALL, environment);
+                stores.objects(),
+                new TopicPartitionLookup(topics),
+                tails,
+                TransactionWritingProcess.ALLOW_ALL,
+                environment);
         this.markers = new TransactionMarkerWriter(topics, tails, environment);
     }
 

@@ -28,7 +28,7 @@ import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ItemValue;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.transaction.EndTransactionRequest;
-import io.tidemark.transaction.InitProducerRequest;
+import io.tidemark.transaction.InitProducerIdParameters;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -127,8 +127,8 @@ final class OffloadedProducerStoreTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void slowAppendDoesNotReopenTheTransactionOfAnOffloadedProducer(boolean offloadedStateIsDeleted) {
-        ProducerEpoch producer =
-                value(env.process().initProducer(InitProducerRequest.begin(Optional.of("t"), Duration.ofMinutes(1))));
+        ProducerEpoch producer = value(
+                env.process().initProducer(InitProducerIdParameters.begin(Optional.of("t"), Duration.ofMinutes(1))));
         ProduceRequest request = new ProduceRequest(
                 Optional.of("t"),
                 List.of(new PartitionBatch(

@@ -43,7 +43,8 @@ final class RecreatedTopicTest {
         assertFailsOnce(process -> records(process, 0));
         assertFailsOnce(process -> list(process, 0, LATEST));
         assertFailsOnce(process -> process.deleteRecords(new DeleteRecordsRequest(
-                        TopicEnvironment.TOPIC, List.of(new DeleteRecordsRequest.PartitionDeletion(0, Optional.of(0L)))))
+                        TopicEnvironment.TOPIC,
+                        List.of(new DeleteRecordsRequest.PartitionDeletion(0, Optional.of(0L)))))
                 .get(0));
     }
 

@@ -1,22 +1,16 @@
 package io.tidemark.partition;
 
-import io.tidemark.simulation.InterceptedItemStore;
-import io.tidemark.simulation.FaultInjector.Loss;
-import io.tidemark.simulation.FaultInjector;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.layout.ObjectId;
 import io.tidemark.record.Bytes;
-import io.tidemark.store.ConditionalWriteResult;
-import io.tidemark.store.ForwardingItemStore;
-import io.tidemark.store.Item;
-import io.tidemark.store.ItemCondition;
-import io.tidemark.store.ItemKey;
+import io.tidemark.simulation.FaultInjector;
+import io.tidemark.simulation.FaultInjector.Loss;
+import io.tidemark.simulation.InterceptedItemStore;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.StoreUnavailableException;
-import io.tidemark.store.StoreUnavailableException.Effect;
 import io.tidemark.store.StoreUnavailableException.Kind;
 import io.tidemark.store.embedded.EmbeddedStore;
 import java.time.Instant;
@@ -66,7 +60,8 @@ class SizeRoutingObjectStoreTest extends SizeRoutingObjectStoreContract {
         FaultInjector denied = loseResponses(1).withCause(Kind.DENIED);
 
         for (FaultInjector faults : List.of(outage, denied)) {
-            assertThatThrownBy(() -> objects(faults).putIfAbsent(KEY, CONTENT)).isInstanceOf(StoreUnavailableException.class);
+            assertThatThrownBy(() -> objects(faults).putIfAbsent(KEY, CONTENT))
+                    .isInstanceOf(StoreUnavailableException.class);
         }
         assertThat(outage.count()).isEqualTo(3);
         assertThat(denied.count()).isOne();

@@ -251,7 +251,8 @@ final class TailSealerTest {
     private void deleteTo(long offset) {
         TopicEnvironment.value(env.process()
                 .deleteRecords(new DeleteRecordsRequest(
-                        TopicEnvironment.TOPIC, List.of(new DeleteRecordsRequest.PartitionDeletion(0, Optional.of(offset)))))
+                        TopicEnvironment.TOPIC,
+                        List.of(new DeleteRecordsRequest.PartitionDeletion(0, Optional.of(offset)))))
                 .get(0));
     }
 

@@ -57,7 +57,8 @@ final class AppendRecordsTest {
             entries.add(keyed("key-" + i));
         }
 
-        List<ResultOrError<RecordAppendResult>> answers = produce(entries.toArray(ProduceRecordsRequest.RecordWithPartition[]::new));
+        List<ResultOrError<RecordAppendResult>> answers =
+                produce(entries.toArray(ProduceRecordsRequest.RecordWithPartition[]::new));
 
         for (int i = 0; i < 50; i++) {
             assertThat(value(answers.get(i)).partition())
@@ -99,7 +100,8 @@ final class AppendRecordsTest {
     @Test
     void validRecordsAreAppendedEvenIfManyOthersAreInvalid() {
         compacted();
-        List<ProduceRecordsRequest.RecordWithPartition> entries = new ArrayList<>(Collections.nCopies(10_001, anywhere("keyless")));
+        List<ProduceRecordsRequest.RecordWithPartition> entries =
+                new ArrayList<>(Collections.nCopies(10_001, anywhere("keyless")));
         entries.add(keyed("x"));
 
         List<ResultOrError<RecordAppendResult>> answers = process.produceRecords(

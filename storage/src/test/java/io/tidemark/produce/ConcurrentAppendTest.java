@@ -1,6 +1,5 @@
 package io.tidemark.produce;
 
-import java.util.concurrent.atomic.AtomicInteger;
 import static io.tidemark.simulation.RawBatchBuilder.plain;
 import static io.tidemark.simulation.TopicEnvironment.produce;
 import static io.tidemark.simulation.TopicEnvironment.value;
@@ -9,12 +8,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.Tidemark;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.simulation.FaultInjector;
-import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.StoreCall.Kind;
-import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.store.ItemUpdate;
-import java.util.function.Supplier;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 final class ConcurrentAppendTest {

@@ -100,7 +100,8 @@ final class IdempotencyKeyTest {
                 .sum();
     }
 
-    private static ProduceRecordsRequest request(TopicName topic, List<ProduceRecordsRequest.RecordWithPartition> entries) {
+    private static ProduceRecordsRequest request(
+            TopicName topic, List<ProduceRecordsRequest.RecordWithPartition> entries) {
         return new ProduceRecordsRequest(topic, entries, Optional.empty(), Optional.empty())
                 .withIdempotencyKey(Optional.of("order 9"));
     }

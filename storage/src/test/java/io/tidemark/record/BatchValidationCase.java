@@ -70,7 +70,7 @@ final class BatchValidationCase {
     }
 
     ResultOrError<ValidatedBatch> answer(Bytes raw) {
-        TopicBatchRules rules = new TopicBatchRules(
+        BatchValidationSettings rules = new BatchValidationSettings(
                 timestampType,
                 beforeMaxMs,
                 afterMaxMs,

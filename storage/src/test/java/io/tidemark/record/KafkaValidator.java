@@ -47,7 +47,7 @@ final class KafkaValidator {
         }
     }
 
-    static Result validate(Bytes raw, TopicBatchRules rules, long nowMs) {
+    static Result validate(Bytes raw, BatchValidationSettings rules, long nowMs) {
         try {
             return check(
                     MemoryRecords.readableRecords(
@@ -65,7 +65,7 @@ final class KafkaValidator {
         }
     }
 
-    private static Result check(MemoryRecords records, TopicBatchRules rules, long nowMs) {
+    private static Result check(MemoryRecords records, BatchValidationSettings rules, long nowMs) {
         ProduceRequest.validateRecords((short) 13, records);
         MutableRecordBatch batch = records.batches().iterator().next();
         if (batch.baseOffset() != 0) {
@@ -93,7 +93,7 @@ final class KafkaValidator {
     }
 
     private static LogValidator validator(
-            MemoryRecords records, CompressionType source, TopicBatchRules rules, long nowMs) {
+            MemoryRecords records, CompressionType source, BatchValidationSettings rules, long nowMs) {
         Compression target = rules.compression()
                 .<Compression>map(codec ->
                         rules.compressionLevel().map(codec::compression).orElseGet(codec::compression))

@@ -10,7 +10,7 @@ import java.util.random.RandomGenerator;
  * A random batch, and random topic limits to validate it against, such as the maximum batch size. The batch is often
  * just below or above a limit.
  */
-record RandomBatch(Bytes raw, TopicBatchRules rules) {
+record RandomBatch(Bytes raw, BatchValidationSettings rules) {
     static final long NOW_MS = 1_800_000_000_000L;
     private static final CompressionCodec[] CODECS = CompressionCodec.values();
 
@@ -42,10 +42,10 @@ record RandomBatch(Bytes raw, TopicBatchRules rules) {
         return records;
     }
 
-    private static TopicBatchRules rules(RandomGenerator random, long beforeMs, long afterMs, int size) {
+    private static BatchValidationSettings rules(RandomGenerator random, long beforeMs, long afterMs, int size) {
         Optional<CompressionCodec> compression =
                 random.nextInt(3) == 0 ? Optional.of(CODECS[random.nextInt(CODECS.length)]) : Optional.empty();
-        return new TopicBatchRules(
+        return new BatchValidationSettings(
                 random.nextInt(3) == 0 ? TimestampType.LOG_APPEND_TIME : TimestampType.CREATE_TIME,
                 beforeMs,
                 afterMs,

@@ -1,8 +1,8 @@
 package io.tidemark.simulation;
 
-import io.tidemark.store.StoreUnavailableException.Kind;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoreUnavailableException.Effect;
+import io.tidemark.store.StoreUnavailableException.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -2,8 +2,8 @@ package io.tidemark.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.layout.BatchReferenceAtOffset;
 import io.tidemark.layout.BatchReferencePage;
+import io.tidemark.layout.BatchReferenceWithOffset;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.TimeIndexEntry;
 import io.tidemark.store.Item;
@@ -20,13 +20,14 @@ import java.util.Optional;
  * The stored head, batches and time index of one partition. {@link #read} fails if maintenance has already deleted a
  * page.
  */
-public record StoredPartition(PartitionHead head, List<BatchReferenceAtOffset> batches, List<TimeIndexEntry> entries) {
+public record StoredPartition(
+        PartitionHead head, List<BatchReferenceWithOffset> batches, List<TimeIndexEntry> entries) {
     private static final int ANY_NUMBER = 1_000_000;
 
     public static StoredPartition read(ItemStore items, PartitionId partition) {
         ItemKey key = PartitionHead.key(partition);
         PartitionHead head = PartitionHead.decode(key, items.get(key).orElseThrow());
-        List<BatchReferenceAtOffset> batches = new ArrayList<>();
+        List<BatchReferenceWithOffset> batches = new ArrayList<>();
         long next = 0;
         for (ItemQueryResult.ItemWithKey found :
                 all(items, BatchReferencePage.between(partition, 0, Long.MAX_VALUE, ANY_NUMBER))) {

@@ -172,7 +172,8 @@ public class TestEnvironment {
 
     public static ResultOrError<OffsetLookupResult> list(
             Tidemark process, TopicPartition partition, long timestamp, IsolationLevel isolation) {
-        ListOffsetsRequest.OffsetQuery entry = new ListOffsetsRequest.OffsetQuery(partition, timestamp, Optional.empty());
+        ListOffsetsRequest.OffsetQuery entry =
+                new ListOffsetsRequest.OffsetQuery(partition, timestamp, Optional.empty());
         return process.listOffsets(new ListOffsetsRequest(isolation, false, List.of(entry)))
                 .get(0);
     }
@@ -189,7 +190,8 @@ public class TestEnvironment {
     }
 
     public final void deleteBefore(TopicPartition partition, long offset) {
-        DeleteRecordsRequest.PartitionDeletion entry = new DeleteRecordsRequest.PartitionDeletion(partition.partition(), Optional.of(offset));
+        DeleteRecordsRequest.PartitionDeletion entry =
+                new DeleteRecordsRequest.PartitionDeletion(partition.partition(), Optional.of(offset));
         process().deleteRecords(new DeleteRecordsRequest(partition.topic(), List.of(entry)));
     }
 

@@ -7,10 +7,10 @@ import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.log.ListOffsetsRequest;
 import io.tidemark.log.OffsetLookupResult;
-import io.tidemark.partition.PartitionFinder;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.TailWriter;
 import io.tidemark.partition.TopicCache;
+import io.tidemark.partition.TopicPartitionLookup;
 import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.BatchProduceService;
 import io.tidemark.produce.PartitionBatch;
@@ -56,8 +56,8 @@ public final class TransactionWritingProcess {
         TopicCache topics = new TopicCache(items, env.clock());
         TailWriter tails = new TailWriter(new PartitionHeadStore(items), env.environment());
         this.env = env;
-        this.append =
-                new BatchProduceService(objects, new PartitionFinder(topics), tails, partitionAdder, env.environment());
+        this.append = new BatchProduceService(
+                objects, new TopicPartitionLookup(topics), tails, partitionAdder, env.environment());
         this.markers = new TransactionMarkerWriter(topics, tails, env.environment());
         this.tidemark = env.process(faults);
     }

@@ -2,12 +2,12 @@ package io.tidemark.topic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.record.BatchValidationSettings;
 import io.tidemark.record.CompressionCodec;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.record.TimestampType;
-import io.tidemark.record.TopicBatchRules;
 import io.tidemark.topic.DescribedTopicConfig.ConfigValueSource;
 import java.time.Duration;
 import java.util.HashMap;
@@ -20,7 +20,7 @@ final class TopicConfigTest {
     @Test
     void topicWithoutConfigsUsesKafkasDefaultLimitsForBatches() {
         assertThat(TopicConfig.DEFAULTS.batchRules())
-                .isEqualTo(new TopicBatchRules(
+                .isEqualTo(new BatchValidationSettings(
                         TimestampType.CREATE_TIME,
                         Long.MAX_VALUE,
                         3_600_000,
@@ -45,7 +45,7 @@ final class TopicConfigTest {
                 "segment.bytes", "1048577"));
 
         assertThat(config.batchRules())
-                .isEqualTo(new TopicBatchRules(
+                .isEqualTo(new BatchValidationSettings(
                         TimestampType.LOG_APPEND_TIME,
                         11,
                         12,
@@ -103,9 +103,11 @@ final class TopicConfigTest {
         assertThat(config.overrides()).isEqualTo(Map.of("retention.ms", " +5 ", "cleanup.policy", "delete ,delete"));
         assertThat(config.described())
                 .contains(new DescribedTopicConfig("retention.ms", "5", ConfigValueSource.DYNAMIC_TOPIC_CONFIG, true))
-                .contains(new DescribedTopicConfig("cleanup.policy", "delete", ConfigValueSource.DYNAMIC_TOPIC_CONFIG, true))
+                .contains(new DescribedTopicConfig(
+                        "cleanup.policy", "delete", ConfigValueSource.DYNAMIC_TOPIC_CONFIG, true))
                 .contains(new DescribedTopicConfig("retention.bytes", "-1", ConfigValueSource.DEFAULT_CONFIG, true))
-                .contains(new DescribedTopicConfig("flush.ms", "9223372036854775807", ConfigValueSource.DEFAULT_CONFIG, false));
+                .contains(new DescribedTopicConfig(
+                        "flush.ms", "9223372036854775807", ConfigValueSource.DEFAULT_CONFIG, false));
     }
 
     @Test

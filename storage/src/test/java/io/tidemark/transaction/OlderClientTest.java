@@ -1,8 +1,5 @@
 package io.tidemark.transaction;
 
-import java.util.ArrayDeque;
-import java.util.Queue;
-import io.tidemark.simulation.FaultInjector.Loss;
 import static io.tidemark.simulation.TopicEnvironment.value;
 import static io.tidemark.transaction.TestTransactionalProducer.error;
 import static io.tidemark.transaction.TestTransactionalProducer.visible;
@@ -15,15 +12,15 @@ import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.producer.ProducerState;
 import io.tidemark.record.KafkaError;
 import io.tidemark.simulation.FaultInjector;
+import io.tidemark.simulation.FaultInjector.Loss;
 import io.tidemark.simulation.StoreCall;
-import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.store.SeededTestRunner;
-import io.tidemark.store.StoreUnavailableException;
-import io.tidemark.store.StoreUnavailableException.Effect;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
@@ -196,7 +193,8 @@ final class OlderClientTest {
 
     /** Returns a process that stalls just before it updates a partition head. The test applies the update later. */
     private Tidemark stallingProcess() {
-        FaultInjector faults = new FaultInjector().delayWith(lateUpdates::add).lose(StoreCall::isHeadUpdate, 1, Loss.LATE);
+        FaultInjector faults =
+                new FaultInjector().delayWith(lateUpdates::add).lose(StoreCall::isHeadUpdate, 1, Loss.LATE);
         faults.loseIf(call -> faults.triggered() ? Optional.of(Loss.NO_EFFECT_UNKNOWN) : Optional.empty());
         return env.process(faults);
     }

@@ -40,7 +40,8 @@ final class OlderTransactionalProducer {
     }
 
     static OlderTransactionalProducer started(Tidemark process) {
-        InitProducerRequest request = InitProducerRequest.begin(Optional.of(ID), TestTransactionalProducer.TIMEOUT);
+        InitProducerIdParameters request =
+                InitProducerIdParameters.begin(Optional.of(ID), TestTransactionalProducer.TIMEOUT);
         return new OlderTransactionalProducer(process, value(process.initProducer(request)));
     }
 
@@ -62,7 +63,7 @@ final class OlderTransactionalProducer {
 
     /** Sends InitProducerId with the current epoch, to get the next one. Clients do this after an error. */
     ResultOrError<ProducerEpoch> initAgain() {
-        ResultOrError<ProducerEpoch> answer = process.initProducer(new InitProducerRequest(
+        ResultOrError<ProducerEpoch> answer = process.initProducer(new InitProducerIdParameters(
                 Optional.of(ID),
                 TestTransactionalProducer.TIMEOUT,
                 Optional.of(producer.producerId()),

@@ -222,7 +222,8 @@ final class RandomTransactionsWithFaults {
         long before = low + random.nextLong(Math.max(1, (high - low) / 2 + 1));
         TopicEnvironment.value(reliable.tidemark()
                 .deleteRecords(new DeleteRecordsRequest(
-                        TopicEnvironment.TOPIC, List.of(new DeleteRecordsRequest.PartitionDeletion(0, Optional.of(before)))))
+                        TopicEnvironment.TOPIC,
+                        List.of(new DeleteRecordsRequest.PartitionDeletion(0, Optional.of(before)))))
                 .get(0));
     }
 

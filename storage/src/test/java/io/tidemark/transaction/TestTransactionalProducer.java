@@ -61,7 +61,7 @@ final class TestTransactionalProducer {
     }
 
     ResultOrError<ProducerEpoch> init() {
-        return learned(process.initProducer(InitProducerRequest.begin(Optional.of(ID), TIMEOUT)));
+        return learned(process.initProducer(InitProducerIdParameters.begin(Optional.of(ID), TIMEOUT)));
     }
 
     /**
@@ -69,7 +69,7 @@ final class TestTransactionalProducer {
      * (KIP-360).
      */
     ResultOrError<ProducerEpoch> initAgain() {
-        return learned(process.initProducer(new InitProducerRequest(
+        return learned(process.initProducer(new InitProducerIdParameters(
                 Optional.of(ID), TIMEOUT, Optional.of(epoch().producerId()), Optional.of((int) epoch().epoch()))));
     }
 

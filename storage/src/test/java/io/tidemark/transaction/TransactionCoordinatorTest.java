@@ -245,7 +245,8 @@ final class TransactionCoordinatorTest {
     }
 
     private static long idempotent(Tidemark each) {
-        ProducerEpoch producer = value(each.initProducer(InitProducerRequest.begin(Optional.empty(), Duration.ZERO)));
+        ProducerEpoch producer =
+                value(each.initProducer(InitProducerIdParameters.begin(Optional.empty(), Duration.ZERO)));
         assertThat(producer.epoch()).isZero();
         return producer.producerId();
     }
@@ -329,7 +330,7 @@ final class TransactionCoordinatorTest {
     }
 
     private static ResultOrError<ProducerEpoch> init(Tidemark process, String id, long timeoutMs) {
-        return process.initProducer(InitProducerRequest.begin(Optional.of(id), Duration.ofMillis(timeoutMs)));
+        return process.initProducer(InitProducerIdParameters.begin(Optional.of(id), Duration.ofMillis(timeoutMs)));
     }
 
     private static ResultOrError<EndTransactionResult> end(Tidemark process, String id, long producerId, int epoch) {

@@ -7,7 +7,7 @@ import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.store.embedded.EmbeddedStore;
 import io.tidemark.store.metered.MeteredItemStore;
 import io.tidemark.store.metered.MeteredObjectStore;
-import io.tidemark.store.metered.StoreMeter;
+import io.tidemark.store.metered.StoreUsageCounter;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 final class TransactionCostTest {
     private static final int TRANSACTIONS = 160;
 
-    private final StoreMeter meter = new StoreMeter();
+    private final StoreUsageCounter meter = new StoreUsageCounter();
     private final EmbeddedStore store = EmbeddedStore.inMemory();
     private final TopicEnvironment env = new TopicEnvironment(
             new MeteredItemStore(store.items(), meter),

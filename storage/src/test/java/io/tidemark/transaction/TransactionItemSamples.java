@@ -94,25 +94,27 @@ final class TransactionItemSamples {
     }
 
     /** Returns the decision as text: the error, or the new transaction state with producer id and epoch. */
-    static String summary(TransactionUpdateDecision decision) {
-        if (decision instanceof TransactionUpdateDecision.RejectRequest refused) {
+    static String summary(TransactionCoordinatorDecision decision) {
+        if (decision instanceof TransactionCoordinatorDecision.RejectRequest refused) {
             return refused.details().error().name();
         }
-        if (decision instanceof TransactionUpdateDecision.FinishFirst) {
+        if (decision instanceof TransactionCoordinatorDecision.FinishFirst) {
             return "finish first";
         }
-        if (decision instanceof TransactionUpdateDecision.AlreadyDone done) {
+        if (decision instanceof TransactionCoordinatorDecision.AlreadyDone done) {
             return "already done " + done.item().next();
         }
-        TransactionItem written = ((TransactionUpdateDecision.WriteState) decision).item();
+        TransactionItem written = ((TransactionCoordinatorDecision.WriteState) decision).item();
         return written.state().text() + " " + written.next();
     }
 
-    static KafkaError error(TransactionUpdateDecision decision) {
-        return ((TransactionUpdateDecision.RejectRequest) decision).details().error();
+    static KafkaError error(TransactionCoordinatorDecision decision) {
+        return ((TransactionCoordinatorDecision.RejectRequest) decision)
+                .details()
+                .error();
     }
 
-    static TransactionItem written(TransactionUpdateDecision decision) {
-        return ((TransactionUpdateDecision.WriteState) decision).item();
+    static TransactionItem written(TransactionCoordinatorDecision decision) {
+        return ((TransactionCoordinatorDecision.WriteState) decision).item();
     }
 }

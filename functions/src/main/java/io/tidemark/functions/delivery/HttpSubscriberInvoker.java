@@ -49,7 +49,7 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
 
     @Override
     public Answer call(String function, List<DeliveredRecord> records) {
-        byte[] event = KafkaTriggerJson.event(clusterId, records).toByteArray();
+        byte[] event = LambdaKafkaEventCodec.event(clusterId, records).toByteArray();
         HttpRequest request = HttpRequest.newBuilder(URI.create(function))
                 .timeout(timeout)
                 .header("Content-Type", "application/json")
@@ -105,10 +105,10 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
         }
         // Look for an error in the body. When a function fails, Lambda's runtime interface emulator still returns 200,
         // with no error header.
-        Optional<String> error = KafkaTriggerJson.error(response.body());
+        Optional<String> error = LambdaKafkaEventCodec.error(response.body());
         if (status != OK || error.isPresent()) {
             return new Answer.Failed(Optional.empty(), error.orElse("HTTP status " + status));
         }
-        return KafkaTriggerJson.answer(response.body(), records);
+        return LambdaKafkaEventCodec.answer(response.body(), records);
     }
 }

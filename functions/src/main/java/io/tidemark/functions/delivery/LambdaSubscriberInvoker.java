@@ -70,7 +70,7 @@ public final class LambdaSubscriberInvoker implements SubscriberInvoker, AutoClo
 
     @Override
     public Answer call(String function, List<DeliveredRecord> records) {
-        byte[] event = KafkaTriggerJson.event(clusterId, records).toByteArray();
+        byte[] event = LambdaKafkaEventCodec.event(clusterId, records).toByteArray();
         try {
             InvokeResponse response = lambda.invoke(InvokeRequest.builder()
                     .functionName(function)
@@ -79,9 +79,9 @@ public final class LambdaSubscriberInvoker implements SubscriberInvoker, AutoClo
             byte[] body = response.payload().asByteArrayUnsafe();
             if (response.functionError() != null) {
                 return new Answer.Failed(
-                        Optional.empty(), KafkaTriggerJson.error(body).orElseGet(response::functionError));
+                        Optional.empty(), LambdaKafkaEventCodec.error(body).orElseGet(response::functionError));
             }
-            return KafkaTriggerJson.answer(body, records);
+            return LambdaKafkaEventCodec.answer(body, records);
         } catch (LambdaException e) {
             // After status 500, it is unknown whether the function has started. After any other error status it has not
             // started, for example because it is throttled or missing.

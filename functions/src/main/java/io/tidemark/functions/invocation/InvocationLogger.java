@@ -1,7 +1,7 @@
 package io.tidemark.functions.invocation;
 
-import io.tidemark.store.metered.StoreMeter;
 import io.tidemark.store.metered.StoreUsage;
+import io.tidemark.store.metered.StoreUsageCounter;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 public final class InvocationLogger implements InvocationObserver {
     private final Clock clock;
     private final JsonLogFormatter log;
-    private final StoreMeter meter;
+    private final StoreUsageCounter meter;
     private final Optional<MetricLogLine> metrics;
     private final Consumer<String> output;
     private StoreUsage before;
@@ -30,7 +30,7 @@ public final class InvocationLogger implements InvocationObserver {
     public InvocationLogger(
             Clock clock,
             JsonLogFormatter log,
-            StoreMeter meter,
+            StoreUsageCounter meter,
             Optional<MetricLogLine> metrics,
             Consumer<String> output) {
         this.clock = clock;

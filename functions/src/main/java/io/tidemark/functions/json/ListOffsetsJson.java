@@ -35,7 +35,8 @@ public final class ListOffsetsJson {
      * One partition in the request body. If the topic name is invalid, {@code request} contains the error for the
      * client.
      */
-    private record ParsedOffsetQuery(String topicName, int partition, ResultOrError<ListOffsetsRequest.OffsetQuery> request) {}
+    private record ParsedOffsetQuery(
+            String topicName, int partition, ResultOrError<ListOffsetsRequest.OffsetQuery> request) {}
 
     private ListOffsetsJson(IsolationLevel isolation, boolean includeTimestamps, List<ParsedOffsetQuery> entries) {
         this.isolation = isolation;

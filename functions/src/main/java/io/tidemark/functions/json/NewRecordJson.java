@@ -19,7 +19,8 @@ import java.util.Optional;
  * @param key the key as the client sent it; absent if there is none
  * @param value the value as the client sent it; absent if there is none
  */
-public record NewRecordJson(ProduceRecordsRequest.RecordWithPartition entry, Optional<Payload> key, Optional<Payload> value) {
+public record NewRecordJson(
+        ProduceRecordsRequest.RecordWithPartition entry, Optional<Payload> key, Optional<Payload> value) {
     static final List<String> FIELDS = List.of("partition_id", "headers", "key", "value", "timestamp");
 
     private static final int MAX_HEADERS = 1_000;

@@ -19,9 +19,11 @@ import java.util.stream.Stream;
  *
  * @param ids the client's id for each element of {@code entries}; empty for a stream
  */
-public record ProduceRequestJson(List<NewRecordJson> records, List<String> ids, ProducerRequestFields producer) {
+public record ProduceRequestJson(
+        List<NewRecordJson> records, List<String> ids, IdempotenceAndTransactionFields producer) {
     private static final int MAX_ID_LENGTH = 80;
-    private static final List<String> FIRST_RECORD_FIELDS = join(NewRecordJson.FIELDS, ProducerRequestFields.FIELDS);
+    private static final List<String> FIRST_RECORD_FIELDS =
+            join(NewRecordJson.FIELDS, IdempotenceAndTransactionFields.FIELDS);
 
     public ProduceRequestJson {
         records = List.copyOf(records);
@@ -45,7 +47,7 @@ public record ProduceRequestJson(List<NewRecordJson> records, List<String> ids, 
                     : JsonFieldReader.of("Record " + (records.size() + 1), node, NewRecordJson.FIELDS);
             records.add(NewRecordJson.read(fields, nowMs));
         }
-        return new ProduceRequestJson(records, List.of(), ProducerRequestFields.read(request, first));
+        return new ProduceRequestJson(records, List.of(), IdempotenceAndTransactionFields.read(request, first));
     }
 
     /** Parses a body of the form {@code {"entries": [...]}}. Each entry is a record with a client-chosen id. */
@@ -53,7 +55,7 @@ public record ProduceRequestJson(List<NewRecordJson> records, List<String> ids, 
         JsonFieldReader body = JsonFieldReader.of(
                 "The body",
                 StrictJsonMapper.read(request.text()),
-                join(List.of("entries"), ProducerRequestFields.FIELDS));
+                join(List.of("entries"), IdempotenceAndTransactionFields.FIELDS));
         List<JsonNode> entries = body.list("entries", HttpLimits.MAX_BATCH_ENTRIES);
         if (entries.isEmpty()) {
             throw body.invalid("entries", "is missing or empty");
@@ -74,7 +76,7 @@ public record ProduceRequestJson(List<NewRecordJson> records, List<String> ids, 
             ids.add(id);
             records.add(NewRecordJson.read(fields, nowMs));
         }
-        return new ProduceRequestJson(records, ids, ProducerRequestFields.read(request, body));
+        return new ProduceRequestJson(records, ids, IdempotenceAndTransactionFields.read(request, body));
     }
 
     public ProduceRecordsRequest toRequest(TopicName topic) {

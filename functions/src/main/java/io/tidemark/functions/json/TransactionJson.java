@@ -7,7 +7,7 @@ import io.tidemark.functions.route.RouteTable;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.transaction.EndTransactionRequest;
 import io.tidemark.transaction.EndTransactionResult;
-import io.tidemark.transaction.InitProducerRequest;
+import io.tidemark.transaction.InitProducerIdParameters;
 import io.tidemark.transaction.TransactionDescription;
 import java.time.Duration;
 import java.util.List;
@@ -36,12 +36,12 @@ public final class TransactionJson {
     private TransactionJson() {}
 
     /** Parses an InitProducerId request. The values are validated against Kafka's rules later. */
-    public static InitProducerRequest readInit(String text) {
+    public static InitProducerIdParameters readInit(String text) {
         JsonFieldReader body = JsonFieldReader.of(
                 "The body",
                 StrictJsonMapper.read(text),
                 List.of("transactional_id", "transaction_timeout_ms", "producer_id", "producer_epoch"));
-        return new InitProducerRequest(
+        return new InitProducerIdParameters(
                 body.text("transactional_id"),
                 Duration.ofMillis(body.number("transaction_timeout_ms", Integer.MIN_VALUE, Integer.MAX_VALUE)
                         .orElse(DEFAULT_TIMEOUT_MS)),

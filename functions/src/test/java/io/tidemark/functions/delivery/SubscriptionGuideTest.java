@@ -40,12 +40,12 @@ class SubscriptionGuideTest {
             RequestHandler<KafkaEvent, String> function = (RequestHandler<KafkaEvent, String>)
                     loader.loadClass("Billing").getConstructor().newInstance();
             printed = printedBy(() -> assertThat(function.handleRequest(
-                            KafkaTriggerJsonTest.orders(), FixedLambdaContext.with(Duration.ZERO)))
+                            LambdaKafkaEventCodecTest.orders(), FixedLambdaContext.with(Duration.ZERO)))
                     .isNull());
         }
 
         assertThat(printed).isEqualTo("orders 15: {\"item\":\"tea\"}" + System.lineSeparator());
-        assertThat(KafkaTriggerJsonTest.answer("null")).isEqualTo(new Answer.Handled());
+        assertThat(LambdaKafkaEventCodecTest.answer("null")).isEqualTo(new Answer.Handled());
     }
 
     private static String printedBy(Runnable action) {

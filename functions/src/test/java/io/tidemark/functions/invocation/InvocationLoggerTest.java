@@ -17,7 +17,7 @@ import io.tidemark.store.ObjectStore;
 import io.tidemark.store.embedded.EmbeddedStore;
 import io.tidemark.store.metered.MeteredItemStore;
 import io.tidemark.store.metered.MeteredObjectStore;
-import io.tidemark.store.metered.StoreMeter;
+import io.tidemark.store.metered.StoreUsageCounter;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -38,7 +38,7 @@ class InvocationLoggerTest {
     private static final Clock CLOCK = Clock.fixed(NOW, ZoneOffset.UTC);
 
     private final EmbeddedStore store = EmbeddedStore.inMemory();
-    private final StoreMeter meter = new StoreMeter();
+    private final StoreUsageCounter meter = new StoreUsageCounter();
     private final MeteredItemStore items = new MeteredItemStore(store.items(), meter);
     private final ObjectStore objects = new MeteredObjectStore(store.objects(), meter);
     private final List<String> output = new ArrayList<>();

@@ -64,7 +64,7 @@ public record HttpReply(int status, Map<String, List<String>> headers, Bytes bod
         Map<String, Object> body = new LinkedHashMap<>();
         body.put("error_code", status * 100);
         body.put("message", message);
-        return json(status, LambdaInvokeJson.write(body));
+        return json(status, LambdaPayloadCodec.write(body));
     }
 
     /**

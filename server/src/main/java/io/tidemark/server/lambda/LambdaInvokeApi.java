@@ -89,7 +89,7 @@ public final class LambdaInvokeApi {
             return error(400, "InvalidRequestContentException", "Could not parse request body into json");
         } catch (RuntimeException | Error e) {
             LOG.error("function failed function={} request={}", function.name(), requestId, e);
-            return HttpReply.json(200, LambdaInvokeJson.write(describe(e)))
+            return HttpReply.json(200, LambdaPayloadCodec.write(describe(e)))
                     .with("X-Amz-Function-Error", "Unhandled")
                     .with("X-Amz-Executed-Version", context.getFunctionVersion());
         }
@@ -117,6 +117,6 @@ public final class LambdaInvokeApi {
         Map<String, Object> body = new LinkedHashMap<>();
         body.put("Type", "User");
         body.put("Message", message);
-        return HttpReply.json(status, LambdaInvokeJson.write(body)).with("X-Amzn-ErrorType", type);
+        return HttpReply.json(status, LambdaPayloadCodec.write(body)).with("X-Amzn-ErrorType", type);
     }
 }

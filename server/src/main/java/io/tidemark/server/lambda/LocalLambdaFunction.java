@@ -24,6 +24,6 @@ public record LocalLambdaFunction<I, O>(String name, Class<I> eventType, Request
      * @throws IOException if the event is not valid JSON, or does not match {@code eventType}
      */
     Bytes handleJson(Bytes event, Context context) throws IOException {
-        return LambdaInvokeJson.write(handle(LambdaInvokeJson.read(event, eventType), context));
+        return LambdaPayloadCodec.write(handle(LambdaPayloadCodec.read(event, eventType), context));
     }
 }

@@ -1,20 +1,17 @@
 package io.tidemark.server.kafka;
 
-import io.tidemark.simulation.FaultInjector;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.server.kafka.network.NetworkLimits;
+import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreCall;
-import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.topic.TopicConfigChange;
 import io.tidemark.topic.TopicName;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -64,7 +61,9 @@ final class AlterConfigsIT {
         create(Map.of(POLICY, ""));
         TopicAdmin other = server.process().topics();
         List<TopicConfigChange> changes = List.of(TopicConfigChange.set(POLICY, "delete"));
-        faults.beforeFirst(call -> call.kind() == StoreCall.Kind.UPDATE, () -> other.alterConfigs(new TopicName(TOPIC.name()), changes));
+        faults.beforeFirst(
+                call -> call.kind() == StoreCall.Kind.UPDATE,
+                () -> other.alterConfigs(new TopicName(TOPIC.name()), changes));
 
         alter(OpType.APPEND, POLICY, "compact");
 

@@ -149,8 +149,8 @@ final class DynamoItemStore implements ItemStore {
         QueryResponse response =
                 calls.call(awsCall("Query", false), request, () -> retryingClient.query(request.build()));
         List<ItemQueryResult.ItemWithKey> entries = response.items().stream()
-                .map(found ->
-                        new ItemQueryResult.ItemWithKey(DynamoItemConverter.key(found), DynamoItemConverter.item(found)))
+                .map(found -> new ItemQueryResult.ItemWithKey(
+                        DynamoItemConverter.key(found), DynamoItemConverter.item(found)))
                 .toList();
         if (!response.hasLastEvaluatedKey()) {
             return new ItemQueryResult(entries, Optional.empty());

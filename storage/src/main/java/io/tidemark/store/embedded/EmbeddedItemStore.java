@@ -140,12 +140,14 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
     @Override
     public ConditionalWriteResult<Item> put(ItemKey key, Item item, List<ItemCondition> conditions) {
         ItemSize.check(key, item);
-        return writes.run(new PendingItemWrite(key, false, current -> ItemUpdateEvaluator.put(current, item, conditions)));
+        return writes.run(
+                new PendingItemWrite(key, false, current -> ItemUpdateEvaluator.put(current, item, conditions)));
     }
 
     @Override
     public ConditionalWriteResult<Item> delete(ItemKey key, List<ItemCondition> conditions) {
-        return writes.run(new PendingItemWrite(key, true, current -> ItemUpdateEvaluator.put(current, Item.EMPTY, conditions)));
+        return writes.run(
+                new PendingItemWrite(key, true, current -> ItemUpdateEvaluator.put(current, Item.EMPTY, conditions)));
     }
 
     @Override
@@ -187,7 +189,7 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
     private void restore(Journal journal) {
         try {
             journal.readAll(entry -> {
-                ItemChanges changes = new ItemChanges(items);
+                PendingItemChanges changes = new PendingItemChanges(items);
                 changes.decode(entry);
                 changes.apply();
             });
@@ -220,7 +222,7 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
         if (closed) {
             return failures(group, new StoreUnavailableException(Effect.NONE, "the item store is closed"));
         }
-        ItemChanges changes = new ItemChanges(items);
+        PendingItemChanges changes = new PendingItemChanges(items);
         List<Supplier<ConditionalWriteResult<Item>>> results =
                 group.stream().map(write -> evaluate(write, changes)).toList();
         try {
@@ -244,7 +246,7 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
      *
      * @return a supplier to call after the commit, which returns the write's result or throws its exception
      */
-    private static Supplier<ConditionalWriteResult<Item>> evaluate(PendingItemWrite write, ItemChanges changes) {
+    private static Supplier<ConditionalWriteResult<Item>> evaluate(PendingItemWrite write, PendingItemChanges changes) {
         ConditionalWriteResult<Item> outcome;
         try {
             outcome = write.evaluate().apply(changes.get(write.key()).map(EncodedItem::item));
@@ -276,7 +278,7 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
      *
      * @throws StoreUnavailableException if the disk is full or broken
      */
-    private void writeJournal(ItemChanges changes) {
+    private void writeJournal(PendingItemChanges changes) {
         if (files.isEmpty() || changes.isEmpty()) {
             return;
         }

@@ -10,7 +10,7 @@ import io.tidemark.store.ItemRangeQuery;
 import io.tidemark.store.ItemSize;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ItemUpdate;
-import io.tidemark.store.metered.StoreMeter.Count;
+import io.tidemark.store.metered.StoreUsageCounter.Count;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
@@ -30,10 +30,10 @@ public final class MeteredItemStore implements ItemStore {
     private static final int WRITE_UNIT_BYTES = 1024;
 
     private final ItemStore items;
-    private final StoreMeter meter;
+    private final StoreUsageCounter meter;
     private final LruCache<ItemKey, Long> sizes = new LruCache<>(MAX_REMEMBERED_SIZES);
 
-    public MeteredItemStore(ItemStore items, StoreMeter meter) {
+    public MeteredItemStore(ItemStore items, StoreUsageCounter meter) {
         this.items = items;
         this.meter = meter;
     }

@@ -4,16 +4,16 @@ import io.tidemark.record.Bytes;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.ObjectWriter;
 import io.tidemark.store.StoredObject;
-import io.tidemark.store.metered.StoreMeter.Count;
+import io.tidemark.store.metered.StoreUsageCounter.Count;
 import java.util.List;
 import java.util.Optional;
 
 /** Counts the requests to another object store, and the bytes that they read and write. Thread-safe. */
 public final class MeteredObjectStore implements ObjectStore {
     private final ObjectStore objects;
-    private final StoreMeter meter;
+    private final StoreUsageCounter meter;
 
-    public MeteredObjectStore(ObjectStore objects, StoreMeter meter) {
+    public MeteredObjectStore(ObjectStore objects, StoreUsageCounter meter) {
         this.objects = objects;
         this.meter = meter;
     }

@@ -2,7 +2,7 @@ package io.tidemark.store.metered;
 
 /**
  * How many requests the stores got, and how much data they read and wrote. All numbers are totals since the
- * {@link StoreMeter} was created. {@link #minus} computes the usage between two readings.
+ * {@link StoreUsageCounter} was created. {@link #minus} computes the usage between two readings.
  */
 public record StoreUsage(
         ItemReads itemReads, ItemWrites itemWrites, ObjectReads objectReads, ObjectWrites objectWrites) {

@@ -10,7 +10,7 @@ import io.tidemark.simulation.RawBatchBuilder;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.simulation.run.SimulatedProcess;
 import io.tidemark.transaction.EndTransactionRequest;
-import io.tidemark.transaction.InitProducerRequest;
+import io.tidemark.transaction.InitProducerIdParameters;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -39,7 +39,7 @@ record RecordWriter(SimulatedProcess process, Random random, String name) implem
 
     private boolean writeInTransaction(Tidemark log, int partition, String value) {
         ResultOrError<ProducerEpoch> started =
-                log.initProducer(InitProducerRequest.begin(Optional.of(name), Duration.ofMinutes(10)));
+                log.initProducer(InitProducerIdParameters.begin(Optional.of(name), Duration.ofMinutes(10)));
         if (!(started instanceof ResultOrError.Success<ProducerEpoch> success)) {
             return false;
         }

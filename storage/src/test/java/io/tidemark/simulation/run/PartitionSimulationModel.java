@@ -3,7 +3,7 @@ package io.tidemark.simulation.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.layout.BatchReference;
-import io.tidemark.layout.BatchReferenceAtOffset;
+import io.tidemark.layout.BatchReferenceWithOffset;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.TimeIndexEntry;
 import io.tidemark.record.Bytes;
@@ -24,7 +24,7 @@ import java.util.function.Function;
 final class PartitionSimulationModel {
     private final TopicEnvironment env;
     private final ModelHistory<LogState> states = new ModelHistory<>(new LogState(0, 0));
-    private final List<BatchReferenceAtOffset> batches = new ArrayList<>();
+    private final List<BatchReferenceWithOffset> batches = new ArrayList<>();
     private final Map<Long, StoredRecord> records = new HashMap<>();
     private final List<Runnable> claims = new ArrayList<>();
 
@@ -139,7 +139,7 @@ final class PartitionSimulationModel {
                         && batch.maxTimestampMs() > entry.previousMaxMs());
     }
 
-    private void addBatch(BatchReferenceAtOffset batch) {
+    private void addBatch(BatchReferenceWithOffset batch) {
         BatchReference.InObject reference = (BatchReference.InObject) batch.reference();
         Bytes bytes = env.objects()
                 .get(reference.object().objectKey(), reference.position(), reference.sizeBytes())

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.layout.AbortedTransaction;
 import io.tidemark.layout.BatchReference;
-import io.tidemark.layout.BatchReferenceAtOffset;
+import io.tidemark.layout.BatchReferenceWithOffset;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.producer.ProducerTransaction;
 import io.tidemark.record.Bytes;
@@ -84,7 +84,7 @@ final class ExpectedPartitionRecords {
         return coordinator.watches(transaction, partition);
     }
 
-    private void take(BatchReferenceAtOffset batch, PartitionHead head) {
+    private void take(BatchReferenceWithOffset batch, PartitionHead head) {
         long next = entries.isEmpty() ? 0 : entries.get(entries.size() - 1).lastOffset() + 1;
         assertThat(batch.baseOffset()).as("offsets have no gap").isEqualTo(next);
         if (batch.reference() instanceof BatchReference.Marker marker) {

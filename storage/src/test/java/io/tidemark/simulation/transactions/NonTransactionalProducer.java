@@ -7,7 +7,7 @@ import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.simulation.run.SimulatedProcess;
-import io.tidemark.transaction.InitProducerRequest;
+import io.tidemark.transaction.InitProducerIdParameters;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -53,8 +53,8 @@ final class NonTransactionalProducer implements Runnable {
 
     private ProducerEpoch init() {
         for (int sends = 0; sends < MAX_SENDS; sends++) {
-            Optional<ResultOrError<ProducerEpoch>> answer =
-                    process.ask(log -> log.initProducer(InitProducerRequest.begin(Optional.empty(), Duration.ZERO)));
+            Optional<ResultOrError<ProducerEpoch>> answer = process.ask(
+                    log -> log.initProducer(InitProducerIdParameters.begin(Optional.empty(), Duration.ZERO)));
             if (answer.isPresent() && answer.get() instanceof ResultOrError.Success<ProducerEpoch> success) {
                 model.coordinator().given(success.value(), batches.sender());
                 return success.value();

@@ -14,7 +14,7 @@ import io.tidemark.simulation.run.SimulatedProcess;
 import io.tidemark.topic.TopicPartition;
 import io.tidemark.transaction.EndTransactionRequest;
 import io.tidemark.transaction.EndTransactionResult;
-import io.tidemark.transaction.InitProducerRequest;
+import io.tidemark.transaction.InitProducerIdParameters;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -129,7 +129,7 @@ final class TransactionalProducer implements Runnable {
         Duration timeout = Duration.ofMillis(1_000 + random.nextInt(30_000));
         for (int sends = 0; sends < MAX_SENDS; sends++) {
             boolean named = current.isPresent() && random.nextBoolean();
-            InitProducerRequest request = new InitProducerRequest(
+            InitProducerIdParameters request = new InitProducerIdParameters(
                     Optional.of(transactionalId),
                     timeout,
                     current.filter(known -> named).map(ProducerEpoch::producerId),

@@ -18,7 +18,7 @@ import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.embedded.EmbeddedStore;
-import io.tidemark.transaction.InitProducerRequest;
+import io.tidemark.transaction.InitProducerIdParameters;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,7 +49,7 @@ final class ExpressionLimitsTest {
         for (int i = 0; i < PRODUCERS; i++) {
             String id = "producer-" + i;
             ProducerEpoch producer =
-                    value(process.initProducer(InitProducerRequest.begin(Optional.of(id), Duration.ofMinutes(1))));
+                    value(process.initProducer(InitProducerIdParameters.begin(Optional.of(id), Duration.ofMinutes(1))));
             producers.add(() -> beginTransaction(process, id, producer));
         }
 

@@ -66,7 +66,8 @@ final class LogWithLostRequests {
     }
 
     ResultOrError<Optional<Long>> lookUp(long timestampMs) {
-        ListOffsetsRequest.OffsetQuery target = new ListOffsetsRequest.OffsetQuery(partition, timestampMs, Optional.empty());
+        ListOffsetsRequest.OffsetQuery target =
+                new ListOffsetsRequest.OffsetQuery(partition, timestampMs, Optional.empty());
         return lossy.listOffsets(new ListOffsetsRequest(IsolationLevel.READ_UNCOMMITTED, false, List.of(target)))
                 .get(0)
                 .map(OffsetLookupResult::offset);

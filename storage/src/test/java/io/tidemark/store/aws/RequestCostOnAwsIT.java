@@ -12,8 +12,8 @@ import io.tidemark.store.ObjectStore;
 import io.tidemark.store.embedded.EmbeddedStore;
 import io.tidemark.store.metered.MeteredItemStore;
 import io.tidemark.store.metered.MeteredObjectStore;
-import io.tidemark.store.metered.StoreMeter;
 import io.tidemark.store.metered.StoreUsage;
+import io.tidemark.store.metered.StoreUsageCounter;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -49,7 +49,7 @@ class RequestCostOnAwsIT {
     }
 
     private static StoreUsage cost(ItemStore items, ObjectStore objects) {
-        StoreMeter meter = new StoreMeter();
+        StoreUsageCounter meter = new StoreUsageCounter();
         TopicEnvironment env = new TopicEnvironment(
                 new MeteredItemStore(items, meter),
                 new MeteredObjectStore(objects, meter),

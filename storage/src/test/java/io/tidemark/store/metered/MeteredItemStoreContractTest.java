@@ -6,7 +6,7 @@ import io.tidemark.store.embedded.EmbeddedStore;
 
 class MeteredItemStoreContractTest extends ItemStoreContract {
     private final ItemStore store =
-            new MeteredItemStore(EmbeddedStore.inMemory().items(), new StoreMeter());
+            new MeteredItemStore(EmbeddedStore.inMemory().items(), new StoreUsageCounter());
 
     @Override
     public ItemStore items() {

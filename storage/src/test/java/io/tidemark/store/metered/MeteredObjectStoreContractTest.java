@@ -6,7 +6,7 @@ import io.tidemark.store.embedded.EmbeddedStore;
 
 class MeteredObjectStoreContractTest extends ObjectStoreContract {
     private final ObjectStore store =
-            new MeteredObjectStore(EmbeddedStore.inMemory().objects(), new StoreMeter());
+            new MeteredObjectStore(EmbeddedStore.inMemory().objects(), new StoreUsageCounter());
 
     @Override
     protected ObjectStore objects() {

@@ -29,7 +29,7 @@ class MeteredStoreTest {
     private static final ItemCondition NEVER = ItemCondition.equal(AttributePath.of("none"), ItemValue.of(1));
 
     private final EmbeddedStore inner = EmbeddedStore.inMemory();
-    private final StoreMeter meter = new StoreMeter();
+    private final StoreUsageCounter meter = new StoreUsageCounter();
     private final MeteredItemStore items = new MeteredItemStore(inner.items(), meter);
     private final ObjectStore objects = new MeteredObjectStore(inner.objects(), meter);
 

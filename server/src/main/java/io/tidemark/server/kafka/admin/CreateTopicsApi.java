@@ -4,7 +4,7 @@ import io.tidemark.admin.NewTopic;
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ResultOrError;
-import io.tidemark.server.kafka.records.TopicResolver;
+import io.tidemark.server.kafka.records.TopicNameResolver;
 import io.tidemark.topic.DescribedTopicConfig;
 import io.tidemark.topic.Topic;
 import java.util.HashMap;
@@ -83,7 +83,7 @@ public final class CreateTopicsApi {
                 .toList();
         return new CreatableTopicResult()
                 .setName(topic.name())
-                .setTopicId(TopicResolver.uuid(created.id()))
+                .setTopicId(TopicNameResolver.uuid(created.id()))
                 .setNumPartitions(created.partitionCount())
                 .setReplicationFactor((short) 1)
                 .setConfigs(configs);

@@ -3,7 +3,7 @@ package io.tidemark.server.kafka.admin;
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ResultOrError;
-import io.tidemark.server.kafka.records.TopicResolver;
+import io.tidemark.server.kafka.records.TopicNameResolver;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
 import java.util.Optional;
@@ -32,11 +32,11 @@ public final class DeleteTopicsApi {
     private DeletableTopicResult delete(DeleteTopicState topic) {
         ResultOrError<Topic> deleted = topic.topicId().equals(Uuid.ZERO_UUID)
                 ? TopicName.parse(Optional.ofNullable(topic.name()).orElse("")).then(topics::delete)
-                : topics.delete(TopicResolver.id(topic.topicId()));
+                : topics.delete(TopicNameResolver.id(topic.topicId()));
         if (deleted instanceof ResultOrError.Success<Topic> success) {
             return new DeletableTopicResult()
                     .setName(success.value().name().value())
-                    .setTopicId(TopicResolver.uuid(success.value().id()));
+                    .setTopicId(TopicNameResolver.uuid(success.value().id()));
         }
         KafkaErrorDetails refusal = ((ResultOrError.Failure<Topic>) deleted).details();
         return new DeletableTopicResult()

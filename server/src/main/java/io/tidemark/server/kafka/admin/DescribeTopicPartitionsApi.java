@@ -2,7 +2,7 @@ package io.tidemark.server.kafka.admin;
 
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.record.ResultOrError;
-import io.tidemark.server.kafka.records.TopicResolver;
+import io.tidemark.server.kafka.records.TopicNameResolver;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
 import java.util.List;
@@ -83,7 +83,7 @@ public final class DescribeTopicPartitionsApi {
     private DescribeTopicPartitionsResponseTopic describe(Topic topic, int from, int to) {
         DescribeTopicPartitionsResponseTopic described = new DescribeTopicPartitionsResponseTopic()
                 .setName(topic.name().value())
-                .setTopicId(TopicResolver.uuid(topic.id()))
+                .setTopicId(TopicNameResolver.uuid(topic.id()))
                 .setIsInternal(topic.name().isInternal());
         for (int partition = from; partition < to; partition++) {
             Broker leader = servers.leader(topic.id(), partition);

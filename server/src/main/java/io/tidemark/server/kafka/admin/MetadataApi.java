@@ -5,7 +5,7 @@ import io.tidemark.admin.TopicAdmin;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ResultOrError;
-import io.tidemark.server.kafka.records.TopicResolver;
+import io.tidemark.server.kafka.records.TopicNameResolver;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
 import java.util.List;
@@ -53,7 +53,7 @@ public final class MetadataApi {
         String name = Optional.ofNullable(asked.name()).orElse("");
         ResultOrError<Topic> found = asked.topicId().equals(Uuid.ZERO_UUID)
                 ? TopicName.parse(name).then(topics::describe)
-                : topics.find(TopicResolver.id(asked.topicId()));
+                : topics.find(TopicNameResolver.id(asked.topicId()));
         if (isUnknown(found) && request.allowAutoTopicCreation() && settings.createsTopics()) {
             found = create(name);
         }
@@ -85,7 +85,7 @@ public final class MetadataApi {
                 .toList();
         return new MetadataResponseTopic()
                 .setName(topic.name().value())
-                .setTopicId(TopicResolver.uuid(topic.id()))
+                .setTopicId(TopicNameResolver.uuid(topic.id()))
                 .setIsInternal(topic.name().isInternal())
                 .setPartitions(partitions);
     }

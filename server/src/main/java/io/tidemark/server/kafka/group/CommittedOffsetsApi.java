@@ -4,7 +4,7 @@ import io.tidemark.admin.TopicAdmin;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.group.EmbeddedGroupCoordinator.RunningCoordinator;
 import io.tidemark.server.kafka.network.ClientRequestContext;
-import io.tidemark.server.kafka.records.TopicResolver;
+import io.tidemark.server.kafka.records.TopicNameResolver;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
 import java.util.ArrayList;
@@ -72,7 +72,7 @@ final class CommittedOffsetsApi {
             coordinator.topicUpdater().add(topic.get());
             OffsetCommitRequestTopic valid = new OffsetCommitRequestTopic()
                     .setName(topic.get().name().value())
-                    .setTopicId(TopicResolver.uuid(topic.get().id()));
+                    .setTopicId(TopicNameResolver.uuid(topic.get().id()));
             for (OffsetCommitRequestPartition partition : asked.partitions()) {
                 if (topic.get().hasPartition(partition.partitionIndex())) {
                     valid.partitions().add(partition.duplicate());
@@ -119,7 +119,7 @@ final class CommittedOffsetsApi {
     private Optional<Topic> topic(String name, Uuid id, List<Integer> partitions) {
         ResultOrError<Topic> found = id.equals(Uuid.ZERO_UUID)
                 ? TopicName.parse(name).then(valid -> topics.find(valid, partitions))
-                : topics.find(TopicResolver.id(id));
+                : topics.find(TopicNameResolver.id(id));
         return found instanceof ResultOrError.Success<Topic> success ? Optional.of(success.value()) : Optional.empty();
     }
 
@@ -156,7 +156,7 @@ final class CommittedOffsetsApi {
                 OffsetFetchRequestTopics named = topic.duplicate();
                 found.ifPresent(existing -> {
                     coordinator.topicUpdater().add(existing);
-                    named.setName(existing.name().value()).setTopicId(TopicResolver.uuid(existing.id()));
+                    named.setName(existing.name().value()).setTopicId(TopicNameResolver.uuid(existing.id()));
                 });
                 known.topics().add(named);
             }
@@ -199,7 +199,7 @@ final class CommittedOffsetsApi {
     private boolean setId(OffsetFetchResponseTopics topic) {
         if (topic.topicId().equals(Uuid.ZERO_UUID)) {
             topic(topic.name(), Uuid.ZERO_UUID, List.of())
-                    .ifPresent(found -> topic.setTopicId(TopicResolver.uuid(found.id())));
+                    .ifPresent(found -> topic.setTopicId(TopicNameResolver.uuid(found.id())));
         }
         return !topic.topicId().equals(Uuid.ZERO_UUID);
     }

@@ -3,7 +3,7 @@ package io.tidemark.server.kafka.group;
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
-import io.tidemark.server.kafka.records.TopicResolver;
+import io.tidemark.server.kafka.records.TopicNameResolver;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicId;
 import java.util.HashMap;
@@ -71,7 +71,7 @@ final class CoordinatorMetadataUpdater {
         for (Topic topic : known.values()) {
             if (!current.containsKey(topic.id())) {
                 if (isDeleted(topic)) {
-                    delta.replay(new RemoveTopicRecord().setTopicId(TopicResolver.uuid(topic.id())));
+                    delta.replay(new RemoveTopicRecord().setTopicId(TopicNameResolver.uuid(topic.id())));
                     isChanged = true;
                 } else {
                     current.put(topic.id(), topic);
@@ -111,11 +111,12 @@ final class CoordinatorMetadataUpdater {
 
     private static void add(MetadataDelta delta, Topic topic, int partitionsBefore) {
         if (partitionsBefore == 0) {
-            delta.replay(new TopicRecord().setName(topic.name().value()).setTopicId(TopicResolver.uuid(topic.id())));
+            delta.replay(
+                    new TopicRecord().setName(topic.name().value()).setTopicId(TopicNameResolver.uuid(topic.id())));
         }
         for (int partition = partitionsBefore; partition < topic.partitionCount(); partition++) {
             delta.replay(new PartitionRecord()
-                    .setTopicId(TopicResolver.uuid(topic.id()))
+                    .setTopicId(TopicNameResolver.uuid(topic.id()))
                     .setPartitionId(partition)
                     .setReplicas(List.of())
                     .setIsr(List.of())

@@ -35,7 +35,7 @@ public final class FetchApi {
 
     private final Tidemark tidemark;
     private final Executor workers;
-    private final TopicResolver topics;
+    private final TopicNameResolver topics;
     private final FetchMemoryLimiter memory = new FetchMemoryLimiter(MAX_UNSENT_BYTES);
     private final NewRecordsWatcher watcher;
 
@@ -43,7 +43,7 @@ public final class FetchApi {
     public FetchApi(Tidemark tidemark, Executor workers, ScheduledExecutorService timer, Clock clock) {
         this.tidemark = tidemark;
         this.workers = workers;
-        this.topics = new TopicResolver(tidemark.topics());
+        this.topics = new TopicNameResolver(tidemark.topics());
         this.watcher = new NewRecordsWatcher(tidemark::status, clock);
         tidemark.onAppend(watcher::changed);
         long intervalMs = NewRecordsWatcher.CHECK_INTERVAL.toMillis();

@@ -37,7 +37,7 @@ final class FetchRequestConverter {
     /** For each requested partition: the Tidemark fetch request, or an error if the topic does not exist. */
     private final List<ResultOrError<io.tidemark.log.FetchRequest>> reads = new ArrayList<>();
 
-    FetchRequestConverter(FetchRequest request, TopicResolver topics) {
+    FetchRequestConverter(FetchRequest request, TopicNameResolver topics) {
         this.request = request;
         this.isolation = ConsumerRequestFieldParser.isolation(request.data().isolationLevel());
         for (FetchTopic topic : request.data().topics()) {

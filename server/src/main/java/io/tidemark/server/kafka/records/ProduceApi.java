@@ -41,11 +41,11 @@ public final class ProduceApi {
     private static final int ACKS_ALL = -1;
     private static final short VERSION_WITH_ABORTABLE = 11;
 
-    private final TopicResolver topics;
+    private final TopicNameResolver topics;
     private final ProduceQueue log;
 
     public ProduceApi(Tidemark tidemark, Executor workers) {
-        this.topics = new TopicResolver(tidemark.topics());
+        this.topics = new TopicNameResolver(tidemark.topics());
         this.log = new ProduceQueue(tidemark, workers, ProduceQueue.MAX_WAIT);
     }
 

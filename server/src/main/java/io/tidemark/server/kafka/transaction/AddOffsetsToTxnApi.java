@@ -38,7 +38,7 @@ public final class AddOffsetsToTxnApi {
                         true);
         boolean knowsFenced = request.version() >= FIRST_VERSION_WITH_FENCED;
         short error = added instanceof ResultOrError.Failure<ProducerTransaction> refused
-                ? FencedErrorConverter.code(refused.details(), knowsFenced)
+                ? ProducerFencedErrorConverter.code(refused.details(), knowsFenced)
                 : Errors.NONE.code();
         return new AddOffsetsToTxnResponse(new AddOffsetsToTxnResponseData().setErrorCode(error));
     }

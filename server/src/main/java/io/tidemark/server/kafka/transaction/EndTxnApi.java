@@ -33,7 +33,8 @@ public final class EndTxnApi {
         EndTxnResponseData response = new EndTxnResponseData();
         if (ended instanceof ResultOrError.Failure<EndTransactionResult> refused) {
             boolean knowsFenced = request.version() >= FIRST_VERSION_WITH_FENCED;
-            return new EndTxnResponse(response.setErrorCode(FencedErrorConverter.code(refused.details(), knowsFenced)));
+            return new EndTxnResponse(
+                    response.setErrorCode(ProducerFencedErrorConverter.code(refused.details(), knowsFenced)));
         }
         whenEnded.run();
         if (request.version() >= FIRST_VERSION_WITH_EPOCH) {

@@ -3,7 +3,7 @@ package io.tidemark.server.kafka.transaction;
 import io.tidemark.Tidemark;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.record.ResultOrError;
-import io.tidemark.transaction.InitProducerRequest;
+import io.tidemark.transaction.InitProducerIdParameters;
 import java.time.Duration;
 import java.util.Optional;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
@@ -24,7 +24,7 @@ public final class InitProducerIdApi {
 
     public AbstractResponse answer(InitProducerIdRequest request) {
         InitProducerIdRequestData asked = request.data();
-        ResultOrError<ProducerEpoch> answer = tidemark.initProducer(new InitProducerRequest(
+        ResultOrError<ProducerEpoch> answer = tidemark.initProducer(new InitProducerIdParameters(
                 Optional.ofNullable(asked.transactionalId()),
                 Duration.ofMillis(asked.transactionTimeoutMs()),
                 Optional.of(asked.producerId()).filter(id -> id >= 0),
@@ -36,7 +36,7 @@ public final class InitProducerIdApi {
         } else {
             response.setProducerId(-1)
                     .setProducerEpoch((short) -1)
-                    .setErrorCode(FencedErrorConverter.code(
+                    .setErrorCode(ProducerFencedErrorConverter.code(
                             ((ResultOrError.Failure<ProducerEpoch>) answer).details(),
                             request.version() >= FIRST_VERSION_WITH_FENCED));
         }

@@ -53,10 +53,10 @@ final class FetchRequestConverterTest {
                 .records();
     }
 
-    private static TopicResolver topics() {
+    private static TopicNameResolver topics() {
         EmbeddedStore store = EmbeddedStore.inMemory();
         RuntimeEnvironment environment =
                 new RuntimeEnvironment(Clock.systemUTC(), new Random(1), pause -> {}, Runnable::run);
-        return new TopicResolver(new Tidemark(store.objects(), store.items(), environment).topics());
+        return new TopicNameResolver(new Tidemark(store.objects(), store.items(), environment).topics());
     }
 }

@@ -1,0 +1,172 @@
+package io.tidemark.functions.delivery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.amazonaws.services.lambda.runtime.events.KafkaEvent;
+import com.amazonaws.services.lambda.runtime.serialization.events.LambdaEventSerializers;
+import io.tidemark.delivery.DeliveredRecord;
+import io.tidemark.delivery.SubscriberInvoker.Answer;
+import io.tidemark.record.Bytes;
+import io.tidemark.record.RecordHeader;
+import io.tidemark.record.StoredRecord;
+import io.tidemark.record.TimestampType;
+import io.tidemark.topic.TopicName;
+import io.tidemark.topic.TopicPartition;
+import java.io.ByteArrayInputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import software.amazon.lambda.powertools.utilities.EventDeserializer;
+
+/** Checks the event and the response of Lambda's Kafka trigger with AWS's own libraries. */
+class LambdaKafkaEventCodecTest {
+    private static final TopicPartition ORDERS = new TopicPartition(new TopicName("orders"), 0);
+    private static final List<DeliveredRecord> RECORDS = List.of(
+            record(
+                    15,
+                    Optional.of("k"),
+                    Optional.of("{\"item\":\"tea\"}"),
+                    List.of(new RecordHeader("name", Optional.of(Bytes.wrap(new byte[] {104, 101, -61}))))),
+            record(16, Optional.empty(), Optional.empty(), List.of()),
+            record(18, Optional.empty(), Optional.of("{\"item\":\"milk\"}"), List.of()));
+
+    /** The type into which a user's function converts the value of a record. */
+    record Order(String item) {}
+
+    private static DeliveredRecord record(
+            long offset, Optional<String> key, Optional<String> value, List<RecordHeader> headers) {
+        return new DeliveredRecord(
+                ORDERS,
+                offset,
+                TimestampType.CREATE_TIME,
+                new StoredRecord(offset, 1_545_084_650_987L, key.map(Bytes::utf8), value.map(Bytes::utf8), headers));
+    }
+
+    @Test
+    void eventHasSameFieldsAsAwsKafkaTriggerEvent() {
+        assertThat(LambdaKafkaEventCodec.event("tidemark", RECORDS.subList(0, 2))
+                        .utf8())
+                .isEqualTo("{\"eventSource\":\"SelfManagedKafka\",\"bootstrapServers\":\"tidemark\",\"records\":"
+                        + "{\"orders-0\":["
+                        + "{\"topic\":\"orders\",\"partition\":0,\"offset\":15,\"timestamp\":1545084650987,"
+                        + "\"timestampType\":\"CREATE_TIME\",\"key\":\"aw==\",\"value\":\"eyJpdGVtIjoidGVhIn0=\","
+                        + "\"headers\":[{\"name\":[104,101,-61]}]},"
+                        + "{\"topic\":\"orders\",\"partition\":0,\"offset\":16,\"timestamp\":1545084650987,"
+                        + "\"timestampType\":\"CREATE_TIME\",\"key\":null,\"value\":null,\"headers\":[]}]}}");
+    }
+
+    @Test
+    void lambdaJavaRuntimeCanParseTheKafkaTriggerEvent() {
+        KafkaEvent event = event(RECORDS);
+
+        assertThat(event.getEventSource()).isEqualTo("SelfManagedKafka");
+        assertThat(event.getRecords()).containsOnlyKeys("orders-0");
+        List<KafkaEvent.KafkaEventRecord> records = recordsOf(event);
+        assertThat(records).extracting(KafkaEvent.KafkaEventRecord::getOffset).containsExactly(15L, 16L, 18L);
+        assertThat(records.get(0).getTopic()).isEqualTo("orders");
+        assertThat(records.get(0).getTimestamp()).isEqualTo(1_545_084_650_987L);
+        assertThat(records.get(0).getKey()).isEqualTo("aw==");
+        assertThat(records.get(0).getHeaders())
+                .singleElement()
+                .satisfies(header -> assertThat(header.get("name")).containsExactly(104, 101, -61));
+        assertThat(records.get(1).getValue()).isNull();
+    }
+
+    @Test
+    void awsPowertoolsCanDeserializeDeliveredRecordValues() {
+        KafkaEvent event = event(RECORDS);
+        recordsOf(event).remove(1);
+
+        assertThat(EventDeserializer.extractDataFrom(event).asListOf(Order.class))
+                .containsExactly(new Order("tea"), new Order("milk"));
+    }
+
+    private static List<KafkaEvent.KafkaEventRecord> recordsOf(KafkaEvent event) {
+        return Optional.ofNullable(event.getRecords().get("orders-0")).orElseThrow();
+    }
+
+    /** Returns an event with one record, as Lambda's Java runtime gives it to a function. */
+    static KafkaEvent orders() {
+        return event(RECORDS.subList(0, 1));
+    }
+
+    private static KafkaEvent event(List<DeliveredRecord> records) {
+        byte[] json = LambdaKafkaEventCodec.event("tidemark", records).toByteArray();
+        return LambdaEventSerializers.serializerFor(KafkaEvent.class, KafkaEvent.class.getClassLoader())
+                .fromJson(new ByteArrayInputStream(json));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "null", "{}", "\"done\"", "{\"batchItemFailures\":[]}", "{\"batchItemFailures\":null}"})
+    void allRecordsSucceedIfResponseListsNoFailures(String answer) {
+        assertThat(answer(answer)).isEqualTo(new Answer.Handled());
+    }
+
+    @Test
+    void lowestOffsetIsReportedIfResponseListsSeveralFailures() {
+        assertThat(answer("{\"batchItemFailures\":["
+                        + "{\"itemIdentifier\":{\"partition\":\"orders-0\",\"offset\":18}},"
+                        + "{\"itemIdentifier\":{\"partition\":\"orders-0\",\"offset\":16}}]}"))
+                .isInstanceOfSatisfying(
+                        Answer.Failed.class,
+                        failed -> assertThat(failed.firstFailed()).contains(1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "<html>",
+                "{\"batchItemFailures\":true}",
+                "{\"batchItemFailures\":[{}]}",
+                "{\"batchItemFailures\":[{\"itemIdentifier\":{\"partition\":\"orders-1\",\"offset\":16}}]}",
+                "{\"batchItemFailures\":[{\"itemIdentifier\":{\"partition\":\"orders-0\",\"offset\":17}}]}",
+                "{\"batchItemFailures\":[{\"itemIdentifier\":{\"partition\":\"orders-0\",\"offset\":\"16\"}}]}"
+            })
+    void allRecordsFailIfResponseIsInvalid(String answer) {
+        assertThat(answer(answer))
+                .isInstanceOfSatisfying(
+                        Answer.Failed.class,
+                        failed -> assertThat(failed.firstFailed()).isEmpty());
+    }
+
+    @Test
+    void errorMessageIsReadFromResponseOfFailedFunction() {
+        assertThat(LambdaKafkaEventCodec.error(
+                        "{\"errorMessage\":\"no account\",\"errorType\":\"E\"}".getBytes(StandardCharsets.UTF_8)))
+                .contains("no account");
+        assertThat(LambdaKafkaEventCodec.error("<html>".getBytes(StandardCharsets.UTF_8)))
+                .isEmpty();
+    }
+
+    @Test
+    void eventJsonIsNeverLargerThanItsEstimatedSize() {
+        byte[] all = new byte[256];
+        for (int i = 0; i < all.length; i++) {
+            all[i] = (byte) i;
+        }
+        String name = "\u0001\"\\é漢".repeat(20);
+        DeliveredRecord record = new DeliveredRecord(
+                new TopicPartition(new TopicName("t".repeat(249)), Integer.MAX_VALUE),
+                Long.MAX_VALUE,
+                TimestampType.LOG_APPEND_TIME,
+                new StoredRecord(
+                        Long.MAX_VALUE,
+                        Long.MAX_VALUE,
+                        Optional.of(Bytes.wrap(all)),
+                        Optional.of(Bytes.wrap(all)),
+                        List.of(
+                                new RecordHeader(name, Optional.of(Bytes.wrap(all))),
+                                new RecordHeader("", Optional.empty()))));
+
+        assertThat((long)
+                        LambdaKafkaEventCodec.event("tidemark", List.of(record)).size())
+                .isLessThanOrEqualTo(record.maxJsonBytes() + 1_000);
+    }
+
+    static Answer answer(String text) {
+        return LambdaKafkaEventCodec.answer(text.getBytes(StandardCharsets.UTF_8), RECORDS);
+    }
+}

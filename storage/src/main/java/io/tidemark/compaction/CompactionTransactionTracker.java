@@ -1,0 +1,67 @@
+package io.tidemark.compaction;
+
+import io.tidemark.layout.AbortedTransaction;
+import io.tidemark.record.StoredBatch;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Finds the aborted batches and obsolete transaction markers that compaction can remove. A marker is obsolete if its
+ * transaction has no batches left. Call the methods in offset order. Used by one thread.
+ */
+final class CompactionTransactionTracker {
+    /**
+     * The aborted transactions of each producer id. The inner map has the first offset of each transaction as key, and
+     * the offset of its marker as value.
+     */
+    private final Map<Long, NavigableMap<Long, Long>> aborted = new HashMap<>();
+
+    /** Ids of the producers whose transaction is open at the offset that compaction has reached. */
+    private final Set<Long> openProducers;
+
+    /**
+     * @param openProducers ids of the producers with an open transaction at the offset where compaction starts reading
+     */
+    CompactionTransactionTracker(List<AbortedTransaction> known, Set<Long> openProducers) {
+        this.openProducers = new HashSet<>(openProducers);
+        known.forEach(each -> aborted.computeIfAbsent(each.producerId(), id -> new TreeMap<>())
+                .put(each.firstOffset(), each.markerOffset()));
+    }
+
+    /** Returns whether the batch belongs to an aborted transaction. */
+    boolean isAborted(StoredBatch batch) {
+        return batch.isTransactional()
+                && batch.producerId()
+                        .flatMap(producer -> Optional.ofNullable(aborted.get(producer)))
+                        .flatMap(ranges -> Optional.ofNullable(ranges.floorEntry(batch.baseOffset())))
+                        .filter(range -> range.getValue() >= batch.baseOffset())
+                        .isPresent();
+    }
+
+    /**
+     * Marks the batch's transaction as non-empty, so that this compaction keeps its commit or abort marker. Call this
+     * method for every data batch, even if compaction removes the batch.
+     */
+    void addBatch(StoredBatch batch) {
+        if (batch.isTransactional()) {
+            batch.producerId().ifPresent(openProducers::add);
+        }
+    }
+
+    /**
+     * Handles a commit or abort marker. Returns true if the marker must be kept because its transaction has batches.
+     */
+    boolean endWithMarker(StoredBatch marker) {
+        return marker.producerId().map(openProducers::remove).orElse(false);
+    }
+
+    Set<Long> openProducers() {
+        return Set.copyOf(openProducers);
+    }
+}

@@ -1,0 +1,48 @@
+package io.tidemark.delivery;
+
+import io.tidemark.layout.Subscription.Settings;
+import io.tidemark.log.IsolationLevel;
+import io.tidemark.log.ListOffsetsRequest;
+import io.tidemark.log.ListOffsetsService;
+import io.tidemark.log.OffsetLookupResult;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.store.StoreUnavailableException;
+import io.tidemark.store.StoreUnavailableException.Effect;
+import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicPartition;
+import java.util.List;
+import java.util.Optional;
+
+/** Finds the offset at which a subscription begins. */
+record SubscriptionStartOffsetLookup(ListOffsetsService listOffsets) {
+
+    /**
+     * Returns the offset of the first committed record at or after a time. If there is none, returns the last stable
+     * offset.
+     *
+     * @param start a time in epoch milliseconds, {@link Settings#EARLIEST} or {@link Settings#LATEST}
+     * @throws StoreUnavailableException if the store does not answer
+     */
+    long find(Topic topic, int partition, long start) {
+        TopicPartition name = new TopicPartition(topic.name(), partition);
+        if (start < 0) {
+            return ask(name, start).orElseThrow();
+        }
+        // Read the end offset before the timestamp search. In the opposite order, the subscription could skip a record
+        // that is appended between the two calls.
+        long end = ask(name, Settings.LATEST).orElseThrow();
+        return ask(name, start).orElse(end);
+    }
+
+    private Optional<Long> ask(TopicPartition partition, long timestamp) {
+        ListOffsetsRequest.OffsetQuery entry =
+                new ListOffsetsRequest.OffsetQuery(partition, timestamp, Optional.empty());
+        ResultOrError<OffsetLookupResult> answer = listOffsets
+                .list(new ListOffsetsRequest(IsolationLevel.READ_COMMITTED, false, List.of(entry)))
+                .get(0);
+        if (answer instanceof ResultOrError.Failure<OffsetLookupResult> refused) {
+            throw new StoreUnavailableException(Effect.NONE, refused.details().message());
+        }
+        return ((ResultOrError.Success<OffsetLookupResult>) answer).value().offset();
+    }
+}

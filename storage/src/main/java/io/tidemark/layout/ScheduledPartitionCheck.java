@@ -1,0 +1,91 @@
+package io.tidemark.layout;
+
+import io.tidemark.store.Item;
+import io.tidemark.store.ItemKey;
+import io.tidemark.store.ItemRangeQuery;
+import io.tidemark.store.ItemValue;
+import io.tidemark.topic.PartitionId;
+import io.tidemark.topic.TopicId;
+import io.tidemark.topic.TopicName;
+import java.time.Duration;
+import java.time.Instant;
+
+/**
+ * An entry in the maintenance queue: maintenance must check this partition at the time {@code at}. The item has the
+ * sort key {@code due#<time>#<topic id>#<partition>}, and one of the partition keys {@code N#0} to {@code N#15}.
+ *
+ * <p>The time is rounded to a multiple of {@link #STEP}, so that a busy partition has few entries.
+ *
+ * @param topic the name of the topic. Maintenance needs the name to read the topic.
+ * @param at when to check the partition; a multiple of {@link #STEP}
+ */
+public record ScheduledPartitionCheck(TopicName topic, PartitionId partition, Instant at)
+        implements MaintenanceQueueEntry {
+    /**
+     * Number of shards of the maintenance queue. Each shard is one DynamoDB partition key. Each maintenance run queries
+     * all shards.
+     */
+    public static final int SHARDS = 16;
+
+    public static final Duration STEP = Duration.ofMinutes(10);
+
+    static final String PARTITION_KEY_PREFIX = "N#";
+    static final String PREFIX = "due#";
+    private static final String SEPARATOR = "#";
+    private static final String TOPIC = "topic";
+
+    /** Creates a queue entry whose due time is rounded up to a multiple of {@link #STEP}. */
+    public static ScheduledPartitionCheck notBefore(TopicName topic, PartitionId partition, Instant time) {
+        long toNextMs = STEP.toMillis() - 1;
+        long roundedUpMs = Math.min(time.toEpochMilli(), Long.MAX_VALUE - toNextMs) + toNextMs;
+        return notAfter(topic, partition, Instant.ofEpochMilli(roundedUpMs));
+    }
+
+    /** Creates a queue entry whose due time is rounded down to a multiple of {@link #STEP}. */
+    public static ScheduledPartitionCheck notAfter(TopicName topic, PartitionId partition, Instant time) {
+        long stepMs = STEP.toMillis();
+        long steps = Math.max(0, Math.floorDiv(time.toEpochMilli(), stepMs));
+        return new ScheduledPartitionCheck(topic, partition, Instant.ofEpochMilli(steps * stepMs));
+    }
+
+    @Override
+    public ItemKey key() {
+        // All processes must compute the same shard. UUID.hashCode() is the same in all Java versions, but the hash
+        // code of a Java record such as PartitionId may differ.
+        int shard = Math.floorMod(31 * partition.topic().value().hashCode() + partition.partition(), SHARDS);
+        return new ItemKey(
+                PARTITION_KEY_PREFIX + shard,
+                PREFIX
+                        + PartitionItemKeys.sortable(at.toEpochMilli())
+                        + SEPARATOR
+                        + partition.topic()
+                        + SEPARATOR
+                        + partition.partition());
+    }
+
+    /** Returns the query for the entries of one queue shard that are scheduled at or before {@code now}. */
+    public static ItemRangeQuery due(int shard, Instant now, int limit) {
+        return ItemRangeQuery.ascending(
+                PARTITION_KEY_PREFIX + shard,
+                PREFIX,
+                PREFIX + PartitionItemKeys.sortable(now.toEpochMilli()) + "~",
+                limit);
+    }
+
+    @Override
+    public Item encode() {
+        return new ItemBuilder().set(TOPIC, ItemValue.of(topic.value())).build();
+    }
+
+    public static ScheduledPartitionCheck decode(ItemKey key, Item item) {
+        AttributeReader attributes = ItemFormatVersion.read("due entry " + key.sortKey(), item);
+        String[] parts = key.sortKey().split(SEPARATOR, -1);
+        if (parts.length != 4) {
+            throw new UnreadableItemException("due entry " + key.sortKey() + " has no time, topic and partition");
+        }
+        return new ScheduledPartitionCheck(
+                new TopicName(attributes.text(TOPIC)),
+                new PartitionId(TopicId.parse(parts[2]), Integer.parseInt(parts[3])),
+                Instant.ofEpochMilli(Long.parseLong(parts[1])));
+    }
+}

@@ -1,0 +1,49 @@
+package io.tidemark.layout;
+
+import io.tidemark.producer.TransactionalId;
+import io.tidemark.store.Item;
+import io.tidemark.store.ItemKey;
+import java.time.Instant;
+
+/**
+ * An entry in the maintenance queue: maintenance must check this transactional id at the time {@code at}. The item has
+ * the sort key {@code due#<time>#x#<transactional id>}, and is in the same queue as {@link ScheduledPartitionCheck}. The time
+ * is not rounded, so that maintenance aborts a transaction soon after its timeout.
+ *
+ * @param at when to check the transactional id, with millisecond precision
+ */
+public record ScheduledTransactionCheck(TransactionalId id, Instant at) implements MaintenanceQueueEntry {
+    private static final String INFIX = "#x#";
+    private static final int INFIX_POSITION =
+            ScheduledPartitionCheck.PREFIX.length() + PartitionItemKeys.SORTABLE_LENGTH;
+
+    @Override
+    public ItemKey key() {
+        // All processes must compute the same shard. String.hashCode() is the same in all Java versions.
+        int shard = Math.floorMod(id.value().hashCode(), ScheduledPartitionCheck.SHARDS);
+        return new ItemKey(
+                ScheduledPartitionCheck.PARTITION_KEY_PREFIX + shard,
+                ScheduledPartitionCheck.PREFIX + PartitionItemKeys.sortable(at.toEpochMilli()) + INFIX + id.value());
+    }
+
+    @Override
+    public Item encode() {
+        return new ItemBuilder().build();
+    }
+
+    static boolean isAt(ItemKey key) {
+        return key.sortKey().startsWith(INFIX, INFIX_POSITION);
+    }
+
+    static ScheduledTransactionCheck decode(ItemKey key, Item item) {
+        ItemFormatVersion.read("due entry " + key.sortKey(), item);
+        try {
+            return new ScheduledTransactionCheck(
+                    new TransactionalId(key.sortKey().substring(INFIX_POSITION + INFIX.length())),
+                    Instant.ofEpochMilli(Long.parseLong(
+                            key.sortKey().substring(ScheduledPartitionCheck.PREFIX.length(), INFIX_POSITION))));
+        } catch (IllegalArgumentException e) {
+            throw new UnreadableItemException("due entry " + key.sortKey() + " has no time and transactional id");
+        }
+    }
+}

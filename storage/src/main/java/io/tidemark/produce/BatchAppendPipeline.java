@@ -1,0 +1,345 @@
+package io.tidemark.produce;
+
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toList;
+
+import io.tidemark.concurrent.LruCache;
+import io.tidemark.layout.PartitionHead;
+import io.tidemark.partition.ParallelCalls;
+import io.tidemark.partition.PartitionErrorConverter;
+import io.tidemark.partition.PartitionHeadStore;
+import io.tidemark.partition.PartitionHeadStore.CachedHead;
+import io.tidemark.partition.TailWriter;
+import io.tidemark.partition.TopicPartitionLookup;
+import io.tidemark.partition.TopicPartitionLookup.ResolvedPartition;
+import io.tidemark.produce.AppendDecision.Prerequisite;
+import io.tidemark.produce.GroupCommitAppender.Outcome;
+import io.tidemark.produce.PendingBatch.BegunTransaction;
+import io.tidemark.producer.ProducerTransaction;
+import io.tidemark.record.KafkaError;
+import io.tidemark.record.KafkaErrorDetails;
+import io.tidemark.record.ProducerIdAndSequence;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.store.ObjectStore;
+import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.topic.PartitionId;
+import io.tidemark.topic.TopicName;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Performs the I/O of an append: checks the producers, uploads the batches, and commits them. Each stage skips batches
+ * that already have a result. See {@link BatchProduceService} for an overview. Thread-safe.
+ */
+final class BatchAppendPipeline {
+    private static final Logger LOG = LoggerFactory.getLogger(BatchAppendPipeline.class);
+
+    private static final KafkaErrorDetails TOO_LATE = new KafkaErrorDetails(
+            KafkaError.REQUEST_TIMED_OUT, "There was not enough time left to append the batch. Send it again.");
+
+    private static final KafkaErrorDetails GAVE_UP = new KafkaErrorDetails(
+            KafkaError.REQUEST_TIMED_OUT, "The batch could not be appended after several tries. Send it again.");
+
+    private static final KafkaErrorDetails TOO_MANY_PRODUCERS = new KafkaErrorDetails(
+            KafkaError.THROTTLING_QUOTA_EXCEEDED,
+            "This partition has " + AppendDecision.MAX_PRODUCERS + " producers with open transactions, which is the"
+                    + " limit. Try again when some of them have ended, or use fewer producers.");
+
+    /** Maximum attempts to append one batch, for example after conflicts with concurrent appends. */
+    private static final int MAX_ATTEMPTS = 20;
+
+    private static final int MAX_USED_SEQUENCES = 1_000;
+
+    private final BatchObjectWriter objects;
+    private final TopicPartitionLookup partitions;
+    private final TailWriter tails;
+    private final PartitionHeadStore heads;
+    private final GroupCommitAppender appender;
+    private final TransactionPartitionAdder partitionAdder;
+    private final RuntimeEnvironment environment;
+
+    /** Batches rejected for reusing a sequence number. If such a batch arrives again, it is marked as a retry. */
+    private final LruCache<UsedSequence, Boolean> usedSequences = new LruCache<>(MAX_USED_SEQUENCES);
+
+    private record UsedSequence(PartitionId partition, Optional<ProducerIdAndSequence> idAndSequence) {
+        static UsedSequence of(PendingBatch batch) {
+            return new UsedSequence(batch.partition(), batch.content().producer());
+        }
+    }
+
+    BatchAppendPipeline(
+            ObjectStore objects,
+            TopicPartitionLookup partitions,
+            TailWriter tails,
+            TransactionPartitionAdder partitionAdder,
+            RuntimeEnvironment environment) {
+        this.partitions = partitions;
+        this.tails = tails;
+        this.heads = tails.heads();
+        this.appender = new GroupCommitAppender(tails, environment);
+        this.partitionAdder = partitionAdder;
+        this.environment = environment;
+        this.objects = new BatchObjectWriter(objects, heads, environment, this::appendTogether);
+    }
+
+    /** Appends batches in this order. When this method returns, each batch has a result. */
+    void run(List<PendingBatch> batches) {
+        for (PendingBatch batch : batches) {
+            if (usedSequences.get(UsedSequence.of(batch)).isPresent()) {
+                usedSequences.remove(UsedSequence.of(batch));
+                batch.setSentAgain();
+            }
+        }
+        checkProducers(batches);
+        store(unanswered(batches));
+        Map<PartitionId, List<PendingBatch>> byPartition = new LinkedHashMap<>();
+        for (PendingBatch batch : unanswered(batches)) {
+            byPartition
+                    .computeIfAbsent(batch.partition(), id -> new ArrayList<>())
+                    .add(batch);
+        }
+        ParallelCalls.map(environment.executor(), List.copyOf(byPartition.values()), ofPartition -> {
+            commit(ofPartition);
+            return true;
+        });
+    }
+
+    private static List<PendingBatch> unanswered(List<PendingBatch> batches) {
+        List<PendingBatch> unanswered = new ArrayList<>(batches);
+        unanswered.removeIf(batch -> batch.answer().isPresent());
+        return unanswered;
+    }
+
+    /**
+     * Detects duplicates and invalid sequence numbers before anything is stored. Also adds partitions to transactions,
+     * like AddPartitionsToTxn.
+     *
+     * <p>Checks only the first pending batch of each producer, because later batches depend on its result.
+     */
+    private void checkProducers(List<PendingBatch> batches) {
+        List<PendingBatch> first = new ArrayList<>(batches);
+        first.removeIf(batch -> !batch.isFirstOfProducer());
+        if (first.isEmpty()) {
+            return;
+        }
+        List<BegunTransaction> begun = new ArrayList<>();
+        ParallelCalls.map(environment.executor(), first, batch -> {
+                    AtomicReference<Optional<BegunTransaction>> result = new AtomicReference<>(Optional.empty());
+                    batch.guard(() -> result.set(prepare(batch)));
+                    return result.get();
+                })
+                .forEach(transaction -> transaction.ifPresent(begun::add));
+        begun.stream()
+                .collect(groupingBy(BegunTransaction::key, LinkedHashMap::new, toList()))
+                .values()
+                .forEach(this::addToTransaction);
+    }
+
+    /**
+     * Checks a batch against the partition head. Sets the batch's result if it is a duplicate or is rejected.
+     *
+     * @return the transaction to which the partition must be added before the append, if any
+     */
+    private Optional<BegunTransaction> prepare(PendingBatch batch) {
+        for (int i = 0; i < MAX_ATTEMPTS && batch.answer().isEmpty(); i++) {
+            Optional<CachedHead> seen = heads.cachedOrRead(batch.partition());
+            if (seen.isEmpty()) {
+                batch.answer(ResultOrError.failure(
+                        partitions.missingHead(batch.found().topic())));
+                return Optional.empty();
+            }
+            AppendDecision decision = AppendDecision.decide(seen.get(), batch);
+            if (decision instanceof AppendDecision.Append) {
+                return Optional.empty();
+            }
+            if (decision == Prerequisite.TRANSACTION) {
+                return Optional.of(new BegunTransaction(batch, seen.get().head()));
+            }
+            follow(decision, seen.get().head(), batch);
+        }
+        return Optional.empty();
+    }
+
+    private void follow(AppendDecision decision, PartitionHead head, PendingBatch batch) {
+        if (decision instanceof AppendDecision.Duplicate duplicate) {
+            batch.setDuplicate();
+            batch.appendedAt(duplicate.baseOffset(), head);
+        } else if (decision instanceof AppendDecision.Reject reject) {
+            if (reject.details().equals(AppendDecision.USED_SEQUENCE)) {
+                usedSequences.put(UsedSequence.of(batch), true);
+            }
+            batch.answer(ResultOrError.failure(reject.details()));
+        } else if (decision == Prerequisite.NEWER_HEAD) {
+            heads.read(batch.partition());
+        } else if (decision == Prerequisite.OFFLOADED_STATE) {
+            long producerId = batch.content().producer().orElseThrow().producerId();
+            batch.setOffloadedState(head, tails.offloadedProducers().read(batch.partition(), producerId));
+        } else if (decision == Prerequisite.NEW_OBJECT) {
+            store(List.of(batch));
+        } else {
+            PartitionHead offloaded = tails.offloadedProducers()
+                    .offloadAll(batch.partition(), head, environment.clock().instant());
+            if (offloaded.producers().size() >= AppendDecision.MAX_PRODUCERS) {
+                batch.answer(ResultOrError.failure(TOO_MANY_PRODUCERS));
+            }
+        }
+    }
+
+    /** Asks the coordinator to add each partition to the transaction that writes to it. */
+    private void addToTransaction(List<BegunTransaction> partitions) {
+        PendingBatch first = partitions.get(0).batch();
+        List<ResolvedPartition> found =
+                partitions.stream().map(begun -> begun.batch().found()).toList();
+        ResultOrError<ProducerTransaction> answer = isLate(first)
+                ? ResultOrError.failure(TOO_LATE)
+                : PartitionErrorConverter.guard(
+                        first.name(),
+                        () -> partitionAdder.add(
+                                first.transactionalId().orElseThrow(),
+                                partitions.get(0).producer(),
+                                found,
+                                first.addsPartitions()));
+        long logicalTime = heads.nextLogicalTime();
+        for (BegunTransaction begun : partitions) {
+            if (answer instanceof ResultOrError.Success<ProducerTransaction> success) {
+                begun.batch().transactionConfirmed(success.value(), begun.head(), logicalTime);
+            } else {
+                KafkaErrorDetails refusal = ((ResultOrError.Failure<ProducerTransaction>) answer).details();
+                begun.batch().answer(ResultOrError.failure(refusal));
+            }
+        }
+    }
+
+    private void store(List<PendingBatch> batches) {
+        for (PendingBatch batch : batches) {
+            if (isLate(batch)) {
+                batch.fail(TOO_LATE);
+            }
+        }
+        List<PendingBatch> inTime = unanswered(batches);
+        if (!inTime.isEmpty()) {
+            objects.store(inTime).ifPresent(error -> inTime.forEach(batch -> batch.fail(error)));
+        }
+    }
+
+    /**
+     * Tries once to append the first batch together with the other batches of its partition. Each unfinished batch is
+     * appended later by its own request thread.
+     */
+    private void appendTogether(List<PendingBatch> stored) {
+        PartitionId partition = stored.get(0).partition();
+        List<PendingBatch> batches = stored.stream()
+                .filter(batch -> batch.partition().equals(partition))
+                .toList();
+        for (int from = 0; from < batches.size(); from += GroupCommitAppender.MAX_GROUP) {
+            int to = Math.min(from + GroupCommitAppender.MAX_GROUP, batches.size());
+            appender.tryOnce(batches.subList(from, to)).forEach(this::handleWithoutRetry);
+        }
+    }
+
+    /** Handles the outcome of one batch. Catches errors, so that other batches in the group commit are not affected. */
+    private void handleWithoutRetry(PendingBatch batch, Supplier<Outcome> outcome) {
+        try {
+            batch.guard(() -> {
+                if (outcome.get() != Outcome.NotConfirmed.DECIDE_AGAIN) {
+                    handle(outcome.get(), batch);
+                }
+            });
+        } catch (Error e) {
+            LOG.error("append failed, partition={}", batch.name(), e);
+            if (batch.answer().isEmpty()) {
+                batch.answer(ResultOrError.failure(BatchAppendResult.OUTCOME_UNKNOWN));
+            }
+        }
+    }
+
+    /**
+     * Commits batches of one partition. Each round tries all unfinished batches in one group commit. It then commits
+     * the oldest unfinished batch alone, so that every round makes progress.
+     */
+    private void commit(List<PendingBatch> batches) {
+        for (PendingBatch batch : batches) {
+            batch.queuePosition()
+                    .ifPresent(queuePosition -> queuePosition.followPrevious(environment.sleeper()::await));
+        }
+        for (List<PendingBatch> left = batches; !left.isEmpty(); left = unanswered(left)) {
+            if (left.size() > 1) {
+                Iterator<Supplier<Outcome>> outcomes = appender.append(left).iterator();
+                left.forEach(batch -> handleWithoutRetry(batch, outcomes.next()));
+            }
+            unanswered(left).stream().findFirst().ifPresent(batch -> batch.guard(() -> commitAlone(batch)));
+        }
+    }
+
+    private void commitAlone(PendingBatch batch) {
+        for (int i = 0; i < MAX_ATTEMPTS && batch.answer().isEmpty(); i++) {
+            Outcome outcome = appender.append(List.of(batch)).get(0).get();
+            if (outcome == Outcome.NotConfirmed.DECIDE_AGAIN) {
+                decideAgain(batch);
+            } else {
+                handle(outcome, batch);
+            }
+        }
+        if (batch.answer().isEmpty()) {
+            batch.fail(GAVE_UP);
+        }
+    }
+
+    private void decideAgain(PendingBatch batch) {
+        Optional<KafkaErrorDetails> failedBefore = batch.queuePosition()
+                .flatMap(queuePosition -> queuePosition.awaitPrevious(environment.sleeper()::await));
+        if (failedBefore.isPresent()) {
+            batch.fail(failedBefore.get());
+        } else {
+            prepare(batch).ifPresent(transaction -> addToTransaction(List.of(transaction)));
+        }
+    }
+
+    private void handle(Outcome outcome, PendingBatch batch) {
+        if (outcome instanceof Outcome.Appended appended) {
+            finishAppend(appended, batch);
+        } else if (outcome == Outcome.NotConfirmed.NO_HEAD) {
+            batch.answer(
+                    ResultOrError.failure(partitions.missingHead(batch.found().topic())));
+        } else if (outcome == Outcome.NotConfirmed.TOO_LATE) {
+            batch.fail(TOO_LATE);
+        } else if (outcome == Outcome.NotConfirmed.GAVE_UP) {
+            batch.fail(GAVE_UP);
+        } else if (batch.content().producer().isEmpty() || batch.leaderToken().isPresent()) {
+            batch.answer(ResultOrError.failure(BatchAppendResult.OUTCOME_UNKNOWN));
+        } else {
+            // The caller retries. This is safe, because a duplicate of an idempotent batch is detected.
+            batch.setOutcomeUnknown();
+        }
+    }
+
+    /**
+     * Schedules maintenance. If the partition head has many batch references, moves them into a page. Runs once per
+     * group commit.
+     */
+    private void finishAppend(Outcome.Appended appended, PendingBatch batch) {
+        if (appended.added() == 0) {
+            return;
+        }
+        TopicName topic = batch.name().topic();
+        if (isLate(batch)) {
+            // Schedule maintenance even after the deadline. Later appends will not schedule it, because the head
+            // already contains batch references.
+            tails.scheduleIfBegun(topic, batch.partition(), appended.head(), appended.added());
+        } else {
+            tails.appended(topic, batch.partition(), appended.head(), appended.added());
+        }
+    }
+
+    private boolean isLate(PendingBatch batch) {
+        return batch.deadline().hasPassed(environment.clock());
+    }
+}

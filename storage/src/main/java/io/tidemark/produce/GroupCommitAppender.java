@@ -1,0 +1,266 @@
+package io.tidemark.produce;
+
+import io.tidemark.concurrent.ConcurrentWriteBatcher;
+import io.tidemark.concurrent.LruCache;
+import io.tidemark.layout.PartitionHead;
+import io.tidemark.partition.PartitionHeadStore;
+import io.tidemark.partition.PartitionHeadStore.CachedHead;
+import io.tidemark.partition.TailWriter;
+import io.tidemark.producer.ProducerState;
+import io.tidemark.store.ConditionalWriteResult;
+import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.store.StoreUnavailableException;
+import io.tidemark.store.StoreUnavailableException.Effect;
+import io.tidemark.store.StoreUnavailableException.Kind;
+import io.tidemark.topic.PartitionId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Appends already uploaded batches to their partitions. Uses group commit: concurrent batches for one partition share
+ * one update of the {@link PartitionHead}. Thread-safe.
+ */
+final class GroupCommitAppender {
+    /** Maximum number of batches in one head update, because the size of an update expression is limited. */
+    static final int MAX_GROUP = 32;
+
+    /** Maximum number of failed store calls while appending one group of batches. */
+    static final int MAX_FAILURES = 6;
+
+    /** Maximum number of attempts to update the head for one group of batches. */
+    private static final int MAX_ROUNDS = 200;
+
+    private static final int MAX_CACHED_PARTITIONS = 1_000;
+    private static final Duration OUTAGE_PAUSE = Duration.ofMillis(50);
+
+    private static final Logger LOG = LoggerFactory.getLogger(GroupCommitAppender.class);
+
+    private final PartitionHeadStore heads;
+    private final FullTailBackoff fullTail;
+    private final UncertainAppendResolver uncertainAppends;
+    private final RuntimeEnvironment environment;
+
+    /**
+     * The group commit queue of each partition. Eviction is safe: appends stay correct even if a partition briefly has
+     * two queues.
+     */
+    private final LruCache<PartitionId, ConcurrentWriteBatcher<List<PendingBatch>, List<Supplier<Outcome>>>>
+            partitions = new LruCache<>(MAX_CACHED_PARTITIONS);
+
+    GroupCommitAppender(TailWriter tails, RuntimeEnvironment environment) {
+        this.heads = tails.heads();
+        this.fullTail = new FullTailBackoff(tails, environment);
+        this.uncertainAppends = new UncertainAppendResolver(heads, environment);
+        this.environment = environment;
+    }
+
+    /** What happened to a batch. */
+    sealed interface Outcome {
+
+        /**
+         * The batch is in the log, and its produce result is set.
+         *
+         * @param added number of batches in the head update, reported only once. For example, an update with three
+         *     batches gives outcomes with 3, 0 and 0.
+         */
+        record Appended(PartitionHead head, int added) implements Outcome {}
+
+        /** The append has failed, or its outcome is unknown. */
+        enum NotConfirmed implements Outcome {
+            /** The batch cannot be appended to the current head. The caller must validate the batch again. */
+            DECIDE_AGAIN,
+            /** The partition's head item does not exist. */
+            NO_HEAD,
+            /** The deadline of the request has passed. */
+            TOO_LATE,
+            /** The retry limit was reached, because of store failures or write conflicts. */
+            GAVE_UP,
+            /** A reply was lost, so the batch may be in the log. */
+            UNCLEAR
+        }
+    }
+
+    /**
+     * Appends batches of one partition, together with other batches that wait for this partition.
+     *
+     * @return the outcome of each batch, in the same order
+     */
+    List<Supplier<Outcome>> append(List<PendingBatch> batches) {
+        PartitionId partition = batches.get(0).partition();
+        return partitions
+                .getOrPut(
+                        partition,
+                        () -> new ConcurrentWriteBatcher<>(
+                                new ConcurrentWriteBatcher.CommitLimits<>(1, List::size, MAX_GROUP),
+                                environment.sleeper()::await,
+                                callers -> run(partition, callers)))
+                .run(batches);
+    }
+
+    private List<Supplier<List<Supplier<Outcome>>>> run(PartitionId partition, List<List<PendingBatch>> callers) {
+        List<PendingBatch> all = new ArrayList<>();
+        callers.forEach(all::addAll);
+        Map<PendingBatch, Supplier<Outcome>> outcomes = new Group(partition, all).run(MAX_ROUNDS);
+        all.forEach(batch -> outcomes.putIfAbsent(batch, () -> Outcome.NotConfirmed.GAVE_UP));
+        List<Supplier<List<Supplier<Outcome>>>> results = new ArrayList<>();
+        for (List<PendingBatch> batches : callers) {
+            results.add(() -> batches.stream().map(outcomes::get).toList());
+        }
+        return results;
+    }
+
+    /**
+     * Tries to append batches of one partition with a single head update, bypassing the group commit queue.
+     *
+     * @return the outcome by batch. A batch without an entry was not appended.
+     */
+    Map<PendingBatch, Supplier<Outcome>> tryOnce(List<PendingBatch> batches) {
+        return new Group(batches.get(0).partition(), batches).run(1);
+    }
+
+    /** The state of one group commit, across its retries. Used by one thread. */
+    private final class Group {
+        private final PartitionId partition;
+        private final Map<PendingBatch, Supplier<Outcome>> outcomes = new HashMap<>();
+        private List<PendingBatch> left;
+        private int failures;
+        private int fullTails;
+
+        /**
+         * Maximum number of batches per producer in one head update. Drops to 1 after the first write conflict. An
+         * update with several batches of one producer needs exact offsets, so it conflicts with every concurrent
+         * append.
+         */
+        private int maxPerProducer = ProducerState.MAX_BATCHES;
+
+        Group(PartitionId partition, List<PendingBatch> batches) {
+            this.partition = partition;
+            this.left = batches;
+        }
+
+        /** Appends the batches in at most {@code maxRounds} attempts. Batches still pending then get no map entry. */
+        Map<PendingBatch, Supplier<Outcome>> run(int maxRounds) {
+            try {
+                for (int round = 0; !left.isEmpty() && round < maxRounds && failures < MAX_FAILURES; round++) {
+                    appendNext();
+                    removeDone();
+                }
+            } catch (RuntimeException | Error e) {
+                // Some batches may already be in the log. Fail only the batches that have no outcome yet.
+                removeDone();
+                left.forEach(batch -> outcomes.put(batch, () -> {
+                    throw e;
+                }));
+            }
+            return outcomes;
+        }
+
+        private void removeDone() {
+            left = left.stream().filter(batch -> !outcomes.containsKey(batch)).toList();
+        }
+
+        private void end(PendingBatch batch, Outcome outcome) {
+            outcomes.put(batch, () -> outcome);
+        }
+
+        private void appendNext() {
+            left.stream()
+                    .filter(batch -> batch.deadline().hasPassed(environment.clock()))
+                    .forEach(batch -> end(batch, Outcome.NotConfirmed.TOO_LATE));
+            Optional<CachedHead> head = heads.cachedOrRead(partition);
+            if (head.isEmpty()) {
+                left.forEach(batch -> end(batch, Outcome.NotConfirmed.NO_HEAD));
+                return;
+            }
+            if (head.get().head().tail().size() >= AppendDecision.MAX_TAIL_LENGTH) {
+                fullTail.sealOrWait(partition, head.get().head(), fullTails++);
+                failures = 0;
+                return;
+            }
+            AppendPlan plan = plan(head.get());
+            if (!plan.batches().isEmpty()) {
+                send(plan, head.get().head());
+            }
+        }
+
+        /** Plans the next head update. Batches that do not fit wait for a later update. */
+        private AppendPlan plan(CachedHead head) {
+            AppendPlan plan = new AppendPlan(head, environment.clock().instant(), maxPerProducer);
+            for (PendingBatch batch : left) {
+                if (outcomes.containsKey(batch)) {
+                    continue;
+                }
+                if (plan.isFullFor(batch)) {
+                    break;
+                }
+                if (!plan.add(batch)) {
+                    end(batch, Outcome.NotConfirmed.DECIDE_AGAIN);
+                }
+            }
+            return plan;
+        }
+
+        private void send(AppendPlan plan, PartitionHead before) {
+            try {
+                // If a condition fails, update() caches the current head, which the next attempt uses.
+                if (heads.update(partition, plan.update())
+                        instanceof ConditionalWriteResult.Applied<PartitionHead> applied) {
+                    PartitionHead head = applied.item();
+                    appended(plan.batches(), head.offsets().high() - plan.recordCount(), head);
+                } else {
+                    maxPerProducer = 1;
+                }
+            } catch (StoreUnavailableException e) {
+                LOG.debug("append got no answer, partition={} effect={}", partition, e.effect());
+                if (e.kind() == Kind.DISK && e.effect() == Effect.NONE) {
+                    // the disk is full, so another try would fail, too
+                    throw e;
+                }
+                failures++;
+                if (e.effect() == Effect.UNKNOWN) {
+                    findOut(plan.batches(), before);
+                } else {
+                    environment.sleeper().sleep(OUTAGE_PAUSE);
+                }
+            }
+        }
+
+        /** Checks whether a head update was applied, after its response was lost. */
+        private void findOut(List<PendingBatch> sent, PartitionHead before) {
+            boolean isLate = sent.stream().allMatch(batch -> batch.deadline().hasPassed(environment.clock()));
+            UncertainAppendResolver.Result result = isLate
+                    ? new UncertainAppendResolver.Result.Unclear()
+                    : uncertainAppends.find(
+                            partition,
+                            sent.get(0).reference().orElseThrow(),
+                            before.offsets().high());
+            if (result instanceof UncertainAppendResolver.Result.FoundInLog found) {
+                appended(sent, found.baseOffset(), found.head());
+            } else if (result instanceof UncertainAppendResolver.Result.Unclear) {
+                sent.forEach(batch -> end(batch, Outcome.NotConfirmed.UNCLEAR));
+            }
+        }
+
+        /**
+         * Sets the produce result of each appended batch. Call this before the next group commit starts: a producer's
+         * next batch depends on the result of its previous batch.
+         */
+        private void appended(List<PendingBatch> batches, long baseOffset, PartitionHead head) {
+            long offset = baseOffset;
+            int added = batches.size();
+            for (PendingBatch batch : batches) {
+                batch.appendedAt(offset, head);
+                end(batch, new Outcome.Appended(head, added));
+                offset += batch.content().recordCount();
+                added = 0;
+            }
+        }
+    }
+}

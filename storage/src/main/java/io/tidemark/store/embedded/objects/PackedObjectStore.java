@@ -1,0 +1,282 @@
+package io.tidemark.store.embedded.objects;
+
+import static java.util.stream.Collectors.groupingBy;
+
+import io.tidemark.record.Bytes;
+import io.tidemark.store.StoreUnavailableException;
+import io.tidemark.store.StoreUnavailableException.Effect;
+import io.tidemark.store.StoreUnavailableException.Kind;
+import io.tidemark.store.StoredObject;
+import io.tidemark.store.embedded.files.DirectorySync;
+import io.tidemark.store.embedded.files.UninterruptibleFile;
+import io.tidemark.store.embedded.objects.ObjectPackFile.PackedObject;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stores small objects in shared files ({@link ObjectPackFile}). Thread-safe.
+ *
+ * <p>New objects are appended to the newest file. An in-memory index holds the location of each object. {@link #open}
+ * rebuilds the index from the files.
+ *
+ * <p>A deletion only marks the object as deleted. When a file is more than half unused, its live objects are copied to
+ * the newest file. Then the old file is removed. A crash in between leaves duplicates, which {@link #open} deletes.
+ */
+final class PackedObjectStore implements Closeable {
+    private static final Pattern FILE_NAME = Pattern.compile("[0-9]{1,18}");
+
+    private static final Logger LOG = LoggerFactory.getLogger(PackedObjectStore.class);
+
+    private final Path directory;
+    private final FileOpener opener;
+    private final CapacityLimits limits;
+    private final ObjectIndex<PackedObject> index = new ObjectIndex<>();
+    private final Set<ObjectPackFile> files = ConcurrentHashMap.newKeySet();
+
+    // The following fields are guarded by the lock of this object.
+    private Optional<ObjectPackFile> newest = Optional.empty();
+    private long newestNumber;
+    private boolean closed;
+
+    /** Opens a file. Creates it if it does not exist. */
+    interface FileOpener {
+        UninterruptibleFile open(Path path) throws IOException;
+    }
+
+    /**
+     * Limits of the store.
+     *
+     * @param objects maximum number of objects. Each needs about 200 bytes of memory.
+     * @param files maximum number of files. All of them are open.
+     * @param fileBytes size at which a file is full. The last write can make the file larger.
+     */
+    record CapacityLimits(int objects, int files, int fileBytes) {
+        static final CapacityLimits DEFAULT = new CapacityLimits(500_000, 500, 64 << 20);
+    }
+
+    private PackedObjectStore(Path directory, FileOpener opener, CapacityLimits limits) {
+        this.directory = directory;
+        this.opener = opener;
+        this.limits = limits;
+    }
+
+    /**
+     * Opens the store, and reads its index from the files.
+     *
+     * @throws IOException if a file cannot be read or is damaged
+     */
+    static PackedObjectStore open(Path directory, FileOpener opener, CapacityLimits limits) throws IOException {
+        DirectorySync.createDirectories(directory);
+        PackedObjectStore store = new PackedObjectStore(directory, opener, limits);
+        try {
+            store.readFiles();
+            return store;
+        } catch (IOException e) {
+            store.close();
+            throw e;
+        }
+    }
+
+    private synchronized void readFiles() throws IOException {
+        List<Long> numbers;
+        try (Stream<Path> paths = Files.list(directory)) {
+            numbers = paths.map(path -> path.getFileName().toString())
+                    .filter(name -> FILE_NAME.matcher(name).matches())
+                    .map(Long::valueOf)
+                    .sorted()
+                    .toList();
+        }
+        List<PackedObject> oldCopies = new ArrayList<>();
+        for (int i = 0; i < numbers.size(); i++) {
+            newestNumber = numbers.get(i);
+            ObjectPackFile file = openFile(newestNumber);
+            newest = Optional.of(file);
+            for (PackedObject object : file.readAll(i == numbers.size() - 1)) {
+                index.put(object.key(), object).ifPresent(oldCopies::add);
+            }
+        }
+        deleteFromFiles(oldCopies);
+        removeUnusedFiles();
+    }
+
+    private ObjectPackFile openFile(long number) throws IOException {
+        Path path = directory.resolve(Long.toString(number));
+        ObjectPackFile file = new ObjectPackFile(path, opener.open(path));
+        files.add(file);
+        return file;
+    }
+
+    /** Returns whether the store has reached a limit. New objects must then be stored elsewhere. */
+    boolean isFull() {
+        return index.size() >= limits.objects() || files.size() >= limits.files();
+    }
+
+    boolean contains(String key) {
+        return index.get(key).isPresent();
+    }
+
+    /**
+     * Stores and fsyncs objects, replacing those with the same keys. If this method fails, the new objects are not
+     * visible, but some may appear after crash recovery.
+     */
+    synchronized void put(Map<String, Bytes> contents) {
+        try {
+            add(contents);
+        } catch (IOException e) {
+            throw unavailable(Effect.NONE, Kind.DISK, "cannot write objects", e);
+        }
+    }
+
+    /** Adds objects to the newest file. If an object exists, the new copy replaces it in the index. */
+    private void add(Map<String, Bytes> contents) throws IOException {
+        if (contents.isEmpty()) {
+            return;
+        }
+        if (newest.isEmpty() || newest.get().sizeBytes() >= limits.fileBytes()) {
+            startFile();
+        }
+        newest.get().add(contents).forEach(object -> index.put(object.key(), object));
+    }
+
+    /** Creates a file for the next objects. */
+    private void startFile() throws IOException {
+        if (closed) {
+            throw new IOException("the store is closed");
+        }
+        if (newest.isPresent()) {
+            // Remove partial writes before switching files. Otherwise open() fails: only the newest file may have
+            // partial writes.
+            newest.get().removeUnsynced();
+            newest = Optional.empty();
+        }
+        newestNumber++;
+        ObjectPackFile file = openFile(newestNumber);
+        DirectorySync.syncDirectory(directory);
+        newest = Optional.of(file);
+    }
+
+    /** Deletes the objects with these keys. Ignores keys that do not exist. */
+    synchronized void delete(List<String> keys) {
+        List<PackedObject> objects = keys.stream()
+                .distinct()
+                .map(index::get)
+                .flatMap(Optional::stream)
+                .toList();
+        try {
+            // First discard the data of failed writes. Otherwise crash recovery could restore a deleted object from
+            // that data.
+            if (newest.isPresent()) {
+                newest.get().removeUnsynced();
+            }
+            removeUnusedFiles();
+            deleteFromFiles(objects);
+        } catch (IOException e) {
+            throw unavailable(Effect.UNKNOWN, Kind.DISK, "cannot delete objects", e);
+        }
+        freeSpace();
+    }
+
+    private void deleteFromFiles(List<PackedObject> objects) throws IOException {
+        Map<ObjectPackFile, List<PackedObject>> byFile = objects.stream().collect(groupingBy(PackedObject::file));
+        for (Map.Entry<ObjectPackFile, List<PackedObject>> entry : byFile.entrySet()) {
+            entry.getKey().delete(entry.getValue());
+            // keep the index entry if it already points to a newer copy of the object
+            for (PackedObject object : entry.getValue()) {
+                if (index.get(object.key()).equals(Optional.of(object))) {
+                    index.remove(object.key());
+                }
+            }
+        }
+    }
+
+    /**
+     * Removes files that are more than half unused, after moving their live objects. After a failure, the next deletion
+     * retries.
+     */
+    private void freeSpace() {
+        try {
+            for (ObjectPackFile file : files) {
+                if (file.usedBytes() < file.sizeBytes() / 2) {
+                    moveObjects(file);
+                }
+            }
+            removeUnusedFiles();
+        } catch (IOException e) {
+            LOG.warn("could not free the disk space of deleted objects", e);
+        }
+    }
+
+    /** Copies all objects of a file to the newest file. */
+    private void moveObjects(ObjectPackFile file) throws IOException {
+        if (newest.filter(file::equals).isPresent()) {
+            startFile();
+        }
+        Map<String, Bytes> contents = new LinkedHashMap<>();
+        if (file.usedBytes() > 0) {
+            for (PackedObject object : index.values()) {
+                if (object.file().equals(file)) {
+                    contents.put(object.key(), file.read(object, 0, object.sizeBytes()));
+                }
+            }
+        }
+        add(contents);
+        file.setUnused();
+    }
+
+    private void removeUnusedFiles() throws IOException {
+        for (ObjectPackFile file : List.copyOf(files)) {
+            if (file.usedBytes() == 0 && newest.filter(file::equals).isEmpty()) {
+                file.remove();
+                files.remove(file);
+            }
+        }
+    }
+
+    /** Reads a part of an object. Returns empty if the object does not exist. */
+    Optional<Bytes> get(String key, long position, int length) {
+        Optional<PackedObject> object = index.get(key);
+        while (object.isPresent()) {
+            try {
+                return Optional.of(object.get().file().read(object.get(), position, length));
+            } catch (IOException e) {
+                Optional<PackedObject> current = index.get(key);
+                if (current.equals(object)) {
+                    throw unavailable(Effect.NONE, Kind.OUTAGE, "cannot read object " + key, e);
+                }
+                // another thread has moved or deleted the object during the read, so retry with the current index entry
+                object = current;
+            }
+        }
+        return Optional.empty();
+    }
+
+    List<StoredObject> list(String prefix, String after, int limit) {
+        return index.list(new ObjectListing(prefix, after, limit), PackedObject::sizeBytes);
+    }
+
+    /** Waits until the running write has ended, and then closes all files. Later calls fail. */
+    @Override
+    public synchronized void close() throws IOException {
+        closed = true;
+        for (ObjectPackFile file : files) {
+            file.close();
+        }
+    }
+
+    private static StoreUnavailableException unavailable(Effect effect, Kind kind, String message, IOException cause) {
+        return new StoreUnavailableException(effect, kind, message + ": " + cause, cause);
+    }
+}

@@ -1,0 +1,72 @@
+package io.tidemark.store.metered;
+
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * Counts the requests to one or more stores, and the data that they read and write. Thread-safe. A running request may
+ * be only partly counted in {@link #reading}.
+ */
+public final class StoreUsageCounter {
+
+    /** The things that a {@link StoreUsageCounter} counts. */
+    enum Count {
+        ITEM_GETS,
+        ITEM_QUERIES,
+        ITEMS_RETURNED,
+        READ_UNITS,
+        ITEM_PUTS,
+        ITEM_UPDATES,
+        ITEM_DELETES,
+        ITEM_CONDITIONS_FAILED,
+        WRITE_UNITS,
+        OBJECT_GETS,
+        OBJECT_BYTES_READ,
+        OBJECT_LISTS,
+        OBJECT_PUTS,
+        OBJECT_BYTES_WRITTEN,
+        OBJECT_DELETES
+    }
+
+    private final Map<Count, LongAdder> counts = new EnumMap<>(Count.class);
+
+    public StoreUsageCounter() {
+        for (Count count : Count.values()) {
+            counts.put(count, new LongAdder());
+        }
+    }
+
+    /** Returns everything that was counted since this meter was created. */
+    public StoreUsage reading() {
+        return new StoreUsage(
+                new StoreUsage.ItemReads(
+                        sum(Count.ITEM_GETS),
+                        sum(Count.ITEM_QUERIES),
+                        sum(Count.ITEMS_RETURNED),
+                        sum(Count.READ_UNITS)),
+                new StoreUsage.ItemWrites(
+                        sum(Count.ITEM_PUTS),
+                        sum(Count.ITEM_UPDATES),
+                        sum(Count.ITEM_DELETES),
+                        sum(Count.ITEM_CONDITIONS_FAILED),
+                        sum(Count.WRITE_UNITS)),
+                new StoreUsage.ObjectReads(
+                        sum(Count.OBJECT_GETS), sum(Count.OBJECT_BYTES_READ), sum(Count.OBJECT_LISTS)),
+                new StoreUsage.ObjectWrites(
+                        sum(Count.OBJECT_PUTS), sum(Count.OBJECT_BYTES_WRITTEN), sum(Count.OBJECT_DELETES)));
+    }
+
+    void add(Count count, long amount) {
+        adder(count).add(amount);
+    }
+
+    private long sum(Count count) {
+        return adder(count).sum();
+    }
+
+    private LongAdder adder(Count count) {
+        return Objects.requireNonNull(counts.get(count));
+    }
+}

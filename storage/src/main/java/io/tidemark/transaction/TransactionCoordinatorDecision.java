@@ -1,0 +1,35 @@
+package io.tidemark.transaction;
+
+import io.tidemark.layout.TransactionItem;
+import io.tidemark.record.KafkaError;
+import io.tidemark.record.KafkaErrorDetails;
+
+/**
+ * The transaction coordinator's decision on how a request changes a {@link TransactionItem}. See
+ * {@link EndTransactionDecider} for an example.
+ */
+sealed interface TransactionCoordinatorDecision {
+
+    /** Replace the stored item of the transactional id with this item. */
+    record WriteState(TransactionItem item) implements TransactionCoordinatorDecision {}
+
+    /** Change nothing, because the item already has the requested state. */
+    record AlreadyDone(TransactionItem item) implements TransactionCoordinatorDecision {}
+
+    /** Write the missing commit or abort markers of the previous transaction, and then evaluate the request again. */
+    record FinishFirst(TransactionItem item) implements TransactionCoordinatorDecision {}
+
+    /** Change nothing, and answer the request with this error. */
+    record RejectRequest(KafkaErrorDetails details) implements TransactionCoordinatorDecision {}
+
+    static TransactionCoordinatorDecision refused(KafkaError error, String message) {
+        return new RejectRequest(new KafkaErrorDetails(error, message));
+    }
+
+    static TransactionCoordinatorDecision unknownProducer(String transactionalId, long producerId) {
+        return refused(
+                KafkaError.INVALID_PRODUCER_ID_MAPPING,
+                "The transactional id \"" + transactionalId + "\" does not have the producer id " + producerId
+                        + ". Get the current one with InitProducerId.");
+    }
+}

@@ -1,0 +1,145 @@
+package io.tidemark.transaction;
+
+import io.tidemark.layout.TransactionItem;
+import io.tidemark.layout.TransactionState;
+import io.tidemark.producer.TransactionalId;
+import io.tidemark.record.KafkaError;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.store.ConditionalWriteResult;
+import io.tidemark.store.StoreUnavailableException;
+import java.util.Optional;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Updates the stored state of a transactional id with optimistic locking. Rules such as {@link EndTransactionDecider}
+ * compute the new state, and are evaluated again after a conflict. Thread-safe.
+ */
+final class TransactionStateUpdater {
+    static final int MAX_TRIES = 8;
+
+    private static final Logger LOG = LoggerFactory.getLogger(TransactionStateUpdater.class);
+
+    private final TransactionStateStore store;
+    private final TransactionFinalizer completion;
+    private final TransactionTimeoutScheduler timeouts;
+
+    TransactionStateUpdater(
+            TransactionStateStore store, TransactionFinalizer completion, TransactionTimeoutScheduler timeouts) {
+        this.store = store;
+        this.completion = completion;
+        this.timeouts = timeouts;
+    }
+
+    /**
+     * Updates the state of a transactional id as {@code rule} decides. After a commit or abort, also writes the
+     * transaction markers. If writing them fails, the decision stays valid, and maintenance writes them later.
+     *
+     * @return the new item, or the error if the request is refused
+     */
+    ResultOrError<TransactionItem> apply(
+            TransactionalId id, Function<Optional<TransactionItem>, TransactionCoordinatorDecision> rule) {
+        try {
+            return tryToApply(id, rule);
+        } catch (StoreUnavailableException e) {
+            LOG.warn("cannot read or change a transactional id, transactionalId={} reason={}", id, e.toString());
+            return ResultOrError.failure(
+                    KafkaError.COORDINATOR_NOT_AVAILABLE, e.kind().advice());
+        }
+    }
+
+    /**
+     * Applies {@code rule}, starting with the cached item to save a read. If the cached item is stale, the conditional
+     * write fails. A decision without a write has no such check, so it is made again with a freshly read item.
+     */
+    private ResultOrError<TransactionItem> tryToApply(
+            TransactionalId id, Function<Optional<TransactionItem>, TransactionCoordinatorDecision> rule) {
+        Optional<TransactionItem> item = store.cached(id);
+        boolean isFresh = item.isEmpty();
+        if (isFresh) {
+            item = store.read(id);
+        }
+        for (int tries = 0; tries < MAX_TRIES; tries++) {
+            TransactionCoordinatorDecision decision = rule.apply(item);
+            if (decision instanceof TransactionCoordinatorDecision.WriteState write) {
+                ConditionalWriteResult<TransactionItem> outcome = write(item, write.item());
+                if (outcome instanceof ConditionalWriteResult.Applied<TransactionItem> applied) {
+                    return ResultOrError.of(completed(applied.item()));
+                }
+                Optional<TransactionItem> current =
+                        ((ConditionalWriteResult.ConditionFailed<TransactionItem>) outcome).current();
+                if (isFresh && hasMovedOn(item, current)) {
+                    return concurrent(id);
+                }
+                item = current;
+                isFresh = true;
+            } else if (!isFresh) {
+                item = store.read(id);
+                isFresh = true;
+            } else if (decision instanceof TransactionCoordinatorDecision.RejectRequest refused) {
+                return ResultOrError.failure(refused.details());
+            } else if (decision instanceof TransactionCoordinatorDecision.AlreadyDone done) {
+                return ResultOrError.of(completed(done.item()));
+            } else {
+                item = completion.tryToFinish(((TransactionCoordinatorDecision.FinishFirst) decision).item());
+                if (item.isEmpty()) {
+                    return concurrent(id);
+                }
+            }
+        }
+        return concurrent(id);
+    }
+
+    /**
+     * Returns whether another request has ended the transaction or changed the epoch. If so, do not retry: the retry
+     * could modify the next transaction.
+     */
+    private static boolean hasMovedOn(Optional<TransactionItem> before, Optional<TransactionItem> current) {
+        return !before.map(TransactionItem::openOrNext).equals(current.map(TransactionItem::openOrNext));
+    }
+
+    /**
+     * Stores the item of a transactional id. For a new id or a new transaction, schedules maintenance first. Otherwise
+     * a crash could leave a transaction that never times out, or an id that never expires.
+     */
+    private ConditionalWriteResult<TransactionItem> write(Optional<TransactionItem> expected, TransactionItem item) {
+        boolean wasOpen = expected.filter(TransactionStateUpdater::isOpen).isPresent();
+        boolean opens = isOpen(item) && !wasOpen;
+        if (expected.isPresent() && !opens) {
+            return store.replace(expected, item);
+        }
+        timeouts.scheduleNotAfter(item.id(), TransactionExpiryRules.nextCheck(item));
+        ConditionalWriteResult<TransactionItem> outcome = store.replace(expected, item);
+        timeouts.rescheduleIfDue(item.id());
+        return outcome;
+    }
+
+    private static boolean isOpen(TransactionItem item) {
+        return item.state() instanceof TransactionState.Ongoing;
+    }
+
+    /**
+     * Writes the missing markers, if the decision to commit or abort is stored but the transaction is not complete. If
+     * this fails, maintenance writes the markers later.
+     */
+    private TransactionItem completed(TransactionItem item) {
+        if (!(item.state() instanceof TransactionState.Prepare prepare)) {
+            return item;
+        }
+        if (completion.tryToFinish(item).isEmpty()) {
+            timeouts.scheduleNow(item.id());
+            return item;
+        }
+        // Do not return the stored item: it may already contain the epoch of a newer producer.
+        return item.with(item.next(), prepare.complete());
+    }
+
+    private static ResultOrError<TransactionItem> concurrent(TransactionalId id) {
+        return ResultOrError.failure(
+                KafkaError.CONCURRENT_TRANSACTIONS,
+                "The transactional id \"" + id
+                        + "\" is busy: its last transaction has not ended yet, or another request is"
+                        + " changing it. Try again in a moment.");
+    }
+}

@@ -1,0 +1,201 @@
+package io.tidemark.store.embedded.objects;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tidemark.record.Bytes;
+import io.tidemark.store.ConcurrentRunner;
+import io.tidemark.store.StoreUnavailableException;
+import io.tidemark.store.StoreUnavailableException.Kind;
+import io.tidemark.store.embedded.objects.ChangeRecordingFileOpener.Change;
+import io.tidemark.store.embedded.objects.ChangeRecordingFileOpener.Event;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class PackedObjectStoreTest {
+    /** Four objects fill a file. */
+    private static final PackedObjectStore.CapacityLimits LIMITS =
+            new PackedObjectStore.CapacityLimits(10_000, 1_000, 4_000);
+
+    private static final int OBJECT_BYTES = 1_000;
+
+    @TempDir
+    Path directory;
+
+    private final ChangeRecordingFileOpener files = new ChangeRecordingFileOpener();
+    private PackedObjectStore store;
+
+    @BeforeEach
+    void open() throws IOException {
+        store = PackedObjectStore.open(directory, files, LIMITS);
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        store.close();
+    }
+
+    @Test
+    void deletingMostObjectsOfAFileFreesDiskSpace() throws IOException {
+        put(0, 40);
+        store.delete(names(0, 40).filter(name -> !name.endsWith("0")).toList());
+        assertThat(diskUsage()).isLessThan(10 * OBJECT_BYTES);
+        for (int i = 0; i < 40; i += 10) {
+            assertContains(i);
+        }
+        store.delete(names(0, 40).toList());
+        assertThat(diskUsage()).isZero();
+    }
+
+    @Test
+    void objectStaysReadableWhileItIsMovedToAnotherFile() throws Exception {
+        put(0, 1);
+        AtomicBoolean stopped = new AtomicBoolean();
+        List<Integer> reads = ConcurrentRunner.run(3, thread -> {
+            int count = 0;
+            for (int round = 0; thread == 0 && round < 100; round++) {
+                // Deleting the other objects in the file makes the store move object 0 to a new file.
+                put(1, 4);
+                store.delete(names(1, 4).toList());
+            }
+            stopped.compareAndSet(false, thread == 0);
+            while (count == 0 || !stopped.get()) {
+                assertContains(0);
+                count++;
+            }
+            return count;
+        });
+        assertThat(reads).allMatch(count -> count > 0);
+        assertThat(directory.resolve("1")).doesNotExist();
+    }
+
+    @Test
+    void putFailsOnFullDiskAndSucceedsWhenThereIsSpace() throws IOException {
+        put(0, 1);
+        for (Class<?> failing : List.of(Change.Written.class, Event.Synced.class)) {
+            files.fault = failing::isInstance;
+            assertFailsWithDiskError(() -> put(1, 2));
+            assertContains(0);
+            assertThat(store.get("1", 0, OBJECT_BYTES)).isEmpty();
+        }
+        files.fault = event -> false;
+        put(2, 3);
+        reopen();
+        assertContains(0);
+        assertContains(2);
+        assertThat(store.contains("1")).isFalse();
+    }
+
+    @Test
+    void deleteOnFullDiskSucceedsAndKeepsTheOtherObjects() throws IOException {
+        put(0, 4);
+        files.fault =
+                event -> event instanceof Change.Written write && write.bytes().size() > 1;
+        store.delete(names(1, 4).toList());
+        files.fault = event -> false;
+        reopen();
+        assertContains(0);
+        assertThat(store.list("", "", 9)).hasSize(1);
+    }
+
+    /** Object 0 is moved to a new file, but truncating the old file fails. So the old file keeps a stale copy. */
+    @Test
+    void staleCopyDoesNotRestoreDeletedObjectOnRestart() throws IOException {
+        put(0, 4);
+        files.fault = event -> event instanceof Change.Truncated;
+        store.delete(names(1, 4).toList());
+        assertContains(0);
+        assertFailsWithDiskError(() -> store.delete(List.of("0")));
+        assertContains(0);
+        files.fault = event -> false;
+        store.delete(List.of("0"));
+        reopen();
+        assertThat(store.list("", "", 9)).isEmpty();
+    }
+
+    @Test
+    void fileWithOnlyStaleObjectCopiesIsDeletedOnRestart() throws IOException {
+        put(0, 4);
+        files.fault = event -> event instanceof Change.Truncated;
+        store.delete(names(1, 4).toList());
+        files.fault = event -> false;
+        assertThat(directory.resolve("1")).exists();
+        reopen();
+        assertThat(directory.resolve("1")).doesNotExist();
+        assertContains(0);
+    }
+
+    @Test
+    void errorContainsNameOfDamagedFile() throws IOException {
+        put(0, 8);
+        store.close();
+        try (RandomAccessFile file = new RandomAccessFile(directory.resolve("1").toFile(), "rw")) {
+            file.seek(OBJECT_BYTES + 50);
+            file.write(new byte[OBJECT_BYTES]);
+        }
+        assertThatThrownBy(this::open)
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining(directory.resolve("1").toString());
+    }
+
+    @Test
+    void closedStoreRejectsCallsAndCreatesNoFile() throws IOException {
+        put(0, 4);
+        store.close();
+        assertFailsWithDiskError(() -> put(4, 5));
+        assertThatThrownBy(() -> assertContains(0)).isInstanceOf(StoreUnavailableException.class);
+        assertThat(directory.resolve("2")).doesNotExist();
+    }
+
+    private void reopen() throws IOException {
+        store.close();
+        open();
+    }
+
+    private void put(int from, int to) {
+        for (int i = from; i < to; i++) {
+            store.put(Map.of(Integer.toString(i), content(i)));
+        }
+    }
+
+    private static Stream<String> names(int from, int to) {
+        return IntStream.range(from, to).mapToObj(Integer::toString);
+    }
+
+    private static Bytes content(int i) {
+        return Bytes.utf8(Integer.toString(i % 10).repeat(OBJECT_BYTES));
+    }
+
+    private void assertContains(int i) {
+        assertThat(store.get(Integer.toString(i), 0, OBJECT_BYTES)).contains(content(i));
+    }
+
+    private static void assertFailsWithDiskError(ThrowingCallable call) {
+        assertThatThrownBy(call)
+                .isInstanceOfSatisfying(
+                        StoreUnavailableException.class,
+                        outage -> assertThat(outage.kind()).isEqualTo(Kind.DISK));
+    }
+
+    private long diskUsage() throws IOException {
+        long bytes = 0;
+        try (Stream<Path> paths = Files.list(directory)) {
+            for (Path path : paths.toList()) {
+                bytes += Files.size(path);
+            }
+        }
+        return bytes;
+    }
+}
