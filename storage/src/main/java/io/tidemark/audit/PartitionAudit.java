@@ -126,7 +126,7 @@ record PartitionAudit(
             findings.add(
                     AuditRule.LOG_HAS_NO_GAP,
                     partition.name(),
-                    "the " + kind + " from " + first + " ends at " + last + ", but must have offset " + next);
+                    "the " + kind + " from " + first + " ends at " + last + ", but must contain offset " + next);
         }
         return Math.max(next, last + 1);
     }

@@ -59,7 +59,7 @@ public record DeliveryRetryTimer(Instant at, SubscribedPartition partition) {
         String[] parts = key.sortKey().split(SEPARATOR, PARTS);
         if (parts.length != PARTS) {
             throw new UnreadableItemException(
-                    "delivery retry timer " + key.sortKey() + " has no time, partition and name");
+                    "delivery retry timer " + key.sortKey() + " must contain a time, a partition and a name");
         }
         return new DeliveryRetryTimer(
                 Instant.ofEpochMilli(Long.parseLong(parts[0])),

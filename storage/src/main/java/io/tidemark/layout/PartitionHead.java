@@ -246,7 +246,7 @@ public record PartitionHead(
                 ProducerStateCodec.decode(attributes),
                 OpenTransactions.decode(attributes));
         if (head.offsets.sealed() + BatchReference.offsetCount(head.tail) != head.offsets.high()) {
-            throw attributes.damaged(TAIL.attribute(), "the batches from sealed to high");
+            throw attributes.damaged(TAIL.attribute(), "the batches from the sealed offset to the high watermark");
         }
         return head;
     }

@@ -81,7 +81,7 @@ public record ScheduledPartitionCheck(TopicName topic, PartitionId partition, In
         AttributeReader attributes = ItemFormatVersion.read("due entry " + key.sortKey(), item);
         String[] parts = key.sortKey().split(SEPARATOR, -1);
         if (parts.length != 4) {
-            throw new UnreadableItemException("due entry " + key.sortKey() + " has no time, topic and partition");
+            throw new UnreadableItemException("due entry " + key.sortKey() + " lacks a time, topic or partition");
         }
         return new ScheduledPartitionCheck(
                 new TopicName(attributes.text(TOPIC)),

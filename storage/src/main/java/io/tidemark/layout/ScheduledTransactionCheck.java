@@ -43,7 +43,7 @@ public record ScheduledTransactionCheck(TransactionalId id, Instant at) implemen
                     Instant.ofEpochMilli(Long.parseLong(
                             key.sortKey().substring(ScheduledPartitionCheck.PREFIX.length(), INFIX_POSITION))));
         } catch (IllegalArgumentException e) {
-            throw new UnreadableItemException("due entry " + key.sortKey() + " has no time and transactional id");
+            throw new UnreadableItemException("due entry " + key.sortKey() + " lacks a time or transactional id");
         }
     }
 }

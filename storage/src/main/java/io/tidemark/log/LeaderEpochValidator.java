@@ -21,7 +21,7 @@ final class LeaderEpochValidator {
         if (epoch < CURRENT) {
             return ResultOrError.failure(
                     KafkaError.FENCED_LEADER_EPOCH,
-                    "The leader epoch " + epoch + " is over; the current one is " + CURRENT + ".");
+                    "The leader epoch " + epoch + " is outdated; the current one is " + CURRENT + ".");
         }
         if (epoch > CURRENT) {
             return ResultOrError.failure(

@@ -39,13 +39,14 @@ public record MaintenanceSettings(Duration mergeMaxAge, Duration sweepGrace, int
         check("merge.max.age", mergeMaxAge, MIN_MERGE_MAX_AGE);
         check("sweep grace", sweepGrace, OrphanObjectSweep.MIN_GRACE);
         if (parallel < 1 || parallel > MAX_PARALLEL) {
-            throw new IllegalArgumentException(parallel + " partitions at the same time, not 1 to " + MAX_PARALLEL);
+            throw new IllegalArgumentException(
+                    "the number of parallel partitions is " + parallel + ", but must be from 1 to " + MAX_PARALLEL);
         }
     }
 
     private static void check(String name, Duration value, Duration min) {
         if (value.compareTo(min) < 0 || value.compareTo(MAX) > 0) {
-            throw new IllegalArgumentException(name + " is " + value + ", not between " + min + " and " + MAX);
+            throw new IllegalArgumentException(name + " is " + value + ", but must be between " + min + " and " + MAX);
         }
     }
 }

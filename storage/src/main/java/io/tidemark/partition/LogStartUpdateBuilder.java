@@ -23,7 +23,8 @@ public final class LogStartUpdateBuilder {
     public static ItemUpdate.Builder move(PartitionHead head, long low) {
         PartitionHead.Offsets offsets = head.offsets();
         if (low <= offsets.low() || low > offsets.high()) {
-            throw new IllegalArgumentException("the log start cannot move to " + low + ", because of " + offsets);
+            throw new IllegalArgumentException("the new log start " + low
+                    + " must be above the current log start and at most the high watermark: " + offsets);
         }
         ItemUpdate.Builder update = ItemUpdate.builder()
                 .when(ItemFormatVersion.currentCondition())

@@ -105,7 +105,7 @@ public final class TopicPartitionLookup {
             return deleted(topic.name());
         }
         if (now.get().id().equals(topic.id())) {
-            LOG.error("a partition has no head, topic={} id={}", topic.name(), topic.id());
+            LOG.error("the head item of a partition is missing, topic={} id={}", topic.name(), topic.id());
             return new KafkaErrorDetails(
                     KafkaError.KAFKA_STORAGE_ERROR,
                     "A partition of topic " + topic.name() + " cannot be found. The server log has the details.");

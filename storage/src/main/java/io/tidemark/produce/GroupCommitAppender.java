@@ -218,7 +218,7 @@ final class GroupCommitAppender {
                     maxPerProducer = 1;
                 }
             } catch (StoreUnavailableException e) {
-                LOG.debug("append got no answer, partition={} effect={}", partition, e.effect());
+                LOG.debug("the store did not answer an append, partition={} effect={}", partition, e.effect());
                 if (e.kind() == Kind.DISK && e.effect() == Effect.NONE) {
                     // the disk is full, so another try would fail, too
                     throw e;

@@ -28,7 +28,7 @@ public record ProducerState(short epoch, int nextSequence, int minute, List<Batc
         batches = List.copyOf(batches);
         if (batches.size() > MAX_BATCHES) {
             throw new IllegalArgumentException(
-                    "a producer can have at most " + MAX_BATCHES + " batches here, not " + batches.size());
+                    "a producer state can hold at most " + MAX_BATCHES + " batches, not " + batches.size());
         }
         if (minute < 0 || minute >= MINUTES) {
             throw new IllegalArgumentException("invalid minute " + minute);

@@ -100,7 +100,7 @@ public final class SequenceRules {
                 KafkaError.OUT_OF_ORDER_SEQUENCE_NUMBER,
                 "Producer " + idAndSequence.producerId() + " sent a batch with sequence number "
                         + idAndSequence.baseSequence()
-                        + ". Expected is " + expected + ", or a repetition of one of its last "
+                        + ". Expected " + expected + ", or a retry of one of its last "
                         + ProducerState.MAX_BATCHES
                         + " batches.");
     }

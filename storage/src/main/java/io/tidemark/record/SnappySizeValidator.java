@@ -74,7 +74,7 @@ final class SnappySizeValidator {
         int claimed = ByteUtils.readUnsignedVarint(block);
         if (claimed > possible) {
             throw new IllegalArgumentException(
-                    "a snappy block claims " + claimed + " bytes, more than its content can give");
+                    "a snappy block claims " + claimed + " bytes, more than it can decompress to");
         }
         if (claimed < 0 || claimed > limitBytes) {
             throw new LimitedInputStream.LimitException();

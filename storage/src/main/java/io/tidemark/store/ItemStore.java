@@ -76,7 +76,7 @@ public interface ItemStore {
     /** Throws if there are more than {@link #MAX_KEYS} keys. Implementations of {@link #getAll} call this first. */
     static void checkKeys(Set<ItemKey> keys) {
         if (keys.size() > MAX_KEYS) {
-            throw new IllegalArgumentException("one request can read " + MAX_KEYS + " items, but not " + keys.size());
+            throw new IllegalArgumentException("a request can read at most " + MAX_KEYS + " items, not " + keys.size());
         }
     }
 }

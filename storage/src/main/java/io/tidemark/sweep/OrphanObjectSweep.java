@@ -70,7 +70,7 @@ public final class OrphanObjectSweep {
             ObjectStore objects, ItemStore items, RuntimeEnvironment environment, Duration grace, int maxIds) {
         if (grace.compareTo(MIN_GRACE) < 0) {
             throw new IllegalArgumentException(
-                    "The grace of the sweep is " + grace + "; it must be " + MIN_GRACE + " or more.");
+                    "The grace period of the sweep is " + grace + "; it must be " + MIN_GRACE + " or more.");
         }
         this.objects = objects;
         this.items = items;

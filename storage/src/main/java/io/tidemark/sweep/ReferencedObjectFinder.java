@@ -188,7 +188,7 @@ final class ReferencedObjectFinder {
                 .filter(found -> found.id().equals(topic.id()) && !found.deleting())
                 .isPresent();
         if (exists) {
-            throw new IllegalStateException("topic " + topic.name() + " has no head of " + partition);
+            throw new IllegalStateException("topic " + topic.name() + " has no head item for partition " + partition);
         }
     }
 }

@@ -34,7 +34,9 @@ public final class AddPartitionsToTxnService {
         List<ResolvedPartition> found = new ArrayList<>();
         answers.forEach(answer -> answer.map(found::add));
         ResultOrError<ProducerTransaction> addedTo = found.size() < answers.size()
-                ? ResultOrError.failure(KafkaError.OPERATION_NOT_ATTEMPTED, "Another partition does not exist.")
+                ? ResultOrError.failure(
+                        KafkaError.OPERATION_NOT_ATTEMPTED,
+                        "Not added: another partition in the request does not exist or cannot be written to.")
                 : coordinator.addPartitions(transactionalId, producer, found, true);
         List<ResultOrError<TopicPartition>> results = new ArrayList<>();
         for (int i = 0; i < added.size(); i++) {
