@@ -109,7 +109,7 @@ public final class FetchHandler implements RequestHandler<APIGatewayV2HTTPEvent,
         Optional<String> offset = query.text("offset");
         if (from.isPresent() == offset.isPresent()) {
             throw HttpErrorException.badRequest(
-                    "Give one of the query parameters offset (a number, earliest or latest) and from (a time).");
+                    "Give either the query parameter offset (a number, earliest or latest) or from (a time).");
         }
         Optional<Long> named = offset.flatMap(name -> Optional.ofNullable(NAMED_OFFSETS.get(name)));
         if (offset.isPresent() && named.isEmpty()) {

@@ -57,7 +57,7 @@ final class HandlerDependencyFactory {
             return service(System.getenv());
         } catch (RuntimeException e) {
             // Quarkus logs the reason too, but deep inside a stack trace, where it is hard to find.
-            LOG.error("the function does not start, reason={}", e.getMessage());
+            LOG.error("the function cannot start, reason={}", e.getMessage());
             throw e;
         }
     }

@@ -100,7 +100,7 @@ public final class MaintenanceHandler implements RequestHandler<Map<String, Obje
         for (String text : texts(event, "steps")) {
             steps.add(MaintenanceStepName.parse(text)
                     .orElseThrow(() -> new IllegalArgumentException("There is no maintenance step \"" + text
-                            + "\"; there are "
+                            + "\"; the steps are "
                             + Arrays.stream(MaintenanceStepName.values())
                                     .map(MaintenanceStepName::text)
                                     .collect(Collectors.joining(", "))

@@ -38,11 +38,11 @@ final class SnapStartHooks implements Resource {
                 step.run();
             } catch (RuntimeException e) {
                 isComplete = false;
-                LOG.info("a call before the snapshot failed, reason={}", e.toString());
+                LOG.info("a warm-up call before the snapshot failed, reason={}", e.toString());
             }
         }
         if (isComplete) {
-            LOG.info("all calls before the snapshot succeeded");
+            LOG.info("all warm-up calls before the snapshot succeeded");
         }
     }
 

@@ -71,7 +71,7 @@ public final class TransactionsHandler implements RequestHandler<APIGatewayV2HTT
         Optional<String> inQuery = request.query().text(TRANSACTIONAL_ID);
         if (inQuery.isPresent() && !inPath.equals(RouteTable.IN_THE_QUERY)) {
             throw HttpErrorException.badRequest("The transactional id is given twice. If it is in the query, put "
-                    + RouteTable.IN_THE_QUERY + " in its place in the path.");
+                    + RouteTable.IN_THE_QUERY + " in the path instead of the id.");
         }
         return inQuery.orElse(inPath);
     }

@@ -264,8 +264,8 @@ class FetchHandlerTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "''                            | Give one of the query parameters offset",
-                "offset=0&from=0               | Give one of the query parameters offset",
+                "''                            | Give either the query parameter offset",
+                "offset=0&from=0               | Give either the query parameter offset",
                 "from=yesterday                | from is not a time",
                 "limit=0&offset=0              | from 1 to 2147483647",
                 "offset=-1                     | from 0 to 9223372036854775807",

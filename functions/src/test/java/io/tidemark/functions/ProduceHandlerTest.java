@@ -139,7 +139,7 @@ class ProduceHandlerTest {
                 "{\"entries\":[]}                       | entries is missing or empty",
                 "{\"entries\":[{}]}                     | entries[0]: id is missing",
                 "{\"entries\":[{\"id\":\"\"}]}          | not 1 to 80 characters",
-                "{\"entries\":[{\"id\":\"a\"},{\"id\":\"a\"}]} | entries[1]: id is \"a\", like that of an earlier"
+                "{\"entries\":[{\"id\":\"a\"},{\"id\":\"a\"}]} | entries[1]: id is \"a\", the same as in an earlier"
                         + " entry",
                 "{\"entries\":[{\"id\":\"a\"},{\"id\":\"b\",\"key\":0}]} | entries[1], key is not a JSON object",
             })

@@ -146,7 +146,7 @@ class TransactionsHandlerTest {
 
         assertThat(rejected.status()).isEqualTo(400);
         assertThat(rejected.json().path("message").textValue())
-                .contains("given twice", "put - in its place in the path");
+                .contains("given twice", "put - in the path instead of the id");
     }
 
     @ParameterizedTest

@@ -71,9 +71,9 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
         } catch (InterruptedException e) {
             call.cancel(true);
             Thread.currentThread().interrupt();
-            return new Answer.Unavailable("the server stops", false);
+            return new Answer.Unavailable("the server is stopping", false);
         } catch (CancellationException e) {
-            return new Answer.Unavailable("the server stops", false);
+            return new Answer.Unavailable("the server is stopping", false);
         } catch (ExecutionException e) {
             return failed(function, e.getCause());
         } finally {
@@ -83,7 +83,7 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
 
     private Answer failed(String function, @Nullable Throwable cause) {
         if (cause instanceof ConnectException || cause instanceof HttpConnectTimeoutException) {
-            return new Answer.Unavailable("nothing answers at " + function, false);
+            return new Answer.Unavailable("cannot connect to " + function, false);
         }
         String reason = cause instanceof HttpTimeoutException
                 ? "no answer within " + timeout.toSeconds() + " seconds"

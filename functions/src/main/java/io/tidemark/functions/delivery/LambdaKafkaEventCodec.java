@@ -133,7 +133,7 @@ final class LambdaKafkaEventCodec {
         }
         return failed.isEmpty()
                 ? new Answer.Failed(Optional.empty(), "batchItemFailures names no record of the batch: " + shown(body))
-                : new Answer.Failed(Optional.of(failed.first()), "the function has named this record as failed");
+                : new Answer.Failed(Optional.of(failed.first()), "the function reported this record as failed");
     }
 
     private static int position(JsonNode identifier, List<DeliveredRecord> records) {

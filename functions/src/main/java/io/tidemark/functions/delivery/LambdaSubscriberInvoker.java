@@ -117,7 +117,7 @@ public final class LambdaSubscriberInvoker implements SubscriberInvoker, AutoClo
                     .payload(SdkBytes.fromUtf8String(StrictJsonMapper.text(StartDeliveryEvent.of(partition))))
                     .build());
         } catch (SdkException e) {
-            LOG.warn("a delivery could not be started, it begins in up to two minutes reason={}", e.toString());
+            LOG.warn("cannot start a delivery; will retry within two minutes, reason={}", e.toString());
         }
     }
 

@@ -27,7 +27,7 @@ public record SubscriberInvocationConfig(
                     ? Optional.empty()
                     : Optional.of("The function must be the ARN of a Lambda function of the deployment."),
             DeliverySettings.DEFAULT_MAX_PARTITIONS,
-            (function, records) -> new Answer.Unavailable("this process calls no functions", false),
+            (function, records) -> new Answer.Unavailable("this process cannot call functions", false),
             partition -> {});
 
     /** Returns an error message if {@code function} is not an HTTP URL; empty if it is one. */

@@ -65,7 +65,7 @@ public final class HttpErrorConverter {
      */
     private static int errorCode(KafkaError error) {
         return switch (error) {
-            case NONE -> throw new IllegalArgumentException("NONE is no error");
+            case NONE -> throw new IllegalArgumentException("NONE is not an error");
             case INVALID_TOPIC_EXCEPTION,
                     UNSUPPORTED_VERSION,
                     TOPIC_ALREADY_EXISTS,

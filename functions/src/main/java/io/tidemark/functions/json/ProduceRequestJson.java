@@ -71,7 +71,7 @@ public record ProduceRequestJson(
                 throw fields.invalid("id", "is not 1 to " + MAX_ID_LENGTH + " characters long");
             }
             if (!seen.add(id)) {
-                throw fields.invalid("id", "is \"" + id + "\", like that of an earlier entry");
+                throw fields.invalid("id", "is \"" + id + "\", the same as in an earlier entry");
             }
             ids.add(id);
             records.add(NewRecordJson.read(fields, nowMs));

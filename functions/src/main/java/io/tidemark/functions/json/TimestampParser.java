@@ -11,8 +11,8 @@ import java.util.regex.Pattern;
 
 /** Parses timestamps in requests. Both epoch milliseconds and RFC 3339 texts are allowed, but no time before 1970. */
 public final class TimestampParser {
-    public static final String EXPECTED = "give epoch milliseconds (0 or more), or RFC 3339 with an offset such as"
-            + " 2026-01-31T12:00:00.250Z, not before 1970";
+    public static final String EXPECTED = "give epoch milliseconds (0 or more), or an RFC 3339 time with a UTC offset,"
+            + " such as 2026-01-31T12:00:00.250Z. The time must not be before 1970";
 
     private static final Pattern RFC_3339 = Pattern.compile("(\\d{4}-\\d{2}-\\d{2})[Tt ](\\d{2}:\\d{2}:\\d{2})"
             + "(?:(\\.\\d{1,9})\\d{0,21})?([Zz]|[+-]\\d{2}:\\d{2})");
@@ -33,7 +33,7 @@ public final class TimestampParser {
         if (timestamp >= FIRST_SECONDS && timestamp < END_OF_SECONDS) {
             throw HttpErrorException.badRequest(
                     "The time " + timestamp + " looks like seconds: give milliseconds, such as " + timestamp
-                            + "000, or RFC 3339 for a time before 1974.");
+                            + "000. If you really mean a time before 1974, write it in RFC 3339 format.");
         }
         return timestamp;
     }

@@ -130,7 +130,7 @@ class HttpSubscriberInvokerIT {
     @Test
     void callThroughAClosedInvokerIsReportedAsUnavailable() {
         invoker.close();
-        assertThat(invoker.call(url(), RECORDS)).isEqualTo(new Answer.Unavailable("the server stops", false));
+        assertThat(invoker.call(url(), RECORDS)).isEqualTo(new Answer.Unavailable("the server is stopping", false));
     }
 
     private void awaitStop() {

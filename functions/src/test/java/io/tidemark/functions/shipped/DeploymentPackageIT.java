@@ -215,7 +215,7 @@ class DeploymentPackageIT {
     void snapStartFunctionIsRestoredAfterSuccessfulWarmup() throws InterruptedException {
         PackagedFunction function = function(FROM_SNAPSHOT);
         assertThat(function.restores()).isOne();
-        String message = "\"all calls before the snapshot succeeded\"";
+        String message = "\"all warm-up calls before the snapshot succeeded\"";
         assertThat(function.lines(line -> line.contains(message), 1)).anyMatch(line -> line.contains(message));
     }
 
@@ -270,7 +270,7 @@ class DeploymentPackageIT {
         environment.put(variable, value);
         try (PackagedFunction function = PackagedFunction.start(shipped, PackagedFunction.HANDLER, environment)) {
             assertThat(function.started().succeeded()).isFalse();
-            String line = "\"message\":\"the function does not start, reason=The environment variable " + variable + " "
+            String line = "\"message\":\"the function cannot start, reason=The environment variable " + variable + " "
                     + expected;
             assertThat(function.lines(each -> each.contains(line), 1)).anyMatch(each -> each.contains(line));
         }
