@@ -206,10 +206,10 @@ public final class LocalServer implements AutoCloseable {
             return "cannot listen on port " + port + ": " + reason;
         }
         if (reason.contains("Permission denied")) {
-            return "port " + port + " needs root permissions: choose one from 1024 with " + option;
+            return "port " + port + " needs root permissions: choose 1024 or higher with " + option;
         }
         if (reason.contains("Cannot assign requested address")) {
-            return "this machine does not have the address of --host";
+            return "--host is not an address of this machine";
         }
         return "port " + port + " is taken: choose another one with " + option;
     }
@@ -243,7 +243,7 @@ public final class LocalServer implements AutoCloseable {
         threads.shutdown();
         try {
             if (!threads.awaitTermination(STORE_CALL_GRACE.toMillis(), TimeUnit.MILLISECONDS)) {
-                LOG.info("some store calls did not end in time");
+                LOG.info("shutdown timed out while waiting for store calls");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -109,7 +109,7 @@ final class LocalSubscriptionDelivery implements AutoCloseable {
                 }
             });
         } catch (RejectedExecutionException e) {
-            LOG.debug("the server stops, so a delivery waits for the next start");
+            LOG.debug("the server is shutting down; the delivery will run after the next start");
         }
     }
 
@@ -121,7 +121,7 @@ final class LocalSubscriptionDelivery implements AutoCloseable {
         invoker.close();
         try {
             if (!threads.awaitTermination(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-                LOG.warn("some deliveries did not end in time");
+                LOG.warn("shutdown timed out while waiting for deliveries");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -79,7 +79,7 @@ class LocalServerIT {
     @Test
     void serverReportsForbiddenPortAndPortInUseDifferently() {
         assertThat(LocalServer.portProblem("--port", 80, new BindException("Permission denied")))
-                .isEqualTo("port 80 needs root permissions: choose one from 1024 with --port");
+                .isEqualTo("port 80 needs root permissions: choose 1024 or higher with --port");
         assertThat(LocalServer.portProblem("--kafka-port", 80, new BindException("Address already in use")))
                 .isEqualTo("port 80 is taken: choose another one with --kafka-port");
     }

@@ -92,7 +92,7 @@ public final class LagMonitor implements Runnable {
             boolean isStalled = Duration.between(current.since(), now).compareTo(STALL_THRESHOLD) >= 0;
             if (isStalled && !current.isReported()) {
                 LOG.warn(
-                        "a consumer group stands still, group={} partition={} offset={} lag={} member={}",
+                        "a consumer group is not advancing, group={} partition={} offset={} lag={} member={}",
                         each.groupId(),
                         lag.partition(),
                         lag.committed(),

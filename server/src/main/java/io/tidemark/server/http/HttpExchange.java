@@ -102,7 +102,7 @@ final class HttpExchange {
                 return;
             }
             if (body.length() == receivedBefore) {
-                LOG.info("the client has stopped in the middle of its request, client={}", request.remoteAddress());
+                LOG.info("the client stalled while sending its request, client={}", request.remoteAddress());
                 cutOff();
             } else {
                 closeIfStalled(body.length());

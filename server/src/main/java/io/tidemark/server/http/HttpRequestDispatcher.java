@@ -103,7 +103,7 @@ public final class HttpRequestDispatcher implements AutoCloseable {
                 small.execute(() -> exchange.send(answer(request)));
             }
         } catch (RejectedExecutionException e) {
-            LOG.debug("too many requests wait for records", e);
+            LOG.debug("rejected a request: too many long polls are waiting for records", e);
             exchange.send(busy());
         }
     }

@@ -148,10 +148,10 @@ public final class KafkaServer implements AutoCloseable {
                 client.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
                 connections.add(client);
             } catch (ClosedChannelException e) {
-                LOG.debug("the server stops", e);
+                LOG.debug("no longer accepting Kafka connections: the server is shutting down", e);
             } catch (IOException e) {
                 // Accepting can fail temporarily, for example while the process has too many open files.
-                LOG.warn("a connection cannot be accepted", e);
+                LOG.warn("cannot accept a Kafka connection", e);
                 LockSupport.parkNanos(ACCEPT_PAUSE.toNanos());
             }
         }
@@ -168,7 +168,7 @@ public final class KafkaServer implements AutoCloseable {
         try {
             socket.close();
         } catch (IOException e) {
-            LOG.warn("the port cannot be closed", e);
+            LOG.warn("cannot close the Kafka port", e);
         }
         connections.close();
         groups.close();
@@ -182,7 +182,7 @@ public final class KafkaServer implements AutoCloseable {
             }
             if (!appenders.awaitTermination(MAX_STOP.toMillis(), TimeUnit.MILLISECONDS)
                     || !workers.awaitTermination(MAX_STOP.toMillis(), TimeUnit.MILLISECONDS)) {
-                LOG.warn("some requests did not end in time");
+                LOG.warn("shutdown timed out while waiting for Kafka requests");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

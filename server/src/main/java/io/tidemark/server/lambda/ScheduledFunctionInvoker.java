@@ -59,7 +59,7 @@ public final class ScheduledFunctionInvoker implements AutoCloseable {
         executor.shutdown();
         try {
             if (!executor.awaitTermination(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-                LOG.warn("scheduled function did not end in time function={}", function.name());
+                LOG.warn("shutdown timed out while waiting for a scheduled run, function={}", function.name());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -85,7 +85,7 @@ final class GroupLagIT {
 
         assertThat(lines)
                 .containsExactly(
-                        "a consumer group stands still, group=stuck partition=orders-0 offset=2 lag=3 member=none");
+                        "a consumer group is not advancing, group=stuck partition=orders-0 offset=2 lag=3 member=none");
     }
 
     private static void commit(Admin admin, String group, long offset) throws Exception {

@@ -91,14 +91,14 @@ public final class ClusterMembership implements AutoCloseable {
         ClusterMembership servers = new ClusterMembership(
                 self, incarnationId, Optional.of(new Membership(registry, entry, healthCheck, timer)));
         servers.updateLive();
-        ScheduledFuture<?> heartbeats = timer.scheduleWithFixedDelay(
+        ScheduledFuture<?> unusedHeartbeats = timer.scheduleWithFixedDelay(
                 () -> guarded(servers::heartbeat), 0, HEARTBEAT_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
-        ScheduledFuture<?> polls = timer.scheduleWithFixedDelay(
+        ScheduledFuture<?> unusedPolls = timer.scheduleWithFixedDelay(
                 () -> guarded(servers::updateLive),
                 CHECK_INTERVAL.toMillis(),
                 CHECK_INTERVAL.toMillis(),
                 TimeUnit.MILLISECONDS);
-        LOG.debug("joined the other servers, server={} heartbeats={} polls={}", entry, heartbeats, polls);
+        LOG.debug("joined the cluster, nodeId={} host={} port={}", self.id(), self.host(), self.port());
         return servers;
     }
 
@@ -106,7 +106,7 @@ public final class ClusterMembership implements AutoCloseable {
         try {
             action.run();
         } catch (StoreUnavailableException e) {
-            LOG.warn("cannot reach the list of servers: {}", e.toString());
+            LOG.warn("cannot read or update the server list in the table, reason={}", e.toString());
         } catch (RuntimeException e) {
             LOG.error("a heartbeat or membership check failed", e);
         }
@@ -116,11 +116,11 @@ public final class ClusterMembership implements AutoCloseable {
         Membership own = membership.orElseThrow();
         long begin = System.nanoTime();
         if (!own.healthCheck().getAsBoolean()) {
-            LOG.warn("the port of this server does not answer, so other servers will take over its groups");
+            LOG.warn("this server cannot reach its own port, so other servers will take over its consumer groups");
             return;
         }
         if (!own.registry().heartbeat(own.entry())) {
-            LOG.error("another server uses the address {}:{} now", self.host(), self.port());
+            LOG.error("another server has registered with this server's address {}:{}", self.host(), self.port());
             return;
         }
         if (isHeartbeatOverdue()) {

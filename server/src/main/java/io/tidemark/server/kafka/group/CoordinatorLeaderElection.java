@@ -162,7 +162,7 @@ final class CoordinatorLeaderElection {
 
     /** Makes the coordinator load the partition again, because its state in memory may be wrong. */
     void reload(OffsetsTopicPartitionState partition, Throwable reason) {
-        LOG.warn("groups are loaded again, partition={}", partition.number(), reason);
+        LOG.warn("reloading consumer groups, partition={}", partition.number(), reason);
         resign(partition);
         elect(partition.number());
     }
@@ -205,12 +205,12 @@ final class CoordinatorLeaderElection {
     void loadFailed(OffsetsTopicPartitionState partition, Throwable reason) {
         int before = failures.merge(partition.number(), 1, Integer::sum) - 1;
         long pauseMs = FIRST_RETRY.toMillis() << Math.min(before, MAX_RETRY_DOUBLINGS);
-        LOG.warn("groups could not be loaded, partition={} retryMs={}", partition.number(), pauseMs, reason);
+        LOG.warn("cannot load consumer groups, partition={} retryMs={}", partition.number(), pauseMs, reason);
         try {
             // The partition stays in the set "elected" until the retry. Otherwise balance() would start a second load.
             ScheduledFuture<?> unused = timer.schedule(() -> retry(partition.number()), pauseMs, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
-            LOG.debug("the server stops", e);
+            LOG.debug("will not retry loading consumer groups: the server is shutting down", e);
         }
     }
 

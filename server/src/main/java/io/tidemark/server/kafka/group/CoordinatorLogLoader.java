@@ -65,7 +65,7 @@ final class CoordinatorLogLoader implements CoordinatorLoader<CoordinatorRecord>
             partition.loaded(number, end, logReplay.nextOffset(), () -> done.complete(summary));
         } catch (RuntimeException | Error e) {
             if (partition.loads() != number) {
-                LOG.info("ignoring the failure of an outdated load of groups, partition={}", partition.number());
+                LOG.info("ignoring a failed, outdated attempt to load groups, partition={}", partition.number());
                 return;
             }
             done.completeExceptionally(e);

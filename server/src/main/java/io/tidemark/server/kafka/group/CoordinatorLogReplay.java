@@ -75,7 +75,7 @@ final class CoordinatorLogReplay {
             CoordinatorRecord record = serde.deserialize(buffer(stored.key()), buffer(stored.value()));
             coordinator.replay(stored.offset(), producerId, RecordBatch.NO_PRODUCER_EPOCH, record);
         } catch (Deserializer.UnknownRecordTypeException e) {
-            LOG.warn("skipped a record of a newer version, offset={} type={}", stored.offset(), e.unknownType());
+            LOG.warn("skipped a group record of a newer version, offset={} type={}", stored.offset(), e.unknownType());
         }
     }
 

@@ -106,7 +106,7 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
             try {
                 action.run();
             } catch (RuntimeException e) {
-                LOG.warn("the group coordinator could not be updated", e);
+                LOG.warn("a periodic update of the group coordinator failed", e);
             }
         };
         ScheduledFuture<?> unused = timer.scheduleWithFixedDelay(

@@ -73,7 +73,7 @@ final class OffsetsTopicPartitionState {
     /** Throws an exception if a newer load of this partition has begun, so that the outdated load stops. */
     synchronized void checkCurrent(int load) {
         if (load != loads) {
-            throw new IllegalStateException("another load of partition " + number() + " has begun");
+            throw new IllegalStateException("a newer attempt to load partition " + number() + " has started");
         }
     }
 

@@ -91,7 +91,7 @@ public final class NetworkThread implements Runnable, AutoCloseable {
             try {
                 runOnce();
             } catch (IOException | RuntimeException | Error e) {
-                LOG.error("unexpected failure of the network thread; it goes on", e);
+                LOG.error("unexpected failure in the network thread; the thread keeps running", e);
             }
         }
         connections.values().forEach(ConnectionRequestQueue::closed);
@@ -151,7 +151,7 @@ public final class NetworkThread implements Runnable, AutoCloseable {
             muteIfFull(id, connection);
         } catch (RuntimeException e) {
             LOG.info(
-                    "a bad request closes its connection, client={} reason={}",
+                    "closing the connection after an invalid request, client={} reason={}",
                     channel.get().socketDescription(),
                     e.toString());
             closeQuietly(receive);
@@ -193,7 +193,7 @@ public final class NetworkThread implements Runnable, AutoCloseable {
         // the client learns the supported versions.
         boolean isServed = served.isServed(header.apiKey(), request.version());
         if (!isServed) {
-            throw new InvalidRequestException(header.apiKey() + " version " + header.apiVersion() + " is not served");
+            throw new InvalidRequestException(header.apiKey() + " version " + header.apiVersion() + " is unsupported");
         }
         return new PendingRequest(receive, context, request);
     }

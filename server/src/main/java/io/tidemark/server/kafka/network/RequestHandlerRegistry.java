@@ -40,7 +40,7 @@ public final class RequestHandlerRegistry {
     /** Registers a non-blocking handler for all versions of an API key. */
     public <R extends AbstractRequest> void add(ApiKeys api, Class<R> type, RequestHandler<R> handler) {
         ApiVersion versions = api.toApiVersionForApiResponse(false, ListenerType.BROKER)
-                .orElseThrow(() -> new IllegalArgumentException(api + " is not for clients"));
+                .orElseThrow(() -> new IllegalArgumentException(api + " is not a broker API"));
         served.put(api, new RegisteredHandler<>(versions, type, handler));
     }
 

@@ -61,7 +61,7 @@ public final class FetchApi {
             look.run();
         } catch (RuntimeException e) {
             // Only log the exception. If it were rethrown, the timer would cancel this periodic task.
-            LOG.warn("cannot look for new records", e);
+            LOG.warn("cannot check whether waiting fetches have new records", e);
         }
     }
 

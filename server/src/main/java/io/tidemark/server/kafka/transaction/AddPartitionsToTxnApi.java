@@ -61,7 +61,8 @@ public final class AddPartitionsToTxnApi {
             return partitions.stream()
                     .map(partition -> TopicName.parse(partition.topic())
                             .<TopicPartition>then(name -> ResultOrError.failure(
-                                    KafkaError.OPERATION_NOT_ATTEMPTED, "Another topic has an invalid name.")))
+                                    KafkaError.OPERATION_NOT_ATTEMPTED,
+                                    "Not added: another topic in the request has an invalid name.")))
                     .toList();
         }
         return tidemark.addToTransaction(

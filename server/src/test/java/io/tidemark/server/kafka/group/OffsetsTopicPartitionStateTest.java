@@ -18,9 +18,9 @@ final class OffsetsTopicPartitionStateTest {
         int second = partition.markUnloaded();
         partition.setLeaderToken(second, "second");
 
-        assertThatThrownBy(() -> partition.setLeaderToken(first, "late")).hasMessageContaining("another load");
+        assertThatThrownBy(() -> partition.setLeaderToken(first, "late")).hasMessageContaining("newer attempt");
         assertThatThrownBy(() -> partition.loaded(first, 9, 9, () -> reported.add("first")))
-                .hasMessageContaining("another load");
+                .hasMessageContaining("newer attempt");
         assertThat(partition.isLoaded()).isFalse();
         assertThat(partition.leaderToken()).isEqualTo("second");
 
