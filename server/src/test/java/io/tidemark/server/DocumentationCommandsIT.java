@@ -31,11 +31,13 @@ class DocumentationCommandsIT {
         String readme = Files.readString(Path.of("..", "README.md"));
         String stream = "-N -H 'Accept: text/event-stream'";
         String delete = "curl -X DELETE \"$topics/orders\"";
-        assertThat(readme).contains(stream, delete);
+        assertThat(readme).contains(stream, "offset=latest", delete);
         String commandsInText = """
                 ```console
-                $ curl -s %s "$topics/orders/partitions/0/records?offset=0&limit=1" | grep ^id
-                id: 0
+                $ record='{"value":{"type":"JSON","data":"new"}}'
+                $ curl -si %s "$topics/orders/partitions/0/records?offset=latest&limit=1" |
+                >   { read -r status; curl -so /dev/null "$topics/orders/records" -H "$json" -d "$record"; grep ^id; }
+                id: 1
                 $ %s -s
                 ```
                 """.formatted(stream, delete);
