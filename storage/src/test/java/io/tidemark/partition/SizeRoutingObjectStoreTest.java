@@ -1,5 +1,6 @@
 package io.tidemark.partition;
 
+import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -79,9 +80,6 @@ class SizeRoutingObjectStoreTest extends SizeRoutingObjectStoreContract {
 
     private static FaultInjector loseResponses(int count) {
         FaultInjector faults = new FaultInjector();
-        for (int call = 1; call <= count; call++) {
-            faults.lose(call, Loss.LOST_REPLY);
-        }
-        return faults;
+        return faults.loseIf(call -> faults.count() <= count ? Optional.of(Loss.LOST_REPLY) : Optional.empty());
     }
 }
