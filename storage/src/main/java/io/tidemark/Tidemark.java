@@ -140,13 +140,12 @@ public final class Tidemark {
     }
 
     /**
-     * Queues batches, but does not append them yet. This keeps the batches in order if a client has several requests in
-     * flight.
+     * Reserves the order of pipelined produce requests, without appending their batches yet.
      *
-     * @param requests the requests, in arrival order. Their batches share one object, and can be committed together.
-     * @param source identifies the sender, such as a connection. The order is kept per sender.
+     * @param requests the requests, in arrival order
+     * @param source the sender, such as a connection. The order is kept per sender.
      * @return a supplier that appends the batches, and returns the results of each request. Always call it. Otherwise
-     *     the queued batches block later ones.
+     *     later batches are blocked.
      */
     public Supplier<List<List<ResultOrError<BatchAppendResult>>>> beginProduce(
             List<ProduceRequest> requests, Object source) {
@@ -196,11 +195,7 @@ public final class Tidemark {
         appendListener = listener;
     }
 
-    /**
-     * Returns the longest tail length that this process has seen, and resets this metric. The tail is the list of
-     * newest batches in a partition's head item. A growing value means that batches are moved out of the tail too
-     * slowly.
-     */
+    /** Returns the length of the longest tail seen since the last call. It grows if sealing cannot keep up. */
     public int takeSealLag() {
         return tails.takeLongestTail();
     }
@@ -327,10 +322,9 @@ public final class Tidemark {
     }
 
     /**
-     * Runs all maintenance tasks that are due. It is safe to start several runs at the same time. A crash during a run
-     * does no damage.
+     * Runs the pending maintenance tasks. Concurrent calls and crashes are safe.
      *
-     * @return a report of what the run did. The next run retries the partitions that failed or were skipped.
+     * @return a report of the work done. The next call retries failed and skipped partitions.
      */
     public MaintenanceReport maintain(MaintenanceRequest request) {
         return maintenance.run(request);

@@ -11,8 +11,8 @@ import java.time.Duration;
  *     {@code transaction.max.timeout.ms}
  * @param cacheBytes how many bytes of its newest batches the process keeps in memory for readers. Local stores do not
  *     use this cache.
- * @param sealsInBackground whether a background thread, instead of the append, moves batches from the partition head to
- *     pages. A Lambda function cannot do this, because Lambda freezes the process between requests.
+ * @param sealsInBackground whether tails are sealed on a background thread. Must be false on Lambda, which freezes the
+ *     process between requests.
  */
 public record TidemarkSettings(
         MaintenanceSettings maintenance, Duration maxTransactionTimeout, long cacheBytes, boolean sealsInBackground) {

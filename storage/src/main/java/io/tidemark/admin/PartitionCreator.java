@@ -23,14 +23,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Adds partitions to a topic. Writes a {@link PartitionHead} for each new partition, and then commits by raising the
- * topic's partition count. Thread-safe.
+ * Adds partitions to a topic. Thread-safe.
  *
- * <p>Subscriptions get their cursors before the commit, so that they miss no record of a new partition. For
- * subscriptions that are created concurrently, see {@link #restart}.
+ * <p>The order of the writes matters:
  *
- * <p>A crash before the commit leaves unused heads. Write the heads in partition order, without gaps. Otherwise,
- * {@link TopicDeleter} cannot find the unused heads.
+ * <ol>
+ *   <li>Write the new heads in partition order. Otherwise {@link TopicDeleter} cannot find them after a crash.
+ *   <li>Create the cursors of subscriptions, so that they miss no record. See also {@link #restart}.
+ *   <li>Commit by raising the topic's partition count.
+ * </ol>
  */
 final class PartitionCreator {
     /** Maximum number of attempts to add the partitions. A concurrent change of the topic causes a retry. */
@@ -101,10 +102,9 @@ final class PartitionCreator {
     }
 
     /**
-     * Creates the {@link PartitionHead} of a new partition, or reuses the head that a crashed request has left.
+     * Creates the head of a new partition. If a crash has left a head behind, only raises its cutoff time.
      *
-     * @param objectCutoffMs the partition rejects batches uploaded before this time, because orphan cleanup may have
-     *     deleted their objects. A reused head needs this cutoff too.
+     * @param objectCutoffMs the partition rejects older uploads, because the sweep may have deleted them
      */
     private void putHead(PartitionId partition, long objectCutoffMs) {
         ItemKey key = PartitionHead.key(partition);
@@ -129,7 +129,7 @@ final class PartitionCreator {
             for (int i = current.partitionCount(); i < grown.partitionCount(); i++) {
                 subscriptions.createCursor(subscription, grown.partition(i), () -> 0);
                 if (!subscription.paused()) {
-                    // An earlier attempt may have created this cursor while the subscription was paused.
+                    // The cursor may be left over from an earlier attempt, and may still be paused.
                     subscriptions.resume(subscription, grown.partition(i));
                 }
                 subscriptions.wake(grown.partition(i));
@@ -138,8 +138,8 @@ final class PartitionCreator {
     }
 
     /**
-     * Makes concurrent CreatePartitions requests retry, by incrementing the topic's revision. Call this after storing a
-     * subscription. Otherwise, the subscription could have no cursor in a new partition.
+     * Forces running CreatePartitions requests to start again. Call this after storing a subscription. Otherwise the
+     * subscription could miss the new partitions.
      *
      * @return the current topic, or UNKNOWN_TOPIC_OR_PARTITION if it was deleted
      */

@@ -147,16 +147,16 @@ public final class TopicAdmin {
     }
 
     /**
-     * Returns the topic with this name, or UNKNOWN_TOPIC_OR_PARTITION. Fast enough to be called for every request,
-     * because it uses the cache. If the cached topic does not have all these partitions, reads the topic from the
-     * store.
+     * Returns the topic with this name, usually from the cache, or UNKNOWN_TOPIC_OR_PARTITION.
+     *
+     * @param partitions the partitions that the caller needs. If the cached topic lacks one, the topic is reloaded.
      */
     public ResultOrError<Topic> find(TopicName name, Collection<Integer> partitions) {
         return new TopicPartitionLookup(cache).topic(name, partitions);
     }
 
     /**
-     * Returns the next part of the list of all topics. The list is sorted by name, and '.' is sorted like '_'.
+     * Lists topics by name, with pagination. For sorting, '.' equals '_'.
      *
      * @param after {@link TopicListPage#next} of the previous response; empty for the first request
      */

@@ -40,10 +40,7 @@ final class TopicCreator {
      */
     static final Duration MAX_TIME = Duration.ofMinutes(15);
 
-    /**
-     * Allowed clock skew between processes. A new partition rejects batches that were uploaded more than this long
-     * before the topic was created.
-     */
+    /** Allowed clock skew between processes. Without it, a new partition could reject a fresh batch as too old. */
     static final Duration OBJECT_CUTOFF_MARGIN = Duration.ofMinutes(5);
 
     private static final Logger LOG = LoggerFactory.getLogger(TopicCreator.class);
@@ -98,11 +95,11 @@ final class TopicCreator {
     }
 
     /**
-     * Commits the new topic by writing the topic item. If an older topic with this name is still being deleted,
-     * finishes that deletion first.
+     * Makes the new topic visible by writing its item. First finishes any pending deletion of a topic with the same
+     * name.
      *
-     * <p>The caller must first write a {@link PendingTopicPurge}, and then the partition heads. If the commit fails,
-     * the purge deletes the heads.
+     * <p>Before calling, write a {@link PendingTopicPurge} and then the partition heads. Otherwise a failure leaves
+     * orphan heads.
      */
     private ResultOrError<Topic> commit(Topic topic) {
         for (int i = 0; i < MAX_TRIES && isInTime(topic); i++) {
@@ -157,8 +154,8 @@ final class TopicCreator {
     }
 
     /**
-     * Cancels the cleanup that was scheduled in case the topic creation crashed. A failure is harmless, because
-     * maintenance does not purge a live topic.
+     * Cancels the scheduled rollback, because the topic was created successfully. Best effort: maintenance never purges
+     * a live topic.
      */
     private void removePurgeEntry(PendingTopicPurge entry) {
         try {

@@ -26,8 +26,8 @@ public enum AuditRule {
             "Reads of these offsets return KAFKA_STORAGE_ERROR. Restore the table to a time before the problem, or"
                     + " delete the records up to the end of the gap."),
     /**
-     * Every stored page and segment is within the offset range of the partition head. The newest page and segment are
-     * exempt, because they are written before the head is updated.
+     * No page or segment exists that the head does not include. The newest page and segment are exempt, because they
+     * are written before the head is updated.
      */
     NO_UNEXPECTED_ITEM(
             "A page or segment exists that the head does not include. Readers ignore it, but a later seal or merge may"

@@ -7,13 +7,13 @@ import java.util.Set;
 /**
  * Says which data an audit checks, and how thoroughly.
  *
- * @param deep if true, reads and checks every batch; if false, only checks that the objects of the batches exist
- * @param maxOrphanAge age at which an orphan object is reported; segment objects get one extra day. Orphans are not
- *     reported if garbage collection started within this time.
+ * @param deep whether to read and check every batch, instead of only checking that its object exists
+ * @param maxOrphanAge an orphan object is reported if both the object and the last sweep are older than this. Segment
+ *     objects get one extra day.
  * @param topics the topics to check; if empty, all stored data is checked
  */
 public record AuditScope(boolean deep, Duration maxOrphanAge, Set<TopicName> topics) {
-    /** Default age at which an orphan object is reported. Garbage collection starts daily and can take another day. */
+    /** Time that the sweep may need to delete an orphan: one day until it starts, and one day to finish. */
     public static final Duration DEFAULT_MAX_ORPHAN_AGE = Duration.ofDays(2);
 
     public AuditScope {

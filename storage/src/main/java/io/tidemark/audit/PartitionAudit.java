@@ -102,10 +102,7 @@ record PartitionAudit(
         checkEnd(next, end, "pages");
     }
 
-    /**
-     * Returns the offset at which the first page or segment in this range begins. Takes the offset from the item's key,
-     * so this works even if the item is damaged. Returns empty if the range has no items.
-     */
+    /** Returns the start offset of the first page or segment in the range, if any. Works even for a corrupt item. */
     private Optional<Long> offsetOfFirst(ItemRangeQuery range) {
         ItemIterator entries = new ItemIterator(items, range);
         if (!entries.hasNext()) {
@@ -115,7 +112,7 @@ record PartitionAudit(
         return Optional.of(Long.parseLong(sort.substring(sort.indexOf('#') + 1)));
     }
 
-    /** Reports a gap unless {@code first <= next <= last}. Returns the offset that the following item must contain. */
+    /** Reports a gap if the offset range {@code first..last} lacks {@code next}. Returns the next expected offset. */
     private long checkNext(long next, long first, long last, String kind) {
         if (first > next) {
             findings.add(
@@ -140,10 +137,7 @@ record PartitionAudit(
         }
     }
 
-    /**
-     * Reports stored segments that the head does not include yet. One such segment is allowed, because a merge
-     * writes the new segment before it updates the head.
-     */
+    /** Reports uncommitted segments, except the one that an unfinished merge may have written. */
     private void checkSegmentsAhead() {
         long merged = partition.offsets().merged();
         new ItemIterator(items, LogSegment.between(partition.id(), merged, Long.MAX_VALUE, ITEMS_PER_QUERY))
@@ -153,10 +147,7 @@ record PartitionAudit(
                         .ifPresent(segment -> unexpected("segment", segment.beginOffset())));
     }
 
-    /**
-     * Reports stored pages that the partition head does not include yet. Ignores a page that {@link #matchesTail}. This
-     * state is normal, because a writer copies the tail to a page before it updates the head.
-     */
+    /** Reports uncommitted pages, except the one that an unfinished seal may have written. */
     private void checkPagesAhead() {
         long sealed = partition.offsets().sealed();
         new ItemIterator(items, BatchReferencePage.between(partition.id(), sealed, Long.MAX_VALUE, ITEMS_PER_QUERY))

@@ -76,10 +76,7 @@ record SegmentAudit(
                         && range.lastOffset() >= range.block().baseOffset());
     }
 
-    /**
-     * Returns whether an object has the expected length, and reports a problem if not. For length 100, it requests
-     * bytes 99 and 100, and expects to get only byte 99.
-     */
+    /** Returns whether an object has the expected length, and reports a problem if not. Reads only its end. */
     private boolean hasLength(String key, long sizeBytes, String where) {
         Optional<Bytes> end = objects.get(key, sizeBytes - 1, 2);
         if (end.isEmpty()) {

@@ -24,10 +24,7 @@ final class TimeIndexAudit {
     private static final int ITEMS_PER_QUERY = 500;
 
     private final List<TimeIndexEntry> byOffset;
-    /**
-     * Element {@code i} is the lowest {@code previousMaxMs} in {@link #byOffset} from index {@code i} on. For example,
-     * 5, 3, 8 gives 3, 3, 8. Lets {@link #check} stop early.
-     */
+    /** Suffix minimums of {@code previousMaxMs} in {@link #byOffset}, so that {@link #check} can stop early. */
     private final long[] lowestPreviousMax;
 
     private final PartitionUnderAudit partition;
@@ -68,10 +65,10 @@ final class TimeIndexAudit {
     }
 
     /**
-     * Reports the index entries whose {@code previousMaxMs} is too low for the given range of batches.
+     * Reports index entries that would make a timestamp search wrongly skip the given batches.
      *
      * @param firstOffset base offset of the first batch
-     * @param lastOffset base offset of the last batch; may also be a higher offset in the same range
+     * @param lastOffset base offset of the last batch, or a later offset inside that batch
      * @param maxTimestampMs largest timestamp of the batches
      */
     void check(long firstOffset, long lastOffset, long maxTimestampMs) {

@@ -12,10 +12,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Checks that the transactions of one partition are stored correctly. The markers in the log, the head, and the
- * {@code A#} items (one for each aborted transaction) must agree. Not thread-safe.
+ * Checks that a partition's transaction markers, head and {@link AbortedTransaction} items are consistent. Not
+ * thread-safe.
  *
- * <p>Missing records are not a problem, because compaction may have removed them.
+ * <p>Missing records are allowed, because compaction may have removed them.
  */
 final class TransactionAudit {
     /**
@@ -89,9 +89,9 @@ final class TransactionAudit {
     }
 
     /**
-     * Checks that {@code stableOffset <= firstOffset < markerOffset} holds for an aborted transaction.
+     * Checks that an aborted transaction starts before its marker, but not below the last stable offset.
      *
-     * @param stableOffset the highest {@link AbortedTransaction#stableOffset} of the transactions aborted earlier
+     * @param stableOffset the highest last stable offset that earlier aborts recorded
      */
     private void checkAborted(AbortedTransaction transaction, long stableOffset) {
         aborted.put(transaction.markerOffset(), transaction);

@@ -92,8 +92,7 @@ public final class InternalTopicWriter {
     }
 
     /**
-     * Adds the partition to a producer's transaction. The leader must call this before it appends a batch of the
-     * transaction.
+     * Adds the partition to a transaction, like AddPartitionsToTxn. Call it before appending a transactional batch.
      *
      * @param adds false to only verify that the partition is already in the transaction
      */

@@ -9,10 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/**
- * Loads the aborted transactions whose records a compaction pass must remove. Skips transactions that ended in the
- * compacted part of the log, because earlier passes have already removed their records. Used by one thread.
- */
+/** Loads the aborted transactions whose records compaction has not removed yet. Used by one thread. */
 final class AbortedTransactionLoader {
     /** Maximum number of aborted transactions in memory. At this limit, compaction stops early and continues later. */
     private static final int MAX_LOADED = 100_000;

@@ -52,10 +52,7 @@ final class CompactionPass {
         this.task = task;
     }
 
-    /**
-     * Thrown to stop the compaction pass before it is complete. {@link CompactionPass#run} catches it and returns the
-     * outcome that it contains.
-     */
+    /** Stops a compaction early. Caught in {@link CompactionPass#run}. */
     private static final class EndedEarly extends RuntimeException {
         private static final long serialVersionUID = 1L;
         private final transient CompactionOutcome outcome;
@@ -162,9 +159,8 @@ final class CompactionPass {
     }
 
     /**
-     * Returns the exception to throw when a segment's object is missing. If another process has replaced or removed the
-     * segment, the exception only stops this compaction. Otherwise the segment is damaged, and the exception reports a
-     * store error.
+     * Returns the exception for a missing segment object. A concurrent change of the segment only stops this
+     * compaction. If the segment is unchanged, its data is lost, which is a store error.
      */
     private RuntimeException overtakenOrDamaged(LogSegment segment, StalePartitionHeadException missing) {
         boolean isUnchanged = items.get(key(segment))

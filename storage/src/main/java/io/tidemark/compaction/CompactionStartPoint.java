@@ -8,22 +8,21 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The offsets at which the compaction of a partition starts or resumes. One compaction can take several maintenance
- * runs.
+ * Where the compaction of a partition starts, or resumes after it ran out of time.
  *
- * @param mapTo compaction collects the record keys below this offset
- * @param next offset at which the removal of outdated records continues
- * @param openProducers ids of the producers whose transaction is open at the offset {@code next}
- * @param isContinued whether an earlier maintenance run started this compaction
+ * @param mapTo end of the offset range to scan for record keys, exclusive
+ * @param next first offset that is still to be compacted
+ * @param openProducers ids of the producers with an open transaction at {@code next}
+ * @param isContinued whether an unfinished compaction is resumed
  */
 record CompactionStartPoint(long mapTo, long next, Set<Long> openProducers, boolean isContinued) {
     /**
      * Returns where to resume an unfinished compaction, or else where to start a new one.
      *
-     * <p>A resumed compaction must not raise {@link #mapTo}. Otherwise it would find newer records, but leave their old
-     * versions in the segments that it has already rewritten.
+     * <p>Never raise {@link #mapTo} when resuming. Otherwise outdated records would survive in the segments that are
+     * already rewritten.
      *
-     * @param cursor the saved progress; ignored if another compaction has completed since it was saved
+     * @param cursor the saved progress; ignored if stale
      */
     static CompactionStartPoint of(CompactionInput task, UncompactedRange range, Optional<CompactionCursor> cursor) {
         PartitionHead.Offsets offsets = task.head().offsets();
@@ -40,11 +39,8 @@ record CompactionStartPoint(long mapTo, long next, Set<Long> openProducers, bool
     }
 
     /**
-     * Returns the deadline for reading record keys into the key map. The time after the deadline is for rewriting
-     * segments.
-     *
-     * <p>A new compaction gets 50% of the remaining time. A resumed compaction gets 75%, because it must read all its
-     * earlier keys again.
+     * Returns when compaction must stop scanning keys, to leave time for rewriting segments. A resumed compaction may
+     * scan for longer, because it must scan all its earlier keys again.
      */
     Instant mapUntil(Instant now, Instant end) {
         Duration quarter = Duration.between(now, end).dividedBy(4);

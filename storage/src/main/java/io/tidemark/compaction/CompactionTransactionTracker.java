@@ -45,8 +45,8 @@ final class CompactionTransactionTracker {
     }
 
     /**
-     * Marks the batch's transaction as non-empty, so that this compaction keeps its commit or abort marker. Call this
-     * method for every data batch, even if compaction removes the batch.
+     * Remembers to keep the marker of this batch's transaction. Call this for every data batch, whether kept or
+     * removed.
      */
     void addBatch(StoredBatch batch) {
         if (batch.isTransactional()) {

@@ -8,8 +8,8 @@ import io.tidemark.topic.PartitionId;
 import java.util.List;
 
 /**
- * Map with the newest offset of each record key, for the records that are not compacted yet. If the memory is full, no
- * more records are added. A later compaction pass handles the remaining records. Used by one thread.
+ * Builds compaction's map from each record key to its newest offset. Stops when the map is full, and leaves the
+ * remaining records for the next compaction. Used by one thread.
  */
 final class KeyOffsetTableBuilder {
     private final KeyOffsetTable newestOffsets;
@@ -40,7 +40,7 @@ final class KeyOffsetTableBuilder {
         return end;
     }
 
-    /** Excludes {@code offset} and all later offsets from this compaction pass. Called when time runs out. */
+    /** Stops collecting keys at {@code offset}, exclusive. Called when compaction runs out of time. */
     void endAt(long offset) {
         end = Math.min(end, offset);
     }

@@ -37,7 +37,7 @@ public final class LogCompaction {
     private final int mapSizeBytes;
 
     /**
-     * @param mapSizeBytes memory for the record keys that one call of {@link #run} reads
+     * @param mapSizeBytes memory limit for record keys, per call of {@link #run}
      */
     public LogCompaction(ItemStore items, ObjectStore objects, RuntimeEnvironment environment, int mapSizeBytes) {
         this.items = items;
@@ -85,8 +85,8 @@ public final class LogCompaction {
     }
 
     /**
-     * Returns the timestamp of the oldest segment, in epoch milliseconds; empty if no segment has one. As in Kafka, a
-     * segment is dated by the {@code maxTimestamp} of its first batch.
+     * Returns the oldest segment timestamp in epoch milliseconds, if any. As in Kafka, a segment's timestamp is the
+     * {@code maxTimestamp} of its first batch.
      */
     private Optional<Long> oldestMs(PartitionId partition, List<LogSegment> segments) {
         List<LogSegment> withObject =
@@ -106,8 +106,8 @@ public final class LogCompaction {
     }
 
     /**
-     * Handles a missing segment. Returns {@code Overtaken} if the log start has moved, which means that another process
-     * deleted the segment. Throws if the log start is unchanged, because the partition is then damaged.
+     * Handles a missing segment. If the log start has moved, the segment was deleted normally, and compaction stops.
+     * Otherwise the partition is damaged, and this method throws.
      */
     private CompactionOutcome overtakenOrDamaged(CompactionInput task, StalePartitionHeadException missing) {
         long logStart = task.head().offsets().low();

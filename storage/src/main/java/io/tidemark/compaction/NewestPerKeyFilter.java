@@ -8,15 +8,14 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Decides which records of a batch remain after compaction, like Kafka's {@code Cleaner.shouldRetainRecord}. Does no
- * I/O.
+ * Decides which records of a batch survive compaction, like Kafka's {@code Cleaner.shouldRetainRecord}. Does no I/O.
  *
- * <p>The newest record of each key remains. A tombstone remains only until the delete horizon of its batch (KIP-534).
+ * <p>Keeps the newest record of each key. Keeps a tombstone only until its batch's delete horizon (KIP-534).
  *
  * @param keys the newest offset of each key
- * @param mappedTo the exclusive end of the offsets that {@code keys} covers. Records from this offset on always remain.
- * @param isMapped whether the whole batch is below {@code mappedTo}; only such a batch gets a delete horizon
- * @param horizonHasPassed whether the batch has a delete horizon that has passed
+ * @param mappedTo the first offset that was not scanned for keys. Records from there on are always kept.
+ * @param isMapped whether the whole batch was scanned for keys; only then can it get a delete horizon
+ * @param horizonHasPassed whether the batch's tombstones have expired
  */
 record NewestPerKeyFilter(KeyOffsetTable keys, long mappedTo, boolean isMapped, boolean horizonHasPassed)
         implements CompactionRecordFilter {

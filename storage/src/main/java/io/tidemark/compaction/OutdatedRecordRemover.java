@@ -10,12 +10,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Removes outdated records from batches during one compaction pass. The caller must pass the batches in offset order.
- * Used by one thread.
+ * Removes outdated records from batches during one compaction. Batches must arrive in offset order. Used by one thread.
  *
- * <p>Source in Kafka: {@code Cleaner.cleanInto}. One difference: this class removes every batch that has no records
- * left. Kafka keeps some of them, to remember the sequence numbers of producers. Tidemark stores these numbers in the
- * head.
+ * <p>Based on Kafka's {@code Cleaner.cleanInto}, but never keeps empty batches. Kafka needs them to remember producer
+ * sequence numbers; Tidemark stores those in the head.
  */
 final class OutdatedRecordRemover {
     private final KeyOffsetTable keys;
@@ -25,10 +23,7 @@ final class OutdatedRecordRemover {
     private final long horizonMs;
     private final Set<Long> keptMarkers = new HashSet<>();
 
-    /**
-     * @param deleteRetention how long a tombstone remains after the first compaction pass that finds it. A transaction
-     *     marker remains for the same time after compaction has removed all records of its transaction.
-     */
+    /** @param deleteRetention {@code delete.retention.ms}: how long to keep tombstones and obsolete markers */
     OutdatedRecordRemover(
             KeyOffsetTableBuilder dirty,
             CompactionTransactionTracker transactions,

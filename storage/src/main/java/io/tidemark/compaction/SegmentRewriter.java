@@ -38,7 +38,7 @@ final class SegmentRewriter implements AutoCloseable {
         this.object = object;
     }
 
-    /** Writes and returns the new version of the segment. Returns empty if the filter has changed nothing. */
+    /** Rewrites the segment without its outdated records. Returns the new segment, or empty if nothing changed. */
     Optional<LogSegment> run(OutdatedRecordRemover filter) {
         List<List<BatchRange>> pieces = BatchLoader.chunks(partition, List.of(segment), segment.beginOffset());
         boolean changed = false;

@@ -3,10 +3,10 @@ package io.tidemark.compaction;
 import io.tidemark.layout.LogSegment;
 
 /**
- * Offsets, size and age of a segment, which decide when the segment is compacted.
+ * Statistics that decide when a segment is compacted.
  *
- * @param timeMs largest record timestamp, in epoch milliseconds. If no record has a timestamp, the time when the newest
- *     batch of the segment was stored.
+ * @param timeMs largest record timestamp, in epoch milliseconds. Falls back to the last append time if no record has a
+ *     timestamp.
  */
 record SegmentStatistics(long beginOffset, long lastOffset, long sizeBytes, long timeMs) {
     static SegmentStatistics of(LogSegment segment) {

@@ -8,18 +8,18 @@ import io.tidemark.topic.TopicPartition;
 import java.util.Optional;
 
 /**
- * A record that is delivered to the function of a subscription.
+ * A record to send to a subscriber.
  *
- * @param source the partition that the function sees. For a redelivered dead letter, this is the original partition.
- * @param sourceOffset the offset in {@code source}
- * @param record the record to deliver, with its offset in the topic that the subscription reads
+ * @param source the partition that the record came from; for a dead letter, its original partition
+ * @param sourceOffset the record's offset in {@code source}
+ * @param record the record as stored in the subscribed topic
  */
 public record DeliveredRecord(
         TopicPartition source, long sourceOffset, TimestampType timestampType, StoredRecord record) {
     /** Size of the JSON of a record without topic name, key, value and headers; rounded up. */
     private static final int FIELDS_BYTES = 250;
 
-    /** Maximum JSON size of one byte of a header value. Each byte is an array element, such as {@code -128,}. */
+    /** A header value is a JSON array of numbers. One byte takes up to 5 characters: {@code "-128,"}. */
     private static final int HEADER_BYTE_BYTES = 5;
 
     /** Maximum JSON size of one character of a header name. The longest form is a Unicode escape. */

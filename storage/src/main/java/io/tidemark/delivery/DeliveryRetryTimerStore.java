@@ -26,14 +26,16 @@ final class DeliveryRetryTimerStore {
     }
 
     /**
-     * Stores a retry timer that fires in one to two minutes. A delivery starts with an asynchronous invocation, which
-     * Lambda drops after one minute in its queue. In that case, the timer starts the delivery.
+     * Stores a timer that starts the delivery in case Lambda drops its asynchronous invocation. Lambda drops queued
+     * invocations after one minute, so the timer fires in one to two minutes.
      */
     void putForStart(SubscribedPartition partition, Instant now) {
         put(DeliveryRetryTimer.notBefore(now.plus(DeliveryRetryTimer.STEP), partition), now);
     }
 
-    /** Stores the retry timer. No-op if this process has just stored it and its time is still in the future. */
+    /**
+     * Stores the timer. Skips the write if this process has just stored the same timer, unless that timer has expired.
+     */
     void put(DeliveryRetryTimer retryTimer, Instant now) {
         boolean isThere =
                 written.get(retryTimer.partition()).filter(retryTimer::equals).isPresent()

@@ -92,8 +92,7 @@ final class PartitionDeliveryWorker {
             return;
         }
         if (subscription.get().paused()) {
-            // The subscription is paused, so its cursors must be paused too. The pause request can miss the cursor of a
-            // partition that is added at the same time.
+            // Pause this cursor too. The pause request may have missed a newly added partition.
             SubscriptionCursor paused =
                     cursor.get().with(State.PAUSED, cursor.get().attempts());
             subscriptions.replace(id, cursor, paused);
@@ -259,8 +258,8 @@ final class PartitionDeliveryWorker {
         }
 
         /**
-         * Stores the new cursor. Keeps the lease only if more records can be delivered within {@link #MAX_PAUSE}. For a
-         * longer backoff, schedules the retry with a {@link DeliveryRetryTimer}.
+         * Stores the new cursor. Releases the lease if no records are left, or if the backoff exceeds
+         * {@link #MAX_PAUSE}. After such a backoff, a {@link DeliveryRetryTimer} restarts delivery.
          */
         private Optional<SubscriptionCursor> save(
                 SubscriptionCursor expected, SubscriptionCursor next, boolean hasMore) {
@@ -273,9 +272,8 @@ final class PartitionDeliveryWorker {
         }
 
         /**
-         * Releases the lease.
-         *
-         * @return empty if delivery must stop; or the cursor to continue with, if another process has changed it
+         * Releases the lease. Returns empty, unless another process has changed the cursor. In that case, returns the
+         * new cursor, so that delivery continues from there.
          */
         private Optional<SubscriptionCursor> releaseLease(SubscriptionCursor cursor) {
             boolean hasLease =

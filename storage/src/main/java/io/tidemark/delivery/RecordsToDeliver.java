@@ -16,8 +16,7 @@ import java.util.Optional;
  *
  * @param records the committed records to send; may be empty
  * @param end the offset at which the next delivery starts
- * @param stable delivery stops before this offset: the last stable offset, or {@link SubscriptionCursor#until} if that
- *     is lower
+ * @param stable the last stable offset, capped at {@link SubscriptionCursor#until}. Delivery stops before it.
  * @param isTooLarge true if the only record is too large to send to the function
  */
 record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, boolean isTooLarge) {

@@ -292,10 +292,7 @@ public final class SubscriptionService {
         starter.wake(changed, start);
     }
 
-    /**
-     * Starts delivery for all partitions in which a subscription has undelivered records. Call this when a process
-     * starts, because {@link #wake} was not called while the process was stopped.
-     */
+    /** Starts delivery for all partitions with undelivered records. Call this at startup to catch up. */
     public void wakeAll(Consumer<SubscribedPartition> start) {
         List<PartitionId> partitions = store.list(Optional.empty()).stream()
                 .flatMap(subscription -> topics.find(subscription.topicId())

@@ -11,8 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The reference to one stored batch. It says where the batch is stored. It also contains some values of the batch, such
- * as its largest timestamp, so that readers can skip the batch without reading it.
+ * The location of a stored batch, with metadata that lets readers skip the batch without loading it.
  *
  * <p>The reference does not contain the base offset of the batch, because an append does not know it in advance.
  * Readers compute the base offset from the references before this one.
@@ -25,7 +24,7 @@ import java.util.List;
  *   <li>1 byte: the kind. 0 = non-transactional batch, 1 = transactional batch, 2 = commit marker, 3 = abort marker.
  *       Topics with LogAppendTime use 4 and 5 instead of 2 and 3.
  *   <li>four numbers of variable length: byte position in the object, size, last offset delta, and the largest record
- *       timestamp minus the time in the first 6 bytes.
+ *       timestamp minus {@link #timeMs}.
  * </ol>
  */
 public sealed interface BatchReference {

@@ -13,26 +13,19 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The progress of a compaction that did not finish within one maintenance run. The next run continues the compaction.
- * The item has the sort key {@code C}.
+ * Checkpoint of an unfinished compaction, from which the next maintenance run continues. The item has the sort key
+ * {@code C}.
  *
- * <p>The cursor guarantees for the records below {@code next}:
+ * <p>Below {@code next}, compaction has already removed aborted records, and records overwritten between
+ * {@code cleaned} and {@code mappedTo}. Later appends get higher offsets, so they cannot invalidate the checkpoint.
  *
- * <ul>
- *   <li>No record belongs to an aborted transaction.
- *   <li>No record has the same key as a newer record between {@code cleaned} and {@code mappedTo}.
- * </ul>
+ * <p>The cursor is stale if the head has a different {@code cleaned} offset. A stale or lost cursor is harmless:
+ * compaction starts again.
  *
- * <p>These guarantees stay true, because no records are ever added below {@code mappedTo}.
- *
- * <p>A run continues the compaction only if {@code cleaned} is the same in the cursor and in the head. Otherwise it
- * starts a new compaction. So a lost or outdated cursor does no harm.
- *
- * @param cleaned the offset below which the log was already compacted when this compaction started
- * @param mappedTo the compaction has read the keys of all records from {@code cleaned} to this offset, exclusive
+ * @param cleaned the first offset that was not compacted when this compaction started
+ * @param mappedTo the exclusive end of the offset range whose keys were read
  * @param next the offset at which the compaction continues. All segments below it are already compacted.
- * @param producers the ids of the producers whose transaction begins below {@code next} and ends at or above it. At
- *     most 1,000, the limit for open transactions in a partition.
+ * @param producers the ids of the producers with an open transaction at offset {@code next}; at most 1,000
  */
 public record CompactionCursor(long cleaned, long mappedTo, long next, Set<Long> producers) {
     private static final String SORT_KEY = "C";

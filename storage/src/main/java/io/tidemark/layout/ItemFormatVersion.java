@@ -16,8 +16,8 @@ public final class ItemFormatVersion {
     private ItemFormatVersion() {}
 
     /**
-     * Returns the condition that the item exists and has the current layout version. Updates need this condition,
-     * because an update without it would create a missing item.
+     * Returns the condition that the item exists and has the current format version. Add it to updates. Otherwise an
+     * update creates the item if it is missing.
      */
     public static ItemCondition currentCondition() {
         return ItemCondition.equal(PATH, ItemValue.of(CURRENT));
@@ -29,10 +29,10 @@ public final class ItemFormatVersion {
     }
 
     /**
-     * Checks the layout version of an item, and returns a reader for its attributes.
+     * Checks the format version of an item, and returns a reader for its attributes.
      *
      * @param name describes the item in error messages
-     * @throws UnreadableItemException if the item has another layout version
+     * @throws UnreadableItemException if the item has another format version
      */
     static AttributeReader read(String name, Item item) {
         AttributeReader attributes = new AttributeReader(name, item);

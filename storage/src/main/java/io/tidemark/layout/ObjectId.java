@@ -20,9 +20,7 @@ public record ObjectId(Bytes bytes) {
 
     static final int TIME_SIZE_BYTES = 6;
 
-    /**
-     * Number of key prefixes. Batch objects whose ids have the same last byte share a prefix, {@code data/<hex>}.
-     */
+    /** Number of key prefixes over which batch objects are spread. */
     public static final int PREFIX_COUNT = 256;
 
     /** The prefix of the keys of all batch objects. */
@@ -53,8 +51,8 @@ public record ObjectId(Bytes bytes) {
     }
 
     /**
-     * Returns this id, marked as {@link #isSmall small} if an object of this size belongs in DynamoDB. Use the returned
-     * id for the object and for all references to it.
+     * Returns the id to use for an object of this size. The id encodes whether the object is in DynamoDB or in S3. All
+     * references to the object must use the returned id.
      */
     public ObjectId forSize(int sizeBytes) {
         if (sizeBytes > SmallObjectItem.MAX_SIZE_BYTES) {

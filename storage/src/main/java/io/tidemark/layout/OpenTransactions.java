@@ -8,12 +8,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The open transactions of a partition, as stored in its head. Map keys are encoded as
- * {@code <producer id>.<epoch>.<number>}.
+ * The open transactions of a partition, as stored in its head.
  *
- * @param open the first offset of each open transaction (head attribute {@code tx})
- * @param aborting the marker offset of each abort in progress (head attribute {@code ab}). The transaction stays in
- *     both maps until its {@link AbortedTransaction} item is written.
+ * @param open the first offset of each open transaction
+ * @param aborting the marker offset of each unfinished abort. A transaction stays in both maps until its
+ *     {@link AbortedTransaction} item is written.
  */
 public record OpenTransactions(Map<ProducerTransaction, Long> open, Map<ProducerTransaction, Long> aborting) {
     public static final OpenTransactions NONE = new OpenTransactions(Map.of(), Map.of());

@@ -46,10 +46,7 @@ public record OrphanSweepCursor(Instant begunAt, int fromPrefix, int toPrefix, S
         return fromPrefix == 0 && after.isEmpty() && !done;
     }
 
-    /**
-     * Returns a copy whose {@link #toPrefix} is lowered to {@code prefixNumber}. The sweep then keeps fewer object ids
-     * in memory.
-     */
+    /** Returns a copy whose range of key prefixes ends earlier, so that the sweep needs less memory. */
     public OrphanSweepCursor narrowedTo(int prefixNumber) {
         return new OrphanSweepCursor(begunAt, fromPrefix, prefixNumber, after, done);
     }
@@ -58,7 +55,7 @@ public record OrphanSweepCursor(Instant begunAt, int fromPrefix, int toPrefix, S
         return new OrphanSweepCursor(begunAt, fromPrefix, toPrefix, key, done);
     }
 
-    /** Returns the cursor for the remaining key prefixes, or a finished cursor if none remain. */
+    /** Returns a cursor that continues at {@link #toPrefix}. After the last prefix, the cursor is {@link #done}. */
     public OrphanSweepCursor afterGroup() {
         return toPrefix == ObjectId.PREFIX_COUNT
                 ? new OrphanSweepCursor(begunAt, fromPrefix, toPrefix, after, true)

@@ -18,7 +18,7 @@ import java.util.Optional;
  *
  * @param tail references to the newest batches, in offset order and without gaps. The first of these batches begins at
  *     {@link Offsets#sealed}.
- * @param fencing fencing values, which make outdated appends fail
+ * @param fencing values that an append checks, so that a stale append cannot commit
  * @param sizeBytes total size of all batches. Can be too high, because compaction does not reduce this value.
  * @param producers the state of each idempotent producer, by producer id
  */
@@ -73,11 +73,10 @@ public record PartitionHead(
     public record Offsets(long low, long high, long sealed, long merged, long cleaned) {}
 
     /**
-     * The largest timestamp of the segments and pages, and the version of the time index.
+     * The largest timestamp of the sealed data (segments and pages), and the version of its time index.
      *
-     * @param maxTimestampMs the largest timestamp of all batches from {@code fromOffset} to the end of the pages; -1
-     *     if no record has a timestamp
-     * @param indexVersion the version of the time-index entries that readers use; 0 if there is no time index
+     * @param maxTimestampMs the largest timestamp from {@code fromOffset} on; -1 if there is none
+     * @param indexVersion the current version of the time index; 0 if there is no index
      * @param fromOffset the first offset that {@code maxTimestampMs} covers
      */
     public record SealedMax(long maxTimestampMs, long indexVersion, long fromOffset) {}
@@ -90,8 +89,8 @@ public record PartitionHead(
      *     as orphans
      * @param fencingCounter incremented to make all in-flight appends fail, such as one that timed out but may still
      *     arrive
-     * @param offloadedBelow an offset above the last batch of every offloaded producer; 0 if there never was one. An
-     *     offloaded producer was moved from the head to an {@link OffloadedProducerItem}.
+     * @param offloadedBelow lets an append detect that producer state has moved from the head to an
+     *     {@link OffloadedProducerItem}. Each moved state has its last batch below this offset; 0 if none was moved.
      * @param leaderToken token of the leader, the only server that may append. Each new leader writes a unique token.
      *     Empty for client topics, which have no leader.
      */
@@ -145,7 +144,7 @@ public record PartitionHead(
         return OpenTransactions.openPath(transaction);
     }
 
-    /** Returns the attribute path of this transaction's entry in {@link OpenTransactions#aborting}. */
+    /** Returns the path of the attribute that marks this transaction as being aborted. */
     public static AttributePath abortingTransaction(ProducerTransaction transaction) {
         return OpenTransactions.abortingPath(transaction);
     }
@@ -163,8 +162,9 @@ public record PartitionHead(
     }
 
     /**
-     * Returns a copy of this head with the producer's new state. If {@code begun} is present, adds it as an open
-     * transaction that starts at the producer's newest batch.
+     * Returns a copy of this head with the producer's new state.
+     *
+     * @param begun the transaction that the producer's newest batch opens, if any
      */
     public PartitionHead withProducer(long producerId, ProducerState state, Optional<ProducerTransaction> begun) {
         Map<Long, ProducerState> states = new HashMap<>(producers);
@@ -175,10 +175,7 @@ public record PartitionHead(
         return new PartitionHead(offsets, tail, sealedMax, fencing, sizeBytes, states, open);
     }
 
-    /**
-     * Returns an upper limit for the timestamps of all records from the log start on; -1 if no record has a timestamp.
-     * The limit can be too high, because the record with this timestamp may have been deleted.
-     */
+    /** Returns the largest record timestamp, or -1 if there is none. Can be too high after records were deleted. */
     public long maxTimestampMs() {
         return tail.stream().mapToLong(BatchReference::maxTimestampMs).reduce(sealedMax.maxTimestampMs(), Math::max);
     }
@@ -186,8 +183,7 @@ public record PartitionHead(
     /**
      * Returns the last stable offset (KIP-98). It never decreases, and is never below the log start.
      *
-     * <p>Every transaction that began below this offset is either committed, or stored as an
-     * {@link AbortedTransaction}.
+     * <p>It moves past an aborted transaction only after the {@link AbortedTransaction} item is stored.
      */
     public long lastStableOffset() {
         return transactions

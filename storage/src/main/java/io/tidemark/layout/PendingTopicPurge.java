@@ -19,8 +19,7 @@ import java.util.Locale;
  *
  * <p>Write this item before creating or deleting a topic. Otherwise a crash leaves items that maintenance cannot find.
  *
- * <p>Maintenance never purges a topic that still exists with this id, unless it is marked as deleting. For
- * {@link Cause#CREATING}, it first waits one hour, so that the creation cannot still be in progress.
+ * <p>Maintenance never purges a live topic, and gives an unfinished creation one hour to complete.
  *
  * @param name the topic's name, needed to read the topic item
  * @param writtenAt when this item was written, with millisecond precision

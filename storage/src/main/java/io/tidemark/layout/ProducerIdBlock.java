@@ -7,11 +7,10 @@ import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ItemValue;
 
 /**
- * A block of {@link #SIZE} producer ids that one process has reserved. The item with the partition key {@code N} and
- * the sort key {@code producer-ids} contains the end of the newest block.
+ * A range of {@link #SIZE} producer ids that one process has reserved.
  *
- * <p>A process reserves a block with one update of this item. So two processes never use the same id. If a process ends
- * before it has used all ids of its block, the remaining ids are never used.
+ * <p>A process reserves ids by atomically increasing a counter item, so ranges never overlap. The counter has the
+ * partition key {@code N} and the sort key {@code producer-ids}.
  */
 public record ProducerIdBlock(long end) {
     /** Number of ids in a block. Kafka uses the same number. */

@@ -15,15 +15,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Encodes and decodes the producer state in a partition head. The state is split over two map attributes.
+ * Encodes and decodes the producer state in a partition head. The state is stored in two maps.
  *
- * <p>{@code px} holds the epoch, next sequence, minute of the last append, and recent batches.
+ * <p>The map {@code px} holds each producer's epoch, next sequence number, last append time and recent batches.
  *
- * <p>{@code po} holds the base offset of the newest batch. The writer does not know this offset in advance, so the head
- * update copies it from the high watermark.
+ * <p>The map {@code po} holds the base offset of each producer's newest batch. It is separate because DynamoDB computes
+ * this offset during the update.
  *
- * <p>Both maps are keyed by the producer id in Base64. Short keys save money, because DynamoDB bills writes by item
- * size.
+ * <p>The map keys are producer ids in Base64, which keeps the item small and writes cheap.
  */
 public final class ProducerStateCodec {
     static final String STATES = "px";
@@ -41,7 +40,7 @@ public final class ProducerStateCodec {
         return AttributePath.of(NEWEST_OFFSETS, name(producerId));
     }
 
-    /** Returns the id in base 64, without the zero bytes at its beginning. */
+    /** Encodes a producer id in Base64, without leading zero bytes. */
     static String name(long producerId) {
         byte[] bytes = ByteBuffer.allocate(Long.BYTES).putLong(producerId).array();
         int zeros = Math.min(Long.numberOfLeadingZeros(producerId) / Byte.SIZE, Long.BYTES - 1);

@@ -6,9 +6,9 @@ import io.tidemark.store.ItemKey;
 import java.time.Instant;
 
 /**
- * An entry in the maintenance queue: maintenance must check this transactional id at the time {@code at}. The item has
- * the sort key {@code due#<time>#x#<transactional id>}, and is in the same queue as {@link ScheduledPartitionCheck}. The time
- * is not rounded, so that maintenance aborts a transaction soon after its timeout.
+ * Maintenance queue entry that schedules a check of a transactional id, for example for a timeout.
+ *
+ * <p>The item has the sort key {@code due#<time>#x#<transactional id>}.
  *
  * @param at when to check the transactional id, with millisecond precision
  */

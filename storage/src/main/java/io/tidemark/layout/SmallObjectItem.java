@@ -10,11 +10,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A small batch object, stored as a DynamoDB item because that is cheaper and faster than S3. {@link ObjectId#isSmall}
- * says where an object is stored.
+ * A small object, stored in DynamoDB because that is cheaper and faster than S3. See {@link ObjectId#isSmall}.
  *
- * <p>The item has the partition key {@code D#<0..15>}. Its sort key is the object key without {@code data/}. So the
- * items have the same order as the object keys.
+ * <p>Partition key: {@code D#0} to {@code D#15}. Sort key: the object key without the prefix {@code data/}.
  */
 public final class SmallObjectItem {
     /**

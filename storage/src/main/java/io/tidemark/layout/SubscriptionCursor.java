@@ -101,8 +101,7 @@ public record SubscriptionCursor(
     /**
      * Returns the cursor of a new subscription, positioned at the offset {@code next}.
      *
-     * <p>A subscription that redelivers dead letters starts with nothing to deliver. A user must request the redelivery
-     * first.
+     * <p>The cursor of a dead-letter redrive delivers nothing until {@link #until} is raised.
      */
     public static SubscriptionCursor first(Subscription subscription, long next) {
         return new SubscriptionCursor(

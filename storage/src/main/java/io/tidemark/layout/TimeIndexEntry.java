@@ -13,8 +13,8 @@ import java.util.List;
  * An entry of the time index, which tells a timestamp search where to start reading. Its sort key is
  * {@code I<index version>#<timestamp>}.
  *
- * <p>Guarantee: <b>no batch in {@code [fromOffset, offset)} has a timestamp above {@code previousMaxMs}.</b> So a
- * search for a larger timestamp can skip these offsets.
+ * <p>Example: {@code fromOffset} is 10, {@code offset} is 20 and {@code previousMaxMs} is 500. This guarantees that
+ * <b>offsets 10 to 19 have no timestamp above 500.</b> A search for 501 can skip them.
  *
  * <p>The guarantee never expires, so a delayed write of an old entry is harmless. A missing entry only makes searches
  * slower.

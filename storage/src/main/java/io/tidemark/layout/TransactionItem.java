@@ -70,7 +70,7 @@ public record TransactionItem(
         return new ProducerTransaction(next, state instanceof TransactionState.Ongoing ? number : number + 1);
     }
 
-    /** Returns when the open transaction times out. Returns empty if no transaction is open. */
+    /** Returns the time at which the open transaction times out; empty if no transaction is open. */
     public Optional<Instant> deadline() {
         return state instanceof TransactionState.Ongoing ongoing
                 ? Optional.of(ongoing.startedAt().plus(timeout))

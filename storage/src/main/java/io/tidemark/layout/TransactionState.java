@@ -21,8 +21,7 @@ public sealed interface TransactionState {
     /**
      * The producer has a new epoch, and has not begun a transaction with it yet.
      *
-     * @param before the previous epoch, if the InitProducerId request contained it. Used to recognize a retry of that
-     *     request, which must get the same new epoch (KIP-360).
+     * @param before the epoch sent in InitProducerId, if any. Makes retries of that request idempotent (KIP-360).
      */
     record Empty(Optional<ProducerEpoch> before) implements TransactionState {
         static final String TEXT = "Empty";

@@ -87,10 +87,7 @@ record FetchBatchCollector(FetchRequest request, PartitionSnapshot snapshot) {
         return Math.min(request.maxSizeBytes(), PartitionFetcher.MAX_SIZE_BYTES);
     }
 
-    /**
-     * Chooses the batches and segment blocks to read, up to the size limit. Never truncates the first batch or block,
-     * because the requested offset can be anywhere in it.
-     */
+    /** Chooses the batches and blocks to read, up to the size limit. The first one is always read in full. */
     private List<BatchRange> rangesToRead(long from, long end) {
         List<BatchRange> chosen = new ArrayList<>();
         long left = maxSizeBytes();
@@ -102,8 +99,7 @@ record FetchBatchCollector(FetchRequest request, PartitionSnapshot snapshot) {
             }
             if (chosen.isEmpty()) {
                 chosen.add(range);
-                // Do not count the first segment block against the size limit: an unknown part of it lies before the
-                // requested offset.
+                // A first block does not count toward the size limit: most of it may precede the fetch offset.
                 left -= range.isBlock() ? 0 : range.sizeBytes();
             } else if (range.isBlock() || range.sizeBytes() <= left) {
                 chosen.add(range.cutTo(left));
@@ -115,10 +111,7 @@ record FetchBatchCollector(FetchRequest request, PartitionSnapshot snapshot) {
         return chosen;
     }
 
-    /**
-     * Returns the loaded batches from the requested offset to {@code end}, up to the size limit. The first batch may
-     * exceed the limit.
-     */
+    /** Drops the batches that are outside the requested offsets or size limit. The first batch may have any size. */
     private List<StoredBatch> select(List<StoredBatch> loaded, long end) {
         List<StoredBatch> batches = new ArrayList<>();
         long left = maxSizeBytes();

@@ -49,7 +49,7 @@ public final class FetchPrefetcher {
     /**
      * A read in the background.
      *
-     * @param claimed set when the read begins, or when a fetch cancels it
+     * @param claimed true once the read has started or was cancelled; ensures that only one of the two happens
      * @param result the prefetched batches; empty if they cannot be used
      */
     private record Prefetch(Instant expiry, AtomicBoolean claimed, CompletableFuture<Optional<Prefetched>> result) {}

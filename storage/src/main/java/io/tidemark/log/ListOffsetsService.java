@@ -144,10 +144,10 @@ public final class ListOffsetsService {
         }
 
         /**
-         * Throws to force a retry if concurrent compaction may have hidden a record from the search. Otherwise returns
-         * {@code found}. See {@link PartitionSnapshot#requireNoneCompactedAbove} for an example.
+         * Returns {@code found}, or throws to force a retry if the search raced with compaction.
+         * {@link PartitionSnapshot#requireNoneCompactedAbove} describes the race.
          *
-         * <p>Do not skip this check for uncompacted topics: the cached {@code cleanup.policy} may be stale.
+         * <p>Check all topics, because the cached {@code cleanup.policy} may be stale.
          */
         private Optional<OffsetAndTimestamp> checked(Optional<OffsetAndTimestamp> found, long timestampMs) {
             boolean isCertain = found.filter(match -> match.timestampMs() >= timestampMs && match.offset() < end())
@@ -160,8 +160,7 @@ public final class ListOffsetsService {
         }
 
         /**
-         * Returns the record's offset, or {@code NO_MATCH} if the record is not visible to the reader yet. Like Kafka,
-         * does not fall back to an earlier record.
+         * Returns the search result, or {@code NO_MATCH} if the isolation level hides that record. Kafka does the same.
          */
         private OffsetLookupResult visible(Optional<OffsetAndTimestamp> found) {
             return found.filter(match -> match.offset() < end())

@@ -53,10 +53,7 @@ public final class MultiPartitionFetcher {
         return answers;
     }
 
-    /**
-     * Returns how many requests from the start of the list can run in parallel; at least 1. Their size limits together
-     * must fit into {@code left} bytes.
-     */
+    /** Returns how many requests to run next in parallel, with a budget of {@code left} bytes; at least 1. */
     private static int countFitting(List<FetchRequest> requests, long left) {
         int count = 1;
         long size = requests.get(0).maxSizeBytes();
@@ -96,8 +93,8 @@ public final class MultiPartitionFetcher {
     }
 
     /**
-     * Removes all batches from a result that exceeds the size limit. This happens if the first batch alone is too
-     * large, because {@link PartitionFetcher} returns this batch anyway.
+     * Removes all batches from a result that is too large. {@link PartitionFetcher} can exceed the size limit, because
+     * it always returns the first batch.
      */
     private static FetchResult withoutLargeBatch(FetchRequest request, FetchResult answer, long allowed) {
         if (answer instanceof FetchedBatches fetched && sizeBytes(answer) > allowed) {

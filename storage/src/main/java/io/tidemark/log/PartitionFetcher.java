@@ -46,7 +46,7 @@ public final class PartitionFetcher {
         return PartitionErrorConverter.guard(request.partition(), () -> answer(request), FetchResult.FailedFetch::new);
     }
 
-    /** Reads batches without looking up the partition's topic again. Does not wait for new records. */
+    /** Reads batches from a partition that the caller has already looked up. Does not wait for new records. */
     public FetchResult fetch(FetchRequest request, ResolvedPartition found) {
         return PartitionErrorConverter.guard(
                 request.partition(), () -> read(request, found), FetchResult.FailedFetch::new);

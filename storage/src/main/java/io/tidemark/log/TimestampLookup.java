@@ -38,10 +38,7 @@ final class TimestampLookup {
         return Optional.empty();
     }
 
-    /**
-     * Returns the offset at which the search can start. No record between the log start and this offset has a timestamp
-     * of at least {@code timestampMs}.
-     */
+    /** Returns the offset at which to start searching. All earlier records are older than {@code timestampMs}. */
     private long searchStart(long timestampMs) {
         long low = snapshot.logStartOffset();
         if (timestampMs > snapshot.head().sealedMax().maxTimestampMs()) {

@@ -50,10 +50,10 @@ final class DeleteOldItemsStep implements MaintenanceStep {
     }
 
     /**
-     * Summary of the segments and pages that this step has deleted.
+     * Result of deleting old segments and pages.
      *
-     * @param conflict whether a segment was not deleted, because a compaction has just rewritten it
-     * @param maxTimestampMs largest timestamp of the segments and pages below the log start
+     * @param conflict whether a delete failed because compaction rewrote the segment concurrently
+     * @param maxTimestampMs largest record timestamp in the old segments and pages
      */
     private record Removed(int count, boolean conflict, long maxTimestampMs) {
         static final Removed NOTHING = new Removed(0, false, SegmentOrPage.NO_TIMESTAMP);
@@ -110,8 +110,7 @@ final class DeleteOldItemsStep implements MaintenanceStep {
     /**
      * Deletes the time-index entries at or below the log start offset.
      *
-     * <p>The index is sorted by timestamp, not by offset. So the scan stops only at a live entry with a higher
-     * timestamp than all deleted records.
+     * <p>The index is sorted by timestamp, not by offset. So the scan must continue past the largest deleted timestamp.
      */
     private void removeIndexEntries(PartitionId partition, PartitionHead head, Removed removed) {
         int limit = Math.min(removed.count() + 1, ITEMS_PER_QUERY);
@@ -131,8 +130,8 @@ final class DeleteOldItemsStep implements MaintenanceStep {
     /**
      * Returns the lowest offset for which the partition still has data.
      *
-     * <p>Reads the pages first, and then the segments. A merge works in the opposite order: it writes the segment, and
-     * then deletes the pages. So this method finds the data even while a merge moves it.
+     * <p>Read the pages before the segments. Otherwise both reads could miss data that a concurrent merge moves into a
+     * segment.
      */
     private long firstRemainingOffset(PartitionId partition, PartitionHead.Offsets offsets) {
         long end = Math.max(1, offsets.sealed());

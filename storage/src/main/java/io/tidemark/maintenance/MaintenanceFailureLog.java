@@ -30,7 +30,7 @@ final class MaintenanceFailureLog {
         skipped.add(new Incident("", -1, Optional.of(MaintenanceStepName.END_TRANSACTIONS), id + ": " + reason));
     }
 
-    /** Reports that a maintenance step missed the deadline for its write. The next run retries the partition. */
+    /** Logs that maintenance of a partition timed out before it could write its result. It is retried later. */
     synchronized void missedDeadline(MaintenanceStepInput job, MaintenanceStepName step, RunTooOldException e) {
         LOG.warn(
                 "maintenance missed its write deadline, topic={} partition={} step={} unwritten={}",

@@ -27,8 +27,8 @@ final class MaintenanceQueue {
     private static final int MAX_PARTITIONS = 100;
 
     /**
-     * Maximum number of entries that a maintenance run reads per queue shard. Partitions and transactions share the
-     * queue. Reading more than {@link #MAX_PARTITIONS} finds transactions that wait behind many partitions.
+     * Maximum number of entries to read from one queue shard. Larger than {@link #MAX_PARTITIONS}, so that a backlog of
+     * partitions does not hide the transactions behind it.
      */
     private static final int MAX_READ = 1_000;
 

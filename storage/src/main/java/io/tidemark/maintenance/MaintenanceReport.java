@@ -9,13 +9,13 @@ import java.util.Optional;
 /**
  * Results of one maintenance run.
  *
- * @param partitionsVisited number of partitions that were handled
- * @param leftDue number of partitions and transactions that this run had no time for
+ * @param partitionsVisited number of partitions processed
+ * @param leftDue number of partitions and transactions still waiting when time ran out
  * @param done number of committed changes per {@link MaintenanceStep}
- * @param skipped steps that lost a race with a concurrent write; the next maintenance run retries them
- * @param failed steps that failed
- * @param swept result of the deletion of unused objects; empty if it did not run
- * @param lags how late maintenance is
+ * @param skipped maintenance steps that hit a write conflict and will be retried
+ * @param failed maintenance steps that failed
+ * @param swept result of the sweep; empty if it did not run
+ * @param lags how far maintenance is behind schedule
  */
 public record MaintenanceReport(
         int partitionsVisited,
@@ -28,12 +28,11 @@ public record MaintenanceReport(
         Duration elapsed) {
 
     /**
-     * How late maintenance is.
+     * How far maintenance is behind schedule.
      *
-     * @param sinceLastRun time since the previous scheduled maintenance run started. After a restart, the value can be
-     *     up to ten minutes too high, because not every run stores its start time. Empty if there was no earlier run,
-     *     or if an operator requested this run.
-     * @param merge longest time that a page of a visited partition has waited to be merged into a segment
+     * @param sinceLastRun time since scheduled maintenance last started; empty for the first run and for manual runs.
+     *     May be up to ten minutes too high after a restart.
+     * @param merge longest time that a page has waited to be merged, among the partitions processed
      */
     public record Lags(Optional<Duration> sinceLastRun, Optional<Duration> merge) {}
 

@@ -40,7 +40,7 @@ final class MaintenanceReportBuilder {
         swept = Optional.of(result);
     }
 
-    /** Reports since when a partition has had batches to merge into a segment. Keeps only the earliest time. */
+    /** Tracks the time of the oldest unmerged batch across all partitions. */
     synchronized void unmergedSince(Instant time) {
         if (oldestUnmerged.isEmpty() || time.isBefore(oldestUnmerged.get())) {
             oldestUnmerged = Optional.of(time);

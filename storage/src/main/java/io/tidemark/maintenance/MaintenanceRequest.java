@@ -23,7 +23,7 @@ public record MaintenanceRequest(Duration budget, Set<MaintenanceStepName> steps
         return steps.isEmpty() && topics.isEmpty();
     }
 
-    /** Returns a request to run all steps for the queue entries whose scheduled time has come. */
+    /** Returns a request for regular, scheduled maintenance. */
     public static MaintenanceRequest due(Duration budget) {
         return new MaintenanceRequest(budget, Set.of(), Set.of());
     }

@@ -5,15 +5,13 @@ import io.tidemark.sweep.OrphanObjectSweep;
 import java.time.Duration;
 
 /**
- * Settings of maintenance that an operator can change.
+ * Maintenance settings that an operator can change.
  *
- * @param mergeMaxAge pages of this age are merged even if they do not fill a segment. At least
- *     {@link #MIN_MERGE_MAX_AGE}, because frequent merges write many small segments.
- * @param sweepGrace grace period before an unreferenced object is deleted; at least {@link OrphanObjectSweep#MIN_GRACE}
- * @param parallel how many partitions are maintained at the same time, 1 to {@link #MAX_PARALLEL}. Each can need 100
- *     MiB of memory.
- * @param isOnlyProcess true if no other process uses the stores. Maintenance runs then never overlap, and the space of
- *     deleted topics and merged objects is freed within two runs.
+ * @param mergeMaxAge age at which pages are merged even if they do not fill a segment; at least
+ *     {@link #MIN_MERGE_MAX_AGE}
+ * @param sweepGrace grace period before an unused object is deleted; at least {@link OrphanObjectSweep#MIN_GRACE}
+ * @param parallel number of partitions maintained at once, 1 to {@link #MAX_PARALLEL}. Each can need 100 MiB of memory.
+ * @param isOnlyProcess true if no other process uses the stores, so that unused data can be deleted sooner
  */
 public record MaintenanceSettings(Duration mergeMaxAge, Duration sweepGrace, int parallel, boolean isOnlyProcess) {
     public static final Duration MIN_MERGE_MAX_AGE = Duration.ofMinutes(1);

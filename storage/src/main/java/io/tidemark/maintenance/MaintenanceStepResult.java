@@ -10,8 +10,8 @@ sealed interface MaintenanceStepResult {
     /**
      * The maintenance step had nothing to do.
      *
-     * @param next when the step will have work again, if known
-     * @param unmergedSince when the oldest unmerged batch in a page began to wait; set only by {@link MergePagesStep}
+     * @param next when to run the step again, if known
+     * @param unmergedSince since when pages have been waiting to be merged; set only by {@link MergePagesStep}
      */
     record Idle(Optional<Instant> next, Optional<Instant> unmergedSince) implements MaintenanceStepResult {
         Idle(Optional<Instant> next) {

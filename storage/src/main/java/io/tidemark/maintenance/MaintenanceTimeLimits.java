@@ -37,7 +37,7 @@ final class MaintenanceTimeLimits {
         return start;
     }
 
-    /** Returns the deadline for starting maintenance of a partition or a transaction. */
+    /** Returns the time after which no new work on partitions or transactions may start. */
     Instant partitionsEnd() {
         return partitionsEnd;
     }

@@ -75,7 +75,7 @@ final class OffloadIdleProducersStep implements MaintenanceStep {
         return nextExpiration.map(MaintenanceStepResult::idleUntil).orElseGet(MaintenanceStepResult::idle);
     }
 
-    /** Deletes expired producer states, if it is time for the next scan. Returns when to scan again. */
+    /** Deletes expired producer states, unless it is too early for another scan. Returns the time of the next scan. */
     private Optional<Instant> deleteExpired(MaintenanceStepInput job) {
         Optional<Instant> next = nextReads.get(job.partition());
         if (next.filter(job.now()::isBefore).isPresent()) {
@@ -88,10 +88,7 @@ final class OffloadIdleProducersStep implements MaintenanceStep {
         return read;
     }
 
-    /**
-     * Deletes expired {@link OffloadedProducerItem}s until maintenance runs out of time. Returns when the next item
-     * expires.
-     */
+    /** Deletes expired {@link OffloadedProducerItem}s until the deadline. Returns the next expiration time. */
     private Optional<Instant> readAndDelete(MaintenanceStepInput job) {
         Optional<Instant> next = Optional.empty();
         List<OffloadedProducerItem> expired = new ArrayList<>();

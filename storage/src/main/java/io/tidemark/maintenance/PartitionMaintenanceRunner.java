@@ -23,10 +23,7 @@ final class PartitionMaintenanceRunner {
     /** Maximum number of times that one maintenance run repeats the same step for the same partition. */
     private static final int MAX_ROUNDS = 1_000;
 
-    /**
-     * Maintenance steps that delete segments or pages, which {@link RebuildTimeIndexStep} must read first. Requesting
-     * one of these steps therefore also runs the index rebuild.
-     */
+    /** {@link RebuildTimeIndexStep} must run before these steps, because they delete data that it needs. */
     private static final Set<MaintenanceStepName> AFTER_INDEX =
             Set.of(MaintenanceStepName.REMOVE, MaintenanceStepName.MERGE);
 
@@ -39,11 +36,7 @@ final class PartitionMaintenanceRunner {
     private final boolean runsAllSteps;
     private final MaintenanceTimeLimits time;
 
-    /**
-     * Creates the instance for one maintenance run.
-     *
-     * @param requested the steps that an operator has requested; if empty, all steps run
-     */
+    /** Creates a runner that executes the {@code requested} maintenance steps, or all steps if that set is empty. */
     PartitionMaintenanceRunner(
             ItemStore items,
             TopicCache topics,
@@ -96,7 +89,8 @@ final class PartitionMaintenanceRunner {
         if (!result.finished()) {
             queue.postpone(entry, time.start());
         } else if (runsAllSteps) {
-            // Reschedule only if all maintenance steps ran. Otherwise the omitted steps might never run.
+            // If an operator ran only some steps, leave the partition queued. Otherwise the other steps might never
+            // run.
             queue.replace(entry, result.next());
         }
     }
@@ -204,8 +198,8 @@ final class PartitionMaintenanceRunner {
     }
 
     /**
-     * Returns the fields of the head that change when data of the partition is deleted or rewritten. Appending batches
-     * or moving them to a page does not change these fields.
+     * Returns a fingerprint of the head that changes when data is deleted or rewritten. Appends and seals do not change
+     * the fingerprint.
      */
     private static List<Long> positions(PartitionHead head) {
         PartitionHead.Offsets offsets = head.offsets();

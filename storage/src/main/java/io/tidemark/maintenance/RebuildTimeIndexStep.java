@@ -24,22 +24,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Maintenance step that builds a new version of a partition's time index, and then switches to it atomically.
- * Thread-safe.
+ * Maintenance step that rebuilds a partition's time index, and switches to the new version atomically. Thread-safe.
  *
- * <p>Runs if there is no index yet, or before the record with the largest timestamp is deleted.
+ * <p>Runs if there is no index, or before the record with the largest timestamp is deleted. The index lists only pages
+ * that set a new maximum timestamp. So one record from the year 2100 keeps all later pages out. Without a rebuild,
+ * lookups would be slow after its deletion.
  *
- * <p>A page is indexed only if it has a larger timestamp than all earlier pages. For example, one record dated 2100
- * keeps all later pages with normal timestamps out of the index. After that record is deleted, lookups would be slow
- * without a rebuild.
- *
- * <p>If compaction removes such a record, the index is not rebuilt. Detecting the removal would need a full scan.
+ * <p>Compaction does not trigger a rebuild, because detecting the need would take a full scan.
  */
 final class RebuildTimeIndexStep implements MaintenanceStep {
-    /**
-     * Maximum number of attempts to switch to the new time index. An attempt fails if new pages were added meanwhile,
-     * because they must be indexed first.
-     */
+    /** Maximum number of attempts to switch to the new time index. A concurrent seal makes an attempt fail. */
     private static final int MAX_ROUNDS = 10;
 
     private static final int ITEMS_PER_QUERY = 100;
@@ -134,8 +128,8 @@ final class RebuildTimeIndexStep implements MaintenanceStep {
     }
 
     /**
-     * Returns the largest timestamp of the segments or pages in {@code range}. Counts only those that the current time
-     * index covers and that end below the log start.
+     * Returns the largest timestamp of the segments or pages below the log start. Ignores data that the time index no
+     * longer covers.
      */
     private long maxTimestamp(
             ItemRangeQuery range, BiFunction<ItemKey, Item, SegmentOrPage> decoder, PartitionHead head) {

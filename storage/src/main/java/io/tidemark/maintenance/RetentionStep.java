@@ -19,14 +19,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Maintenance step that deletes old data by moving the log start. Data is deleted if it is older than
- * {@code retention.ms}, or if the log is larger than {@code retention.bytes}. Thread-safe.
+ * Maintenance step that enforces {@code retention.ms} and {@code retention.bytes} by moving the log start. Thread-safe.
  *
- * <p>The step deletes whole parts of the log, beginning with the oldest. A part is a segment, a page, or one batch of
- * the tail. As in Kafka, the largest record timestamp in a part decides how old the part is.
+ * <p>Deletes only whole segments, pages or tail batches, oldest first. As in Kafka, their largest record timestamp
+ * decides their age.
  *
- * <p>Source in Kafka: {@code org.apache.kafka.storage.internals.log.UnifiedLog.deleteOldSegments}, which deletes only
- * segments.
+ * <p>Source in Kafka: {@code org.apache.kafka.storage.internals.log.UnifiedLog.deleteOldSegments}.
  */
 final class RetentionStep implements MaintenanceStep {
     private final ItemStore items;
@@ -109,10 +107,7 @@ final class RetentionStep implements MaintenanceStep {
                 items, job.partition(), job.head(), job.head().offsets().low());
     }
 
-    /**
-     * Last offset and size of a {@link SegmentOrPage}. A long log has many of them, so only these two values are kept
-     * in memory.
-     */
+    /** Last offset and size of a {@link SegmentOrPage}. Omits the other fields to save memory. */
     private record PartSize(long lastOffset, long sizeBytes) {}
 
     /**

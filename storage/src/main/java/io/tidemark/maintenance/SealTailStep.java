@@ -8,8 +8,8 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * Maintenance step that moves batch references from the head of a low-traffic partition into a separate item (a page).
- * This is called "sealing the tail". Batches can be merged into segments only after they are in a page. Thread-safe.
+ * Maintenance step that seals the tail of a low-traffic partition. Otherwise its batches would not be merged, because
+ * only pages are merged into segments. Thread-safe.
  */
 final class SealTailStep implements MaintenanceStep {
     /** The batch references are moved into a page when the oldest one reaches this age. */

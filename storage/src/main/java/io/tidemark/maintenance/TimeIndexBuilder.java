@@ -46,10 +46,7 @@ final class TimeIndexBuilder {
         this.maxTimestampMs = highest.map(TimeIndexEntry::timestampMs).orElse(SegmentOrPage.NO_TIMESTAMP);
     }
 
-    /**
-     * Returns the last index entry that an interrupted build wrote, so that this build can resume there. Returns empty
-     * unless the entry's offset is between the log start and the tail.
-     */
+    /** Returns the index entry at which an interrupted build can resume; empty if the build must start again. */
     private Optional<TimeIndexEntry> highestEntry(PartitionHead head) {
         return ItemIterator.first(items, TimeIndexEntry.atOrBelow(partition, newVersion, Long.MAX_VALUE, 1))
                 .map(found -> TimeIndexEntry.decode(found.key(), found.item()))

@@ -14,8 +14,8 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Replaces the time-index entries of several pages by one entry, after the pages were merged into a segment. One entry
- * is enough, because a segment indexes its own blocks by timestamp. Thread-safe.
+ * Shrinks the time index after a merge: replaces the index entries of the merged pages with a single entry.
+ * Thread-safe.
  *
  * <p>The new entry must point to the lowest offset of the old entries. Otherwise a lookup could miss records.
  */

@@ -37,8 +37,8 @@ final class TopicAndObjectCleanup {
     private volatile Instant nextCheck = Instant.MIN;
 
     /**
-     * Number of extra orphan sweeps still to run, to free space after a topic deletion or a merge. One sweep is not
-     * enough, because it skips recent objects. Used only if no other process shares the stores.
+     * Remaining extra sweeps after a topic deletion or a merge (single-process mode only). Several are needed, because
+     * a sweep skips recent objects.
      */
     private volatile int sweepsLeft;
 

@@ -1,10 +1,10 @@
 /**
- * Scheduled maintenance, with one class per step.
+ * Scheduled maintenance, with one class per step, such as sealing or merging.
  *
- * <p>Steps are idempotent. After a crash at any point, the next maintenance run repeats the step.
+ * <p>Steps are idempotent, so they can be repeated after a crash.
  *
- * <p>Each step commits with one conditional update of the partition head. The condition ignores unrelated fields, so
- * appends cause no conflicts. If two processes race on a step, the loser skips the step.
+ * <p>Each step commits with one conditional update of the partition head. Concurrent appends do not make this update
+ * fail. If two processes run the same step, only one commits.
  */
 @NullMarked
 package io.tidemark.maintenance;

@@ -19,19 +19,13 @@ import java.util.stream.Collectors;
  * <p>Load the partition head first, then this list, then the segments and pages. Otherwise, aborted records could be
  * returned as committed.
  *
- * <p>Maintenance can delete an {@link AbortedTransaction} during a read. The reader notices and retries in both
- * possible cases:
- *
- * <ul>
- *   <li>The abort marker is in a segment or page. Maintenance deletes that segment or page first, so reading it fails.
- *   <li>The abort marker is in the head's tail. This class checks that each such marker has its transaction in the
- *       list.
- * </ul>
+ * <p>If maintenance deletes an {@link AbortedTransaction} during a read, the read fails and is retried. For abort
+ * markers in the tail, {@link #checkTail} detects the deletion. For all other markers, maintenance deletes their
+ * segment or page first, so the reader cannot load it.
  *
  * @param transactions the aborted transactions that end at or above the reader's offset and begin below {@code end}, in
  *     the order of their markers
- * @param end the offset at which the reader must stop. This is the last stable offset. It is lower if there are too
- *     many aborted transactions to load them all.
+ * @param end the offset at which the reader must stop: the last stable offset, or lower if the list is incomplete
  */
 public record AbortedTransactionList(List<AbortedTransaction> transactions, long end) {
     /** Maximum number of aborted transactions that one query returns. */
@@ -49,8 +43,7 @@ public record AbortedTransactionList(List<AbortedTransaction> transactions, long
             stored.nextPage().forEach(entry -> found.add(AbortedTransaction.decode(entry.key(), entry.item())));
             if (stored.hasNextPage() && !found.isEmpty()) {
                 AbortedTransaction last = found.get(found.size() - 1);
-                // All aborted transactions that begin below last.stableOffset() are now loaded. End the fetch at that
-                // offset, to avoid more queries.
+                // The list is complete up to last.stableOffset(). End the fetch there to save queries.
                 if (last.stableOffset() > offset) {
                     checkTail(head, found, offset, last.markerOffset());
                     return new AbortedTransactionList(found, Math.min(lastStable, last.stableOffset()));
@@ -62,10 +55,9 @@ public record AbortedTransactionList(List<AbortedTransaction> transactions, long
     }
 
     /**
-     * Checks that no aborted transaction of the tail is missing from {@code found}. Only checks abort markers from
-     * offset {@code from} to {@code to}.
+     * Checks that {@code found} has a transaction for each abort marker in the tail, within the given offsets.
      *
-     * <p>Ignores aborts that are still in progress, because the reader stops before their records.
+     * <p>Ignores unfinished aborts, because the reader stops before their records.
      *
      * @throws StalePartitionHeadException if an aborted transaction is missing
      */

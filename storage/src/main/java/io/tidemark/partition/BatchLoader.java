@@ -19,7 +19,7 @@ public final class BatchLoader {
     /** Approximate maximum size of one ranged GET. Larger reads are split into parallel requests. */
     private static final int RANGE_SIZE_BYTES = 1 << 20;
 
-    /** Maximum size of a chunk that {@link #chunks} returns. A larger {@link BatchRange} gets its own chunk. */
+    /** Maximum bytes to load at once; see {@link #chunks}. A single {@link BatchRange} may exceed this limit. */
     static final int CHUNK_SIZE_BYTES = 8 << 20;
 
     private static final int BASE_OFFSET_SIZE_BYTES = Long.BYTES;
@@ -30,10 +30,7 @@ public final class BatchLoader {
         this.objects = objects;
     }
 
-    /**
-     * Splits segments or pages into chunks, so that the caller can {@link #load} one chunk at a time to save memory.
-     * Skips each {@link BatchRange} that ends below the offset {@code from}.
-     */
+    /** Splits the data from offset {@code from} on into chunks that are small enough to {@link #load} at once. */
     public static List<List<BatchRange>> chunks(PartitionId partition, List<? extends SegmentOrPage> parts, long from) {
         List<List<BatchRange>> chunks = new ArrayList<>();
         long sizeBytes = 0;

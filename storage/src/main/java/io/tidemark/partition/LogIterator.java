@@ -35,10 +35,10 @@ public final class LogIterator<T extends SegmentOrPage> implements Iterator<T> {
     private final Iterator<BatchReferenceWithOffset> tail;
     private Iterator<ItemQueryResult.ItemWithKey> entries = Collections.emptyIterator();
 
-    /** End offset (exclusive) of the current query. When the iterator reaches this offset, it sends a new query. */
+    /** The current store query covers only offsets below this one. */
     private long entriesEnd;
 
-    /** Number of items left until the current query reaches its limit. */
+    /** How many more items the current store query may return. */
     private int entriesLeft;
 
     private long next;

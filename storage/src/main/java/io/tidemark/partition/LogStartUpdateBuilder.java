@@ -14,8 +14,8 @@ public final class LogStartUpdateBuilder {
     /**
      * Builds an update that raises the log start. The update fails if the log start was changed concurrently.
      *
-     * <p>If no segment or page remains, the update also resets the head's maximum timestamp. Without the reset, new
-     * pages with lower timestamps would be missing from the time index.
+     * <p>If all segments and pages are deleted, the update resets the head's maximum timestamp. Otherwise the time
+     * index would omit new pages with timestamps below the old maximum.
      *
      * @param head the head as it was last read
      * @param low the new log start offset: above the current log start, and at most the high watermark

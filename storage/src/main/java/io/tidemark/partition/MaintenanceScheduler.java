@@ -18,10 +18,7 @@ import org.slf4j.LoggerFactory;
  * Maintenance restores lost entries once a day. Thread-safe.
  */
 final class MaintenanceScheduler {
-    /**
-     * Delay from an append until maintenance checks the partition. By then, the tail is old enough for
-     * {@link TailSealer} to move it into a page.
-     */
+    /** Delay between an append and maintenance. Long enough that {@link TailSealer} will seal the tail. */
     private static final Duration DELAY = Duration.ofMinutes(10);
 
     private static final int MAX_REMEMBERED = 1_000;
@@ -37,10 +34,7 @@ final class MaintenanceScheduler {
         this.environment = environment;
     }
 
-    /**
-     * Adds the partition to the maintenance queue. A store outage is only logged, because maintenance restores missing
-     * queue entries once a day.
-     */
+    /** Adds the partition to the maintenance queue. Best effort: a daily check restores missing queue entries. */
     void schedule(TopicName topic, PartitionId partition) {
         Instant time = environment.clock().instant().plus(DELAY);
         ScheduledPartitionCheck entry = ScheduledPartitionCheck.notBefore(topic, partition, time);

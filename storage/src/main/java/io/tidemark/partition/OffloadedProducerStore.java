@@ -25,12 +25,11 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /**
- * Moves the state of idle producers out of the {@link PartitionHead} ("offloads" them). Otherwise the head would grow
- * with every client restart, and appends would cost more. Thread-safe.
+ * Moves ("offloads") the state of each idle producer from the {@link PartitionHead} to an
+ * {@link OffloadedProducerItem}. Otherwise the head would grow with every client restart. Thread-safe.
  *
- * <p>Each offloaded producer gets an {@link OffloadedProducerItem}, which is read when the producer appends again. A
- * concurrent offload can overwrite the item after that read. Appends detect this race with
- * {@link PartitionHead.Fencing#offloadedBelow}.
+ * <p>The producer's next append reads that item. The append checks {@link PartitionHead.Fencing#offloadedBelow},
+ * because a concurrent offload can make the read stale.
  */
 public final class OffloadedProducerStore {
     /** Idle producers are moved out of the head when it holds more than this many producers. */
@@ -101,7 +100,7 @@ public final class OffloadedProducerStore {
                 .map(item -> OffloadedProducerItem.decode(key, item).state());
     }
 
-    /** Returns whether the head holds enough producers to offload those that become idle. */
+    /** Returns whether the head has so many producers that idle ones should be moved out. */
     public static boolean mayBecomeIdle(PartitionHead head) {
         return head.producers().size()
                 > OFFLOAD_IDLE_ABOVE + head.transactions().open().size();
@@ -134,8 +133,8 @@ public final class OffloadedProducerStore {
     }
 
     /**
-     * Returns the offload priority: the producer's idle time in minutes. A producer created for an idempotency key
-     * appends only once, so it gets the highest priority.
+     * Ranks a producer by idle time; the highest rank leaves the head first. Producers for idempotency keys rank
+     * highest, because they append only once.
      */
     private static int rank(long producerId, ProducerState state, Instant now) {
         return IdempotencyKey.isProducerId(producerId) ? Integer.MAX_VALUE : state.idleMinutes(now);

@@ -56,10 +56,7 @@ public final class PartitionHeadStore {
         return logicalClock.incrementAndGet();
     }
 
-    /**
-     * Returns the latest cutoff time of all partitions that this process has seen, in epoch milliseconds. A partition
-     * rejects batches that were uploaded before its cutoff time.
-     */
+    /** Returns the highest {@link PartitionHead#objectCutoffMs} that this process has seen in any head. */
     public long highestObjectCutoffMs() {
         return highestObjectCutoffMs.get();
     }

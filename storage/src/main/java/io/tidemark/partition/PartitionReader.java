@@ -10,10 +10,7 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Runs queries on partitions. If maintenance moves data while a query runs, this class reads the head again and repeats
- * the query. Thread-safe.
- */
+/** Reads from partitions, and retries with a fresh head if maintenance moves the data meanwhile. Thread-safe. */
 public final class PartitionReader {
     public static final int MAX_ATTEMPTS = 12;
 
@@ -32,8 +29,7 @@ public final class PartitionReader {
      * times, so it must not have side effects.
      *
      * @return the result; empty if the partition has no head
-     * @throws StoreUnavailableException if data is still missing after {@link #MAX_ATTEMPTS} attempts, and so is
-     *     probably lost
+     * @throws StoreUnavailableException if the head still refers to missing data after {@link #MAX_ATTEMPTS} attempts
      */
     public <T> Optional<T> read(PartitionId partition, Function<PartitionSnapshot, T> query) {
         String reason = "";

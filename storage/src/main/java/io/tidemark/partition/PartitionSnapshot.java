@@ -66,11 +66,12 @@ public final class PartitionSnapshot {
     }
 
     /**
-     * Throws if a search up to offset {@code bound} may have missed a record because of concurrent compaction.
+     * Throws if concurrent compaction may have hidden a record from a search.
      *
-     * <p>Example: {@code bound} is 10, and a key has records at offsets 5 and 12. Compaction deletes offset 5 during
-     * the search, so the search sees neither record.
+     * <p>Example: a search stops at offset 10, and a key has records at offsets 5 and 12. Compaction deletes offset 5
+     * during the search, so the search sees neither record.
      *
+     * @param bound the offset at which the search stops
      * @throws StalePartitionHeadException if records above {@code bound} may have been compacted
      */
     public void requireNoneCompactedAbove(long bound) {

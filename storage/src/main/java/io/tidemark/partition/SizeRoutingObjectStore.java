@@ -170,7 +170,7 @@ public final class SizeRoutingObjectStore implements ObjectStore {
     @Override
     public List<StoredObject> list(String prefix, String after, int limit) {
         List<StoredObject> found = new ArrayList<>(objects.list(prefix, after, limit));
-        // If `found` already has `limit` keys, no key after its last one can be part of the result.
+        // If the result is already full, list small objects only up to the last key found.
         String last = found.size() == limit ? found.get(limit - 1).key() : prefix + HIGHEST;
         found.addAll(listSmall(prefix, after, last, limit));
         found.sort(Comparator.comparing(StoredObject::key));

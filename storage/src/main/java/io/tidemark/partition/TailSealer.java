@@ -80,8 +80,8 @@ public final class TailSealer {
     }
 
     /**
-     * Returns the time-index entry for a page. Returns empty if the partition has no time index, or if no timestamp
-     * exceeds the previous maximum.
+     * Returns the time-index entry for a page that raises the partition's maximum timestamp. Returns empty for other
+     * pages, or if there is no time index.
      */
     static Optional<TimeIndexEntry> indexEntry(PartitionHead head, BatchReferencePage page) {
         PartitionHead.SealedMax sealedMax = head.sealedMax();

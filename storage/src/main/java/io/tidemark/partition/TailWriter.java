@@ -16,16 +16,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Housekeeping after an append. Thread-safe.
- *
- * <p>The "tail" is the list of the newest batches in the partition head. This class moves a long tail into a page
- * ("seals" it). It also moves idle producers out of the head, and schedules maintenance.
+ * Housekeeping after an append: seals long tails, and schedules maintenance. Also moves the state of idle producers out
+ * of the head, to keep the head small. Thread-safe.
  */
 public final class TailWriter {
-    /**
-     * An append moves the tail into a page when the tail's length reaches a multiple of this number. A smaller number
-     * would cause more conflicts between concurrent appends.
-     */
+    /** Tail length that triggers sealing. A lower value would cause more conflicts between concurrent appends. */
     static final int SEAL_LENGTH = 16;
 
     private static final Logger LOG = LoggerFactory.getLogger(TailWriter.class);
@@ -96,7 +91,7 @@ public final class TailWriter {
         }
         environment.runInBackground(() -> {
             try {
-                // Use the newest cached head. The tail may have been moved into a page in the meantime.
+                // Check again: the tail may have been sealed while this task was waiting.
                 PartitionHead newest =
                         heads.cached(partition).map(CachedHead::head).orElse(head);
                 if (newest.tail().size() >= SEAL_LENGTH) {
@@ -138,9 +133,10 @@ public final class TailWriter {
     }
 
     /**
-     * Moves the tail into a page, and moves idle producers out of the head. No-op if another process was faster.
+     * Moves the tail into a page, unless another process did so first. Then moves the state of idle producers out of
+     * the head.
      *
-     * <p>Failures are only logged: the batches are already committed, and a later append or maintenance retries.
+     * <p>Failures are only logged, because the batches are already committed. A later append or maintenance retries.
      */
     public void seal(PartitionId partition, PartitionHead head) {
         try {

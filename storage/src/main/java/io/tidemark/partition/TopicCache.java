@@ -11,10 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
-/**
- * Cache of topics. It does not remember which topics are missing. So if a client asks for a missing topic and then
- * creates it, the new topic is found at once. Thread-safe.
- */
+/** Cache of topics. Misses are not cached, so a new topic is found at once. Thread-safe. */
 public final class TopicCache {
     /** After this time, a cached topic is stale and is read from the store again. */
     public static final Duration MAX_AGE = Duration.ofSeconds(30);

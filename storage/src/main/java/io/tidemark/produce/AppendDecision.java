@@ -26,8 +26,8 @@ sealed interface AppendDecision {
     /**
      * Retriable error for a batch that reuses a sequence number of an earlier transaction.
      *
-     * <p>Tidemark cannot tell whether the batch is new or a delayed duplicate, so it rejects the first attempt. If the
-     * client retries, the batch must be new, and Tidemark accepts it.
+     * <p>The batch could be a delayed duplicate. A client retries only a batch that it still waits for, so Tidemark
+     * accepts the retry.
      */
     KafkaErrorDetails USED_SEQUENCE = new KafkaErrorDetails(
             KafkaError.NOT_LEADER_OR_FOLLOWER,
@@ -49,11 +49,11 @@ sealed interface AppendDecision {
     record Append(Optional<ProducerChange> producer) implements AppendDecision {}
 
     /**
-     * The change that an idempotent append makes to the {@link ProducerState} in the partition head.
+     * How an append changes the {@link ProducerState} in the head.
      *
-     * @param before the state before the append; empty if the head does not contain the producer
-     * @param next the sequence number after this batch, and the earlier batches to keep for duplicate detection
-     * @param begun the transaction, if this is its first batch in the partition
+     * @param before the old state; empty if the producer is not in the head
+     * @param next the next expected sequence number, and the recent batches for duplicate detection
+     * @param begun the transaction that this batch opens in the partition, if any
      */
     record ProducerChange(
             ProducerIdAndSequence idAndSequence,
@@ -62,10 +62,9 @@ sealed interface AppendDecision {
             Optional<ProducerTransaction> begun) {
 
         /**
-         * Returns the producer's state after the append.
+         * Returns the producer's state after appending {@code newest}.
          *
-         * @param newest the appended batch
-         * @param minute the current minute, see {@link ProducerState#minuteOf}
+         * @param minute the time of the append, from {@link ProducerState#minuteOf}
          */
         ProducerState after(ProducerState.Batch newest, int minute) {
             List<ProducerState.Batch> batches = new ArrayList<>();
@@ -162,8 +161,9 @@ sealed interface AppendDecision {
     }
 
     /**
-     * Returns the producer's next sequence state if the batch reuses a sequence number of an earlier transaction.
-     * Otherwise returns empty. Some older clients reuse sequence numbers.
+     * Detects a batch that reuses a sequence number of an earlier transaction, as some older clients do.
+     *
+     * @return the sequence numbers to store if the batch is accepted; empty if there is no reuse
      */
     private static Optional<SequenceRules.Verdict.Next> reuse(
             ProducerState known, PendingBatch batch, PartitionHead head) {

@@ -130,14 +130,13 @@ final class AppendPlan {
                 .setFrom(PartitionHead.producerOffset(id), PartitionHead.HIGH, newest.offsetsBefore()));
         long high = seen.head().offsets().high();
         if (mayBeOffloaded) {
-            // A producer is treated as new, because the head does not list it. Meanwhile, another process may have
-            // added the producer and moved it to an OffloadedProducerItem. The update must then fail. Otherwise the
-            // producer's stored sequence numbers would be ignored.
+            // Fail if a producer that looks new may have been moved out of the head meanwhile. Otherwise the sequence
+            // numbers in its OffloadedProducerItem would be ignored.
             update.when(ItemCondition.atMost(PartitionHead.OFFLOADED_BELOW, high));
         }
         if (needsExactOffsets) {
-            // The new state of a producer with several batches contains offsets computed from this high watermark. Fail
-            // if the high watermark has moved. Otherwise wrong offsets would be stored.
+            // Fail if another append has moved the high watermark. Otherwise this update would store wrong offsets in
+            // the producer's state.
             update.when(ItemCondition.atMost(PartitionHead.HIGH, high));
         }
         // Fence a server that has lost leadership. All batches in the plan carry the same leader token.

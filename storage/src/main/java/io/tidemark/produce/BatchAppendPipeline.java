@@ -66,7 +66,7 @@ final class BatchAppendPipeline {
     private final TransactionPartitionAdder partitionAdder;
     private final RuntimeEnvironment environment;
 
-    /** Batches rejected for reusing a sequence number. If such a batch arrives again, it is marked as a retry. */
+    /** Batches rejected with {@link AppendDecision#USED_SEQUENCE}, kept to recognize the client's retry. */
     private final LruCache<UsedSequence, Boolean> usedSequences = new LruCache<>(MAX_USED_SEQUENCES);
 
     private record UsedSequence(PartitionId partition, Optional<ProducerIdAndSequence> idAndSequence) {
@@ -119,10 +119,9 @@ final class BatchAppendPipeline {
     }
 
     /**
-     * Detects duplicates and invalid sequence numbers before anything is stored. Also adds partitions to transactions,
-     * like AddPartitionsToTxn.
+     * Detects duplicates and invalid sequence numbers before the upload, and adds partitions to transactions.
      *
-     * <p>Checks only the first pending batch of each producer, because later batches depend on its result.
+     * <p>Skips a batch if an earlier batch of its producer is in flight: the expected sequence is not known yet.
      */
     private void checkProducers(List<PendingBatch> batches) {
         List<PendingBatch> first = new ArrayList<>(batches);
@@ -231,8 +230,8 @@ final class BatchAppendPipeline {
     }
 
     /**
-     * Tries once to append the first batch together with the other batches of its partition. Each unfinished batch is
-     * appended later by its own request thread.
+     * Tries to group-commit the batches of the first partition in {@code stored}. Leaves retries and other partitions
+     * to the request threads.
      */
     private void appendTogether(List<PendingBatch> stored) {
         PartitionId partition = stored.get(0).partition();
@@ -261,10 +260,7 @@ final class BatchAppendPipeline {
         }
     }
 
-    /**
-     * Commits batches of one partition. Each round tries all unfinished batches in one group commit. It then commits
-     * the oldest unfinished batch alone, so that every round makes progress.
-     */
+    /** Commits batches of one partition, together if possible. Falls back to single commits to ensure progress. */
     private void commit(List<PendingBatch> batches) {
         for (PendingBatch batch : batches) {
             batch.queuePosition()
@@ -316,23 +312,19 @@ final class BatchAppendPipeline {
         } else if (batch.content().producer().isEmpty() || batch.leaderToken().isPresent()) {
             batch.answer(ResultOrError.failure(BatchAppendResult.OUTCOME_UNKNOWN));
         } else {
-            // The caller retries. This is safe, because a duplicate of an idempotent batch is detected.
+            // The batch is idempotent, so the caller can safely retry the append.
             batch.setOutcomeUnknown();
         }
     }
 
-    /**
-     * Schedules maintenance. If the partition head has many batch references, moves them into a page. Runs once per
-     * group commit.
-     */
+    /** Schedules maintenance and seals the tail, if needed. Runs once per group commit. */
     private void finishAppend(Outcome.Appended appended, PendingBatch batch) {
         if (appended.added() == 0) {
             return;
         }
         TopicName topic = batch.name().topic();
         if (isLate(batch)) {
-            // Schedule maintenance even after the deadline. Later appends will not schedule it, because the head
-            // already contains batch references.
+            // Too late to seal, but still schedule maintenance: only the first append to an empty tail does so.
             tails.scheduleIfBegun(topic, batch.partition(), appended.head(), appended.added());
         } else {
             tails.appended(topic, batch.partition(), appended.head(), appended.added());

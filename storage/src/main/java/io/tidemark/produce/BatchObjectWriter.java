@@ -46,8 +46,7 @@ final class BatchObjectWriter {
     /**
      * Creates the writer.
      *
-     * @param appendTogether appends batches to their partitions. Called after several requests were written to one
-     *     object, and only if the store is local.
+     * @param appendTogether callback that appends the batches of several requests at once; used only with a local store
      */
     BatchObjectWriter(
             ObjectStore objects,
@@ -65,10 +64,7 @@ final class BatchObjectWriter {
                 this::put);
     }
 
-    /**
-     * Writes the batches to one object, and records in each batch where it is stored. Returns the error, if any. A
-     * failed write may leave an orphaned object, which maintenance deletes.
-     */
+    /** Writes the batches to one object, and sets the storage location of each batch. Returns the error, if any. */
     Optional<KafkaErrorDetails> store(List<PendingBatch> batches) {
         return puts.run(batches);
     }
@@ -99,10 +95,8 @@ final class BatchObjectWriter {
     }
 
     /**
-     * Returns a new object id with the current time, or with a later time if the local clock is behind.
-     *
-     * <p>The time must be after every known {@code objectCutoffMs}. Otherwise a partition could reject the object as
-     * too old.
+     * Returns a new object id whose time is after every known {@code objectCutoffMs}. Otherwise, if the local clock is
+     * behind, a partition could reject the object as too old.
      */
     private ObjectId newId() {
         long timeMs = Math.max(environment.clock().millis(), heads.highestObjectCutoffMs() + 1);

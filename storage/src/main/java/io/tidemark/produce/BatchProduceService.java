@@ -96,12 +96,10 @@ public final class BatchProduceService {
     }
 
     /**
-     * Checks the transactional id and the producer id of a batch.
+     * Rejects a transactional batch without a transactional id.
      *
-     * <p>A transactional batch needs a transactional id, as in Kafka.
-     *
-     * <p>A producer must not use an id that is reserved for {@link IdempotencyKey}s. Otherwise all its batches except
-     * the first would be dropped as duplicates.
+     * <p>Also rejects misuse of the producer ids reserved for {@link IdempotencyKey}s. Otherwise that producer's later
+     * batches would be dropped as duplicates.
      */
     static ResultOrError<ValidatedBatch> checkProducer(
             Optional<String> transactionalId, boolean hasIdempotencyKey, ValidatedBatch batch) {

@@ -14,13 +14,13 @@ import java.time.Duration;
  * seal the tail, so most processes wait a moment.
  */
 final class FullTailBackoff {
-    /** In the first attempts, a process seals the tail with a chance of 1 in this number. Otherwise it sleeps. */
+    /** At first, only about 1 in 10 processes tries to seal the tail. The other processes sleep. */
     private static final int ONE_SEALS_IN = 10;
 
     /** After this many attempts, a process stops sleeping and tries to seal the tail. */
     private static final int TRIES_BEFORE_ALL_SEAL = 2;
 
-    /** After this many attempts, a process seals with a chance of only 50%, to avoid repeated conflicts. */
+    /** After this many attempts, only about half of the processes try to seal. This reduces conflicts. */
     private static final int TRIES_BEFORE_HALF_SEAL = 6;
 
     private static final int MAX_PAUSE_DOUBLINGS = 5;
@@ -35,8 +35,7 @@ final class FullTailBackoff {
     }
 
     /**
-     * Chooses between sealing the tail and backing off, then rereads the head. If this process is already sealing in
-     * the background, only waits for that seal.
+     * Seals the full tail, or waits so that another thread or process can seal it.
      *
      * @param tries number of earlier calls for the same batches
      */

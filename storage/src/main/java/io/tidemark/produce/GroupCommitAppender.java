@@ -67,8 +67,8 @@ final class GroupCommitAppender {
         /**
          * The batch is in the log, and its produce result is set.
          *
-         * @param added number of batches in the head update, reported only once. For example, an update with three
-         *     batches gives outcomes with 3, 0 and 0.
+         * @param added how many batches the head update appended. Set only for the first batch; 0 for the other
+         *     batches.
          */
         record Appended(PartitionHead head, int added) implements Outcome {}
 
@@ -134,9 +134,8 @@ final class GroupCommitAppender {
         private int fullTails;
 
         /**
-         * Maximum number of batches per producer in one head update. Drops to 1 after the first write conflict. An
-         * update with several batches of one producer needs exact offsets, so it conflicts with every concurrent
-         * append.
+         * Maximum number of batches per producer in one head update. Drops to 1 after a write conflict. With more than
+         * 1, any concurrent append can make the update fail.
          */
         private int maxPerProducer = ProducerState.MAX_BATCHES;
 
@@ -145,7 +144,7 @@ final class GroupCommitAppender {
             this.left = batches;
         }
 
-        /** Appends the batches in at most {@code maxRounds} attempts. Batches still pending then get no map entry. */
+        /** Appends the batches in at most {@code maxRounds} attempts. The result omits unfinished batches. */
         Map<PendingBatch, Supplier<Outcome>> run(int maxRounds) {
             try {
                 for (int round = 0; !left.isEmpty() && round < maxRounds && failures < MAX_FAILURES; round++) {

@@ -63,7 +63,7 @@ final class PartitionRecords {
     /**
      * Returns the result of each record, keyed by its index in the request.
      *
-     * @param storedTimestamps the original timestamps by offset, if the request is a duplicate
+     * @param storedTimestamps for a duplicate request, maps each offset to the timestamp of the stored record
      */
     Map<Integer, ResultOrError<RecordAppendResult>> answers(
             ResultOrError<BatchAppendResult> produced, ResultOrError<Map<Long, Long>> storedTimestamps) {

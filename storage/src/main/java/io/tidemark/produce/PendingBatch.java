@@ -56,25 +56,22 @@ final class PendingBatch {
             Optional<ProduceRequest.Leader> leader) {}
 
     /**
-     * Cached state of an offloaded producer: a producer that was moved from the partition head to its own item.
+     * Cached state of an idle producer that was moved out of the head.
      *
-     * @param validUpTo the state may be stale once {@link PartitionHead.Fencing#offloadedBelow} exceeds this offset
+     * @param validUpTo the cache is valid while {@code head.fencing().offloadedBelow() <= validUpTo}
      */
     private record OffloadedState(long validUpTo, Optional<ProducerState> state) {}
 
     /**
-     * A transaction that the transaction coordinator has confirmed as open.
-     *
-     * @param fencingCounter the head's fencing counter before the coordinator call
-     * @param highWatermark the high watermark before the coordinator call
+     * A transaction that the coordinator has confirmed as open. The two numbers were copied from the head before asking
+     * the coordinator, to detect later changes.
      */
     private record ConfirmedTransaction(ProducerTransaction transaction, long fencingCounter, long highWatermark) {
         /**
-         * Returns whether the transaction may have ended in this partition since the coordinator confirmed it.
+         * Returns whether the transaction may have ended since the coordinator confirmed it.
          *
-         * <p>Ending a transaction changes the fencing counter or the producer's epoch. But the head no longer shows the
-         * epoch of an offloaded producer. So this method also returns true if the producer may have been offloaded
-         * meanwhile.
+         * <p>Also returns true if the producer may have been moved out of the head. The head would then not show the
+         * epoch bump that ends the transaction.
          */
         boolean mayHaveEnded(PartitionHead now) {
             return now.fencing().fencingCounter() != fencingCounter
@@ -133,11 +130,9 @@ final class PendingBatch {
     }
 
     /**
-     * Returns the time up to which a read of the partition head counts as stale for this batch. Never use a stale head
-     * to reject the batch or to report a duplicate.
+     * Returns the logical time when the batch arrived, or when the coordinator confirmed its transaction.
      *
-     * <p>The time comes from the logical clock ({@code PartitionHeadStore.nextLogicalTime}). It is set when the batch
-     * arrives, and again when the coordinator confirms its transaction.
+     * <p>A head that was read earlier may be stale. Never use such a head to reject the batch or to report a duplicate.
      */
     long staleUntil() {
         return staleUntil;
@@ -187,10 +182,7 @@ final class PendingBatch {
         offloaded = new OffloadedState(before.offsets().high(), state);
     }
 
-    /**
-     * Returns the transaction that the coordinator has confirmed. Returns empty if this head shows that the transaction
-     * may have ended since.
-     */
+    /** Returns the transaction that the coordinator confirmed as open; empty if it may have ended by now. */
     Optional<ProducerTransaction> confirmedTransaction(PartitionHead head) {
         return confirmed.filter(before -> !before.mayHaveEnded(head)).map(ConfirmedTransaction::transaction);
     }
@@ -198,12 +190,10 @@ final class PendingBatch {
     /**
      * Returns whether the batch may be appended to this transaction.
      *
-     * <p>The batch remembers the first open transaction that it sees, and may join only that one. Otherwise a delayed
-     * batch could join the producer's next transaction. Checking the epoch is not enough: clients before Kafka 4.0 use
-     * one epoch for many transactions.
+     * <p>A batch is bound to the first transaction that is found open after the batch arrives. Otherwise a delayed
+     * batch could join the next transaction, which has the same epoch in clients before Kafka 4.0.
      *
-     * @param isCurrent true if the transaction is known to have been open after the batch arrived. Only then does the
-     *     batch remember it.
+     * @param isCurrent whether the transaction was certainly open at some time after the batch arrived
      */
     boolean mayJoin(ProducerTransaction transaction, boolean isCurrent) {
         if (firstMet.isEmpty() && isCurrent) {
@@ -213,10 +203,10 @@ final class PendingBatch {
     }
 
     /**
-     * Records that the transaction coordinator confirmed the transaction as open for this partition.
+     * Records the coordinator's confirmation that the transaction is open in this partition.
      *
-     * @param before the partition head, read before the coordinator call
-     * @param logicalTime the logical time after that call, from {@code PartitionHeadStore.nextLogicalTime}
+     * @param before the head, read before asking the coordinator
+     * @param logicalTime the value of {@code PartitionHeadStore.nextLogicalTime()} after the coordinator's response
      */
     void transactionConfirmed(ProducerTransaction transaction, PartitionHead before, long logicalTime) {
         confirmed = Optional.of(new ConfirmedTransaction(
@@ -224,10 +214,7 @@ final class PendingBatch {
         staleUntil = logicalTime;
     }
 
-    /**
-     * Returns whether the client is retrying this batch after it was rejected for reusing a sequence number. See
-     * {@link AppendDecision#USED_SEQUENCE}.
-     */
+    /** Returns whether this batch is a client's retry after an {@link AppendDecision#USED_SEQUENCE} error. */
     boolean isSentAgain() {
         return isSentAgain;
     }

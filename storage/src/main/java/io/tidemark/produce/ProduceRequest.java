@@ -26,11 +26,10 @@ public record ProduceRequest(
     }
 
     /**
-     * Identifies a server that appends to an internal topic as the partition leader. Tidemark assigns the sequence
-     * numbers of this server's transactional batches.
+     * The server that appends to an internal topic. Its transactional batches get their sequence numbers automatically.
      *
-     * @param leaderToken the server's fencing token. The batch is rejected if the partition head holds another token.
-     * @param transaction the batch's transaction. The batch is rejected if the transaction has ended.
+     * @param leaderToken fencing token; the append fails if another server now leads the partition
+     * @param transaction the batch's transaction; the append fails if it has ended
      */
     public record Leader(String leaderToken, Optional<ProducerTransaction> transaction) {}
 
@@ -43,7 +42,7 @@ public record ProduceRequest(
         this(transactionalId, batches, addsPartitions, deadline, Optional.empty());
     }
 
-    /** Creates a client request with {@code addsPartitions} set to true. */
+    /** Creates a client request that needs no earlier AddPartitionsToTxn, as in Kafka 4.0. */
     public ProduceRequest(Optional<String> transactionalId, List<PartitionBatch> batches, WriteStartDeadline deadline) {
         this(transactionalId, batches, true, deadline);
     }

@@ -53,10 +53,10 @@ final class ProducerBatchOrderEnforcer {
     }
 
     /**
-     * Futures of one batch, which the next batch in the queue waits for.
+     * Signals a batch's progress to the next batch in the queue.
      *
-     * @param ready completes when the batch is ready for its head update, or has finished
-     * @param end completes when the batch has finished; holds the error if the failure is retriable
+     * @param ready completes when the batch is ready to commit, or has finished
+     * @param end completes when the batch has finished, with its retriable error, if any
      */
     private record BatchFutures(CompletableFuture<Boolean> ready, CompletableFuture<Optional<KafkaErrorDetails>> end) {}
 
@@ -76,10 +76,7 @@ final class ProducerBatchOrderEnforcer {
             return previous.isEmpty() || previous.get().end().isDone();
         }
 
-        /**
-         * Returns whether this batch can be appended after {@code batches} without overtaking its predecessor. An
-         * unfinished predecessor must be in {@code batches}. A finished one must not have a retriable error.
-         */
+        /** Returns whether appending this batch right after {@code batches} keeps the producer's order. */
         boolean mayFollow(List<PendingBatch> batches) {
             if (isFirst()) {
                 return previous.flatMap(before -> before.end().join()).isEmpty();
@@ -90,10 +87,7 @@ final class ProducerBatchOrderEnforcer {
                             queuePosition.own.end() == previous.get().end());
         }
 
-        /**
-         * Waits until the previous batch is ready for the head update, then marks this batch as ready. The two batches
-         * can then share one update.
-         */
+        /** Waits until the previous batch is also ready to commit, so that both can share one head update. */
         void followPrevious(Consumer<CompletableFuture<?>> waiter) {
             previous.map(BatchFutures::ready).ifPresent(waiter);
             own.ready().complete(true);
@@ -102,7 +96,8 @@ final class ProducerBatchOrderEnforcer {
         /**
          * Waits until the previous batch in the queue has finished.
          *
-         * @return that batch's retriable error, if any. This batch must then fail too, or it would overtake the retry.
+         * @return the previous batch's retriable error, if any. The caller must then fail this batch too, to keep the
+         *     order when the client retries.
          */
         Optional<KafkaErrorDetails> awaitPrevious(Consumer<CompletableFuture<?>> waiter) {
             previous.map(BatchFutures::end).ifPresent(waiter);
@@ -114,7 +109,7 @@ final class ProducerBatchOrderEnforcer {
             if (isFirst()) {
                 remove(this);
             } else {
-                // Stay queued until the previous batch ends. Otherwise a new batch could overtake that batch.
+                // Stay in the queue for now. Otherwise a new batch could overtake the unfinished previous batch.
                 CompletableFuture<?> unused = previous.get().end().whenComplete((error, failure) -> remove(this));
             }
             own.ready().complete(true);
@@ -126,7 +121,7 @@ final class ProducerBatchOrderEnforcer {
                                             + " both again.")));
         }
 
-        /** Removes this batch from the queue when its request ends. An unfinished batch counts as timed out. */
+        /** Leaves the queue. If this batch is unfinished, the next batch fails with REQUEST_TIMED_OUT. */
         void leave() {
             leave(Optional.of(new KafkaErrorDetails(KafkaError.REQUEST_TIMED_OUT, "")));
         }

@@ -101,8 +101,7 @@ public final class RecordProduceService {
     }
 
     /**
-     * Returns the record timestamps of the original batch, by offset, if {@code batch} is a duplicate. Otherwise
-     * returns an empty map. Omits deleted records.
+     * Returns the originally stored timestamps of a duplicate batch, by offset. Returns an empty map for a new batch.
      */
     private ResultOrError<Map<Long, Long>> storedTimestamps(PendingBatch batch, BatchAppendResult produced) {
         if (!batch.isDuplicate()) {

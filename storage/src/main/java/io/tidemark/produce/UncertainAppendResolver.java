@@ -29,9 +29,7 @@ final class UncertainAppendResolver {
 
     private static final int PAGES_PER_QUERY = 64;
 
-    /**
-     * Maximum number of pages to search for one batch. Only a process that was suspended for very long reaches this limit.
-     */
+    /** The search for a batch gives up after this many pages. */
     private static final int MAX_PAGES = 2_048;
 
     private static final Duration RETRY_PAUSE = Duration.ofMillis(50);

@@ -19,9 +19,9 @@ public final class SequenceRules {
     public sealed interface Verdict {
 
         /**
-         * The batch is in sequence and can be appended.
+         * The batch has the expected sequence number and can be appended.
          *
-         * @param kept the older batches that stay in the {@link ProducerState}, newest first
+         * @param kept the producer's earlier batches to remember for duplicate detection, newest first
          * @param nextSequence the sequence number with which the next batch must begin
          */
         record Next(List<ProducerState.Batch> kept, int nextSequence) implements Verdict {}
@@ -64,8 +64,8 @@ public final class SequenceRules {
     }
 
     /**
-     * Replaces the sequence number of a batch by the one that the partition expects next. This is needed for
-     * transactional batches of Kafka's group coordinator, because their sequence number is always 0.
+     * Assigns the next expected sequence number to a batch. Needed for Kafka's group coordinator, which writes all
+     * transactional batches with sequence number 0.
      */
     public static ProducerIdAndSequence withNextSequence(
             Optional<ProducerState> known, ProducerIdAndSequence idAndSequence) {

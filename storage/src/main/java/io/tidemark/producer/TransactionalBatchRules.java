@@ -6,8 +6,8 @@ import io.tidemark.record.ProducerIdAndSequence;
 import java.util.Optional;
 
 /**
- * Applies {@link SequenceRules} to a batch. Also rejects the batch if it does not belong to the producer's open
- * transaction in the partition. The producer epoch identifies the transaction. Does no I/O.
+ * Adds a transaction check to {@link SequenceRules}. While a producer has an open transaction in a partition, its
+ * batches must belong to that transaction. Each transaction is identified by its producer epoch. Does no I/O.
  *
  * <p>Kafka's implementation is {@code ProducerAppendInfo.appendDataBatch}.
  */

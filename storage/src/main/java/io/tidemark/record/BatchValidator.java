@@ -10,23 +10,20 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.BufferSupplier;
 
 /**
- * Checks a record batch from a client, and prepares the batch for storage. Thread-safe.
+ * Validates a record batch from a client, and prepares it for storage. Thread-safe.
  *
- * <p>Makes the same checks as Kafka, in the same order, with the same errors. A test compares the results with Kafka's
- * {@code LogValidator}. A few checks are stricter than in Kafka: {@link BatchHeaderValidator} and {@link BatchRecordsValidator}
- * list them. Two errors are also different:
+ * <p>The checks, their order and their errors match Kafka's {@code LogValidator}, with these exceptions:
  *
  * <ul>
- *   <li>If records cannot be decompressed or parsed, the error is INVALID_RECORD, never UNKNOWN_SERVER_ERROR. This
- *       includes a record with a wrong length. Kafka does not always notice a wrong length.
- *   <li>If a batch is too large after decompression, the error is MESSAGE_TOO_LARGE. Kafka's producer then splits the
- *       batch and sends the parts.
+ *   <li>Some checks are stricter; see {@link BatchHeaderValidator} and {@link BatchRecordsValidator}.
+ *   <li>Malformed records, such as those with a wrong length, always get INVALID_RECORD.
+ *   <li>A batch that is too large after decompression gets MESSAGE_TOO_LARGE, so that the producer splits it.
  * </ul>
  */
 public final class BatchValidator {
     /**
-     * Upper bound for {@code maxInflatedBytes}. Re-encoding can triple the size of tiny records, and the result must
-     * still fit into {@link StoredBatch#MAX_READ_INFLATED_BYTES}.
+     * Highest configurable limit for the decompressed size of a batch. Leaves room below the read limit, because
+     * re-encoding can triple the size of a batch.
      */
     public static final int HIGHEST_LIMIT_BYTES = StoredBatch.MAX_READ_INFLATED_BYTES / 4;
 

@@ -15,10 +15,9 @@ import org.apache.kafka.common.record.internal.Records;
 import org.apache.kafka.common.utils.BufferSupplier;
 
 /**
- * A batch that was read from the log. Creating the object reads only the header of the batch. The checksum and the
- * records are read when a method needs them. Immutable and thread-safe.
+ * A batch that was read from the log. Its records are parsed only on demand. Immutable and thread-safe.
  *
- * <p>The caller must pass the base offset, because the stored header can contain 0 instead of it.
+ * <p>The base offset is passed separately, because the stored header may have 0 in that field.
  */
 public final class StoredBatch {
     /**
@@ -30,9 +29,7 @@ public final class StoredBatch {
     /** Position of the maximum timestamp in the bytes of a batch. The timestamp has 8 bytes. */
     public static final int MAX_TIMESTAMP_POSITION = 35;
 
-    /**
-     * Records up to this size are read completely, because this is faster than skipping their key, value and headers.
-     */
+    /** Up to this record size, parsing a whole record is faster than skipping its payload. */
     private static final int SMALL_RECORD_BYTES = 4_000;
 
     private final BatchBytes batch;
@@ -173,10 +170,7 @@ public final class StoredBatch {
     public interface RecordSink {
         boolean take(StoredRecord record);
 
-        /**
-         * Called instead of {@link #take} if a record is larger than the limit. Receives only the offset of this
-         * record.
-         */
+        /** Called instead of {@link #take} for a record that exceeds the reader's size limit. */
         boolean tooLarge(long offset);
     }
 

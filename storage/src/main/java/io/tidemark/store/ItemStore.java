@@ -31,8 +31,8 @@ public interface ItemStore {
     Map<ItemKey, Item> getAll(Set<ItemKey> keys);
 
     /**
-     * Returns one page of items from the start of the range, up to the range's limit. The page ends earlier if its size
-     * would exceed {@link ItemSize#MAX_PAGE_BYTES}. Use {@link ItemIterator} to read the whole range.
+     * Returns the first items of the range, like one DynamoDB Query. Stops at the range's limit or at
+     * {@link ItemSize#MAX_PAGE_BYTES}. Use {@link ItemIterator} to read the whole range.
      */
     ItemQueryResult query(ItemRangeQuery range);
 

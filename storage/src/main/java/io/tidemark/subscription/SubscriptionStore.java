@@ -182,10 +182,7 @@ public final class SubscriptionStore {
     }
 
     /**
-     * Replaces a cursor with compare-and-set.
-     *
-     * <p>Retries after a lost response. The retry is idempotent: it recognizes its own earlier write by a random
-     * revision number.
+     * Replaces a cursor with compare-and-set. Retries idempotently if the store does not answer.
      *
      * @param expected the stored cursor, as this process has read it; empty to create a new one
      * @throws StoreUnavailableException if the store does not answer; the change may have been applied
@@ -222,10 +219,9 @@ public final class SubscriptionStore {
     }
 
     /**
-     * Triggers delivery for all subscriptions of a partition. Does nothing if the partition was deleted.
+     * Triggers delivery for all subscriptions of a partition. No-op if the partition was deleted.
      *
-     * <p>Any change to a head with the {@link PartitionHead#SUBSCRIBED_FLAG} triggers delivery. So this method
-     * sets the flag, and writes a random number to force a change.
+     * <p>Writes a random number to the head, to cause a DynamoDB Streams event.
      */
     public void wake(PartitionId partition) {
         ItemUpdate update = ItemUpdate.builder()

@@ -41,8 +41,7 @@ public final class DeletedTopicPurge {
     }
 
     /**
-     * Cleans up each topic that has a purge entry (a stored cleanup request). If this fails for one topic, continues
-     * with the next one. Stops at the deadline of the maintenance run.
+     * Processes each {@link PendingTopicPurge} until the deadline. A failure for one topic does not stop the purge.
      *
      * @param isOver returns whether the deadline has passed
      */

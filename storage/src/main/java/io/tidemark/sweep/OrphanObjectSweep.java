@@ -29,21 +29,15 @@ import org.slf4j.LoggerFactory;
  */
 public final class OrphanObjectSweep {
     /**
-     * Minimum grace period for unreferenced objects if several processes share the stores. A running request may still
-     * commit an object during this period.
+     * Minimum age at which an orphan may be deleted from shared stores. Another process may still commit a younger
+     * object.
      */
     public static final Duration MIN_GRACE = Duration.ofHours(1);
 
-    /**
-     * Extra grace period for unreferenced segment objects, because a slow merge may still commit them. Objects of
-     * produce requests do not need it: an append that commits too late fails.
-     */
+    /** Extra time before an orphan segment is deleted, because a slow merge may still commit it. */
     public static final Duration SEGMENT_GRACE = Duration.ofHours(24);
 
-    /**
-     * Grace period that {@link #ofOnlyProcess} uses. An append that takes longer than this period may have to upload
-     * its object again.
-     */
+    /** How long {@link #ofOnlyProcess} keeps an orphan. A slower append may have to repeat its upload. */
     static final Duration GRACE_OF_ONLY_PROCESS = Duration.ofSeconds(10);
 
     /** Time between the starts of two sweeps. */
@@ -90,8 +84,9 @@ public final class OrphanObjectSweep {
     }
 
     /**
-     * Returns a sweep with a grace period of only a few seconds. Use it only if no other process uses the stores. Never
-     * run it during a merge or compaction. Otherwise it deletes new segments that are not committed yet.
+     * Creates a sweep that deletes orphans after a few seconds. Use it only if no other process shares the stores.
+     *
+     * <p>Never run this sweep during a merge or compaction: it would delete their uncommitted segments.
      */
     public static OrphanObjectSweep ofOnlyProcess(
             ObjectStore objects, ItemStore items, RuntimeEnvironment environment) {
@@ -152,7 +147,7 @@ public final class OrphanObjectSweep {
                 ReferencedObjectIds referenced =
                         new ReferencedObjectIds(maxIds, cursor.fromPrefix(), cursor.toPrefix());
                 if (!finder.findAll(objectCutoffMs, referenced, onChecked(cursor), isOver)) {
-                    // The deadline has passed. findAll saves no progress, so the next maintenance run repeats the scan.
+                    // Out of time. The next maintenance run scans all partitions again.
                     LOG.warn(
                             "no time to read all partitions, so the sweep deletes nothing, partitions={}",
                             partitionsRead);
@@ -169,10 +164,7 @@ public final class OrphanObjectSweep {
                     cursor.done(), partitionsRead, listed, deleted, bytesDeleted, restored, stored.orElse(cursor));
         }
 
-        /**
-         * Returns a callback that counts scanned partitions. At the start of a sweep, the callback also repairs the
-         * maintenance queue.
-         */
+        /** Returns the callback for each scanned partition. A sweep's first scan also repairs the maintenance queue. */
         private Consumer<ReferencedObjectFinder.CheckedPartition> onChecked(OrphanSweepCursor cursor) {
             if (!cursor.isAtBeginning()) {
                 return partition -> partitionsRead++;

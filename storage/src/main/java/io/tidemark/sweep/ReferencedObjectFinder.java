@@ -25,9 +25,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Finds all objects that heads, pages and segments refer to, so that garbage collection keeps them. Thread-safe.
+ * Finds all objects that heads, pages and segments refer to, so that the sweep keeps them. Thread-safe.
  *
- * <p>Throws if an item is unreadable. Otherwise garbage collection would delete the objects of that item.
+ * <p>Throws if an item is unreadable. Otherwise the sweep would delete objects that are still in use.
  */
 final class ReferencedObjectFinder {
     private static final int TOPICS_PER_QUERY = 500;
@@ -56,15 +56,15 @@ final class ReferencedObjectFinder {
     record CheckedPartition(Topic topic, PartitionId partition, PartitionHead head, boolean hasObsoleteItems) {}
 
     /**
-     * Collects the ids of all objects that any partition refers to.
+     * Collects the ids of all objects that are in use.
      *
-     * <p>Before scanning a partition, makes it reject batches uploaded before {@code objectCutoffMs}. Otherwise, a
-     * slow append could commit an object that garbage collection then deletes.
+     * <p>Sets the cutoff time of each partition before scanning it. Otherwise a slow append could commit an object that
+     * the sweep then deletes.
      *
-     * @param objectCutoffMs partitions will reject batches that were uploaded before this time
-     * @param referenced the set to which the ids are added
-     * @param onChecked gets each partition after all its objects were added
-     * @return false if the deadline passed before all partitions were handled
+     * @param objectCutoffMs the cutoff time: partitions will reject batches that were uploaded earlier
+     * @param referenced receives the ids
+     * @param onChecked called after each partition is scanned
+     * @return false if the deadline passed before all partitions were scanned
      */
     boolean findAll(
             long objectCutoffMs,

@@ -5,12 +5,12 @@ import java.util.Arrays;
 import java.util.function.LongPredicate;
 
 /**
- * Ids of the objects that are still referenced, which garbage collection must not delete. Thread-safe.
+ * Ids of the objects that are still in use, which the sweep must not delete. Thread-safe.
  *
- * <p>To save memory, only 64 random bits of each id are stored. A collision is harmless: an orphan is kept.
+ * <p>To save memory, only 64 random bits of each id are stored. A collision only keeps an unused object.
  *
- * <p>The set tracks only ids whose last byte ({@link ObjectId#prefixNumber}) is in a given range. When the set is
- * full, it narrows the range and drops the ids outside it.
+ * <p>Objects are spread over 256 key prefixes, and the set tracks a range of these prefixes. A full set makes room by
+ * tracking fewer prefixes.
  */
 public final class ReferencedObjectIds {
     /** Maximum number of object ids in a set. Each id needs 8 bytes of memory. */
@@ -26,7 +26,7 @@ public final class ReferencedObjectIds {
     private boolean sorted;
 
     /**
-     * Creates an empty set that tracks only the ids whose last byte is in the given range.
+     * Creates an empty set that tracks a range of key prefixes (see {@link ObjectId#prefixNumber}).
      *
      * @param maxIds maximum number of ids in the set
      * @param fromPrefix start of the range, inclusive
@@ -65,12 +65,12 @@ public final class ReferencedObjectIds {
         return Arrays.binarySearch(shortIds, 0, count, shortId(id)) >= 0;
     }
 
-    /** Returns whether the last byte of the id is in the range that this set tracks. */
+    /** Returns whether this set tracks the id's key prefix. */
     public synchronized boolean covers(ObjectId id) {
         return id.prefixNumber() >= fromPrefix && id.prefixNumber() < toPrefix;
     }
 
-    /** Returns the exclusive upper limit for the last byte of tracked ids. The set lowers the limit when it is full. */
+    /** Returns the exclusive end of the range of tracked key prefixes. It decreases when the set gets full. */
     public synchronized int toPrefix() {
         return toPrefix;
     }

@@ -6,14 +6,14 @@
  *
  * <ol>
  *   <li>Write a cutoff time ({@code objectCutoffMs}) into each partition head. The partition then rejects batches
- *       uploaded before the cutoff. With shared stores, the cutoff is at least one hour ago.
+ *       uploaded before the cutoff. If processes share the stores, the cutoff is at least one hour ago.
  *   <li>Mark all referenced objects. Read the heads first, then the pages and segments. If any read
  *       fails, delete nothing.
  *   <li>Delete the objects that are older than the cutoff and were not marked.
  * </ol>
  *
- * <p>Concurrent changes are safe. If maintenance moves a reference, the object is already marked or newer than the
- * cutoff. A partition that is created during the sweep starts with a later cutoff.
+ * <p>A concurrent seal or merge is safe: its objects are either already marked or newer than the cutoff. A partition
+ * that is created during the sweep starts with a later cutoff.
  */
 @NullMarked
 package io.tidemark.sweep;

@@ -16,10 +16,7 @@ public record DescribedTopicConfig(String name, String value, ConfigValueSource 
         DEFAULT_CONFIG
     }
 
-    /**
-     * Returns true if the topic does not set this config. As in Kafka, an explicitly set value never counts as the
-     * default.
-     */
+    /** Returns true if the topic does not set this config explicitly. */
     public boolean isDefault() {
         return source == ConfigValueSource.DEFAULT_CONFIG;
     }

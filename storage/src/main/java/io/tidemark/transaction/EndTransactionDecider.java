@@ -77,7 +77,7 @@ final class EndTransactionDecider {
     }
 
     /**
-     * Returns a changed copy of the item, with the decision to commit or abort the open transaction.
+     * Returns a copy of the item in the state PrepareCommit or PrepareAbort.
      *
      * @param next the producer id and epoch for the next transaction
      */

@@ -11,7 +11,7 @@ package io.tidemark.transaction;
 public record EndTransactionRequest(
         String transactionalId, long producerId, int producerEpoch, boolean committed, boolean newEpoch) {
 
-    /** Creates a request with {@code newEpoch} set to true, as for clients since Kafka 4.0. */
+    /** Creates a request that also bumps the producer epoch, as clients since Kafka 4.0 expect. */
     public EndTransactionRequest(String transactionalId, long producerId, int producerEpoch, boolean committed) {
         this(transactionalId, producerId, producerEpoch, committed, true);
     }

@@ -47,7 +47,7 @@ final class ProducerIdAllocator {
         if (outcome instanceof ConditionalWriteResult.Applied<Item> applied) {
             return ProducerIdBlock.decode(applied.item());
         }
-        // Either the counter item is missing, or its format version is unsupported. In the second case, decode throws.
+        // Throws if the counter item has an unsupported format version. Otherwise the item is missing, so create it.
         ((ConditionalWriteResult.ConditionFailed<Item>) outcome).current().ifPresent(ProducerIdBlock::decode);
         ProducerIdBlock first = ProducerIdBlock.first();
         if (items.put(ProducerIdBlock.key(), first.encode(), List.of(ItemFormatVersion.absentCondition()))

@@ -35,7 +35,7 @@ public final class TransactionCoordinator {
     /** Maximum number of transactional ids in one page of {@link #list}. */
     private static final int PAGE_SIZE = 100;
 
-    /** Maximum number of partitions in one page of {@link #list}. Keeps the HTTP response below its limit of 6 MB. */
+    /** Limits the total number of partitions that one {@link #list} call returns, to keep the response below 6 MB. */
     private static final int MAX_PAGE_PARTITIONS = 10_000;
 
     private final TransactionStateStore store;
@@ -106,7 +106,7 @@ public final class TransactionCoordinator {
      * Adds partitions to the producer's transaction, all with one write. Call this before the transaction writes to
      * these partitions.
      *
-     * @param transactionalId the id that the client sent, not checked yet
+     * @param transactionalId the id from the request; this method validates it
      * @param adds whether to add the partitions. If false, only checks that the client has already added them.
      * @return the transaction, or an error if the producer may not write to these partitions
      */

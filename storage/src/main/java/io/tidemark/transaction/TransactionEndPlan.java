@@ -20,7 +20,7 @@ import java.util.Optional;
 /**
  * Plans the head updates that end one transaction in one partition. Does no I/O.
  *
- * <p>Delayed batches of the ended transaction must be fenced:
+ * <p>A batch that arrives after its transaction has ended must be rejected. There are three cases:
  *
  * <ul>
  *   <li>Normally, the update that writes the marker also stores the producer's new epoch.
@@ -136,8 +136,8 @@ record TransactionEndPlan(ProducerTransaction transaction, BatchReference.Marker
                 throw new IllegalStateException("cannot commit transaction " + transaction
                         + ": its abort marker is at offset " + markerOffset.get());
             }
-            // The last stable offset at the time of the abort is unknown, so pass 0. The current value may be too high,
-            // because other transactions may have ended since the abort.
+            // Pass 0 as a safe lower bound for the last stable offset at the time of the abort. The current last stable
+            // offset may be too high.
             return closeAborted(head, markerOffset.get(), 0);
         }
         if (head.transactions().firstOffset(transaction).isEmpty()) {

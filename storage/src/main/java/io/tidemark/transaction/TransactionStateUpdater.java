@@ -50,8 +50,8 @@ final class TransactionStateUpdater {
     }
 
     /**
-     * Applies {@code rule}, starting with the cached item to save a read. If the cached item is stale, the conditional
-     * write fails. A decision without a write has no such check, so it is made again with a freshly read item.
+     * Applies {@code rule} to the cached item first, to save a read. The cache may be stale, so a conditional write or
+     * a fresh read must confirm each decision.
      */
     private ResultOrError<TransactionItem> tryToApply(
             TransactionalId id, Function<Optional<TransactionItem>, TransactionCoordinatorDecision> rule) {
@@ -92,8 +92,8 @@ final class TransactionStateUpdater {
     }
 
     /**
-     * Returns whether another request has ended the transaction or changed the epoch. If so, do not retry: the retry
-     * could modify the next transaction.
+     * Returns whether the transaction has ended or the epoch has changed. A retry is then unsafe: it could modify the
+     * next transaction.
      */
     private static boolean hasMovedOn(Optional<TransactionItem> before, Optional<TransactionItem> current) {
         return !before.map(TransactionItem::openOrNext).equals(current.map(TransactionItem::openOrNext));
@@ -119,10 +119,7 @@ final class TransactionStateUpdater {
         return item.state() instanceof TransactionState.Ongoing;
     }
 
-    /**
-     * Writes the missing markers, if the decision to commit or abort is stored but the transaction is not complete. If
-     * this fails, maintenance writes the markers later.
-     */
+    /** Writes the markers if the state is PrepareCommit or PrepareAbort. On failure, maintenance retries. */
     private TransactionItem completed(TransactionItem item) {
         if (!(item.state() instanceof TransactionState.Prepare prepare)) {
             return item;
@@ -131,7 +128,7 @@ final class TransactionStateUpdater {
             timeouts.scheduleNow(item.id());
             return item;
         }
-        // Do not return the stored item: it may already contain the epoch of a newer producer.
+        // Build the result locally. The stored item may already have a newer producer's epoch.
         return item.with(item.next(), prepare.complete());
     }
 

@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
  */
 final class TransactionTimeoutScheduler {
     /**
-     * A new transaction reuses a scheduled timeout check only if it is more than this time away. An earlier check
-     * could run before the transaction is stored, and miss it.
+     * A timeout check is reused only if it is this far in the future. Otherwise it could run before the new transaction
+     * is stored.
      */
     static final Duration MIN_AHEAD = Duration.ofSeconds(30);
 
@@ -58,11 +58,11 @@ final class TransactionTimeoutScheduler {
     }
 
     /**
-     * Schedules a new timeout check if the previous check may already have run. Call this after storing the
-     * transaction. Otherwise the check could miss the transaction, and not abort it on time.
+     * Schedules a new timeout check if the previous one may already have run. Call this after storing the transaction.
+     * Otherwise the transaction might not be aborted on time.
      *
-     * <p>The time of a queue entry is part of its key, so the new entry needs a later time. With the old key,
-     * maintenance could delete the new entry as already handled.
+     * <p>The new check must have a later time, because the time is part of its key. Otherwise maintenance could mistake
+     * it for the finished check and delete it.
      */
     void rescheduleIfDue(TransactionalId id) {
         Instant latestHandled = environment.clock().instant().plus(MAX_CLOCK_SKEW);

@@ -67,8 +67,7 @@ public final class AwsStores implements AutoCloseable {
                                 ? ResponseChecksumValidation.WHEN_SUPPORTED
                                 : ResponseChecksumValidation.WHEN_REQUIRED)
                 .serviceConfiguration(S3Configuration.builder()
-                        // do not wait for S3's reply "100 Continue" before sending an object: this would cost a round
-                        // trip, and even more time if a store never sends this reply
+                        // Do not wait for "100 Continue". It costs a round trip, and some stores never send it.
                         .expectContinueEnabled(false)
                         // Send the checksum in a header. Chunked encoding sends it after the content, which fails if
                         // the store replies early. Also, some S3-compatible stores do not support chunked encoding.
@@ -83,7 +82,7 @@ public final class AwsStores implements AutoCloseable {
     /**
      * Creates the clients for DynamoDB and S3. Does not send any request yet.
      *
-     * @param random generates the ids by which a process recognizes its own objects after a lost PUT response. Two
+     * @param random generates upload ids. After a lost PUT response, the id shows which process wrote the object. Two
      *     processes must never use the same seed.
      */
     public static AwsStores open(AwsSettings settings, RandomGenerator random) {

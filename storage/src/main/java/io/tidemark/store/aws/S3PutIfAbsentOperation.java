@@ -12,18 +12,15 @@ import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /**
- * Creates one object in S3, if no object with this key exists. Not thread-safe.
+ * Creates one object in S3, unless its key already exists. Not thread-safe.
  *
- * <p>A lost response would normally cause a wrong result: 1. S3 creates the object, but its response is lost. 2. The
- * AWS SDK sends the request again. 3. S3 rejects it, because the object exists.
- *
- * <p>So each object has a random id in its metadata. If S3 reports that the object exists, this class reads the id. The
- * id shows whether this process or another caller has created the object.
+ * <p>If a response is lost, the SDK retries, and S3 reports that the object already exists. To recognize its own object
+ * in that case, this class stores a random id in the object's metadata.
  */
 final class S3PutIfAbsentOperation {
     private static final String ANY = "*";
 
-    /** Name of the metadata entry that contains the object's random id. The id shows who has created the object. */
+    /** S3 metadata key for the random id by which a writer recognizes its own object. */
     private static final String CREATION_ID = "creation";
 
     private static final int MAX_PUTS = 5;
@@ -42,7 +39,7 @@ final class S3PutIfAbsentOperation {
         this.creationId = creationId;
     }
 
-    /** Returns the metadata for the new object: a random id, which shows later who has created the object. */
+    /** Returns the S3 metadata for the new object, which contains the random id of this operation. */
     Map<String, String> metadata() {
         return Map.of(CREATION_ID, creationId);
     }
@@ -67,11 +64,10 @@ final class S3PutIfAbsentOperation {
     }
 
     /**
-     * Creates the object from the parts that were uploaded. Returns false if another caller has already created an
-     * object with this key.
+     * Completes a multipart upload. Returns false if another caller has already created the object.
      *
-     * <p>If another request is creating such an object at the same time, throws a {@link StoreUnavailableException}. A
-     * retry is not possible, because S3 would need all parts again.
+     * @throws StoreUnavailableException if a concurrent request writes the same key. This method cannot retry, because
+     *     all parts must be uploaded again.
      */
     boolean complete(CompleteMultipartUploadRequest.Builder request) {
         request.ifNoneMatch(ANY);
@@ -106,10 +102,7 @@ final class S3PutIfAbsentOperation {
         });
     }
 
-    /**
-     * Returns whether an SDK retry failed with NoSuchUpload. The first attempt may then have completed the upload,
-     * although its response was lost.
-     */
+    /** Returns whether an earlier attempt may have completed the upload. S3 then fails the retry with NoSuchUpload. */
     private boolean isUploadCompletedBefore(S3Exception failure) {
         return failure.statusCode() == NOT_FOUND
                 && transmissions.count() > 1
@@ -121,8 +114,7 @@ final class S3PutIfAbsentOperation {
         if (reply == Reply.CREATED) {
             return true;
         }
-        // The object exists already. If the SDK sent the request only once, another caller has created the object. If
-        // the SDK sent it again, the first request may have created the object, and its response was lost.
+        // The object already exists. It can be ours only if the SDK retried the request.
         return transmissions.count() > 1 && isOwnObject();
     }
 

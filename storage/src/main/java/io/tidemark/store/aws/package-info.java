@@ -1,11 +1,10 @@
 /**
  * Stores items in a DynamoDB table, and objects in an S3 bucket. Only this package uses the AWS SDK.
  *
- * <p>Most calls send one request. Some calls can send several requests: writing an object in parts, listing many
- * objects, and deleting more than 1,000 objects.
+ * <p>Most calls send one request. Multipart uploads, long listings and deletes of over 1,000 objects send several.
  *
- * <p>The SDK retries reads, and writes that are safe to repeat. It never retries a conditional write of an item. If the
- * response to such a write is lost, the caller must read the item, to see whether the write was applied.
+ * <p>The SDK retries reads and idempotent writes, but never conditional item writes. If such a write loses its
+ * response, the caller must read the item to learn the outcome.
  */
 @NullMarked
 package io.tidemark.store.aws;

@@ -23,10 +23,7 @@ final class CrashSafeFile extends FileBaseDefault {
     private final UninterruptibleFile file;
     private final Journal journal;
 
-    /**
-     * Changes that are only in memory until the next sync writes them to the disk. Use this list only in
-     * {@code synchronized} code.
-     */
+    /** Changes buffered until the next fsync. Access only in {@code synchronized} code. */
     private List<JournaledFileChange> pending = new ArrayList<>();
 
     private long length;

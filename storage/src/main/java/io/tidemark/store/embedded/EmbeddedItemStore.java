@@ -242,9 +242,9 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
     }
 
     /**
-     * Evaluates one write of a group commit, on top of the earlier writes in {@code changes}.
+     * Adds the write to {@code changes} if its conditions are true.
      *
-     * @return a supplier to call after the commit, which returns the write's result or throws its exception
+     * @return supplies the write's result, or throws its exception; call it after the commit
      */
     private static Supplier<ConditionalWriteResult<Item>> evaluate(PendingItemWrite write, PendingItemChanges changes) {
         ConditionalWriteResult<Item> outcome;

@@ -32,7 +32,7 @@ final class Journal implements Closeable {
     /** Maximum size of the journal. A single entry may be larger, if the journal is empty. */
     static final int MAX_BYTES = 16 * 1024 * 1024;
 
-    /** The file grows in steps of this size, not with each entry. A sync takes twice as long if the file has grown. */
+    /** Number of bytes to preallocate at a time. An fsync takes twice as long if the file has grown. */
     private static final int GROWTH_BYTES = 64 * 1024;
 
     private static final int MAGIC = 0x74_64_6A_31;
@@ -47,8 +47,8 @@ final class Journal implements Closeable {
     private long fileBytes;
 
     /**
-     * True if the last {@link #clear} failed, so the next write must retry it. The failed call may have erased the
-     * first header. Crash recovery would then ignore all entries written after that header.
+     * True if {@link #clear} failed and must be retried before the next write. Otherwise crash recovery could stop at
+     * an erased header, and miss the new entries.
      */
     private boolean mustClear;
 
@@ -86,7 +86,7 @@ final class Journal implements Closeable {
         return isEmpty() || position + HEADER_BYTES + content.size() <= maxBytes;
     }
 
-    /** Writes an entry. Call {@link #sync} to commit the entry. Otherwise the next entry overwrites it. */
+    /** Writes an uncommitted journal entry. The next write overwrites it unless {@link #sync} is called first. */
     void write(Bytes content) throws IOException {
         if (mustClear) {
             clear();
@@ -111,8 +111,8 @@ final class Journal implements Closeable {
     /** Removes all entries. */
     void clear() throws IOException {
         mustClear = true;
-        // Erase the first header, so that crash recovery finds an empty journal. Otherwise a crash during the next
-        // write could leave only the oldest entries readable. Replaying them would overwrite newer data.
+        // Mark the journal as empty on disk before reusing it. Otherwise crash recovery could replay only the oldest
+        // entries, and overwrite newer data.
         file.write(0, Bytes.wrap(new byte[HEADER_BYTES]));
         file.sync();
         position = 0;

@@ -71,7 +71,7 @@ sealed interface JournaledFileChange {
         }
 
         /**
-         * Applies this pending write to a read buffer, so that readers see the new bytes before they reach the file.
+         * Copies the overlapping bytes of this write into {@code target}, so that reads see pending writes.
          *
          * @param from the file position from which {@code target} was read
          */

@@ -54,10 +54,7 @@ public final class MeteredItemStore implements ItemStore {
         return found;
     }
 
-    /**
-     * Counts one item that was read by its key. DynamoDB rounds up the size of each item, also if one request reads
-     * several.
-     */
+    /** Counts the read of one item. DynamoDB rounds up read units per item, even in BatchGetItem. */
     private void countRead(ItemKey key, Optional<Item> item) {
         long bytes = bytes(key, item);
         sizes.put(key, bytes);

@@ -78,7 +78,7 @@ public record StoreUsage(
         }
     }
 
-    /** Returns what was counted since the {@code earlier} reading of the same meter. */
+    /** Returns the usage since the {@code earlier} totals were taken. */
     public StoreUsage minus(StoreUsage earlier) {
         return new StoreUsage(
                 itemReads.minus(earlier.itemReads),

@@ -5,10 +5,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
 
-/**
- * Counts the requests to one or more stores, and the data that they read and write. Thread-safe. A running request may
- * be only partly counted in {@link #reading}.
- */
+/** Counts store requests, and the data that they read and write. Thread-safe. */
 public final class StoreUsageCounter {
 
     /** The things that a {@link StoreUsageCounter} counts. */
@@ -38,7 +35,7 @@ public final class StoreUsageCounter {
         }
     }
 
-    /** Returns everything that was counted since this meter was created. */
+    /** Returns the totals so far. Requests in progress may be only partly counted. */
     public StoreUsage reading() {
         return new StoreUsage(
                 new StoreUsage.ItemReads(

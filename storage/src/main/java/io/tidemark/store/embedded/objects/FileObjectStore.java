@@ -143,11 +143,10 @@ final class FileObjectStore implements ObjectStore {
     }
 
     /**
-     * Gives a finished file its final name, so that readers see the object. Returns false if a file with this name
-     * exists.
+     * Gives a finished file its final name, so that readers see the object. Returns false if the name exists.
      *
-     * <p>Syncs the directory even if the file already exists. Another thread may have created the file, but not synced
-     * the directory yet. A file must not disappear in a crash after a caller knows that it exists.
+     * <p>Calls fsync even if the name exists, because another thread may have just created it. Otherwise a crash could
+     * lose an object that the caller believes is stored.
      */
     private boolean publish(Path file, Path target) throws IOException {
         directoryLock.readLock().lock();
@@ -162,8 +161,8 @@ final class FileObjectStore implements ObjectStore {
     }
 
     /**
-     * Creates a directory for objects, and syncs its parent, so that the directory survives a crash. Syncs the parent
-     * even if the directory exists: another thread may have created it just now, and not synced the parent yet.
+     * Creates a directory so that it survives a crash. An existing directory needs the fsync too: another thread may
+     * have just created it.
      */
     private void createDirectories(Path directory) throws IOException {
         if (directory.equals(root) || durableDirectories.get(directory).isPresent()) {

@@ -144,8 +144,8 @@ final class ObjectPackFile implements Closeable {
     }
 
     /**
-     * Appends objects to the file, with one fsync. After a failure, the objects may still be on disk until the next
-     * {@link #add} or {@link #removeUnsynced}.
+     * Appends objects to the file, and calls fsync once. A failure can leave data in the file, which
+     * {@link #removeUnsynced} or the next call removes.
      *
      * @return the objects, in the same order
      */
@@ -184,7 +184,7 @@ final class ObjectPackFile implements Closeable {
         }
     }
 
-    /** Deletes objects, with one fsync. Their space stays occupied until the whole file is removed. */
+    /** Marks objects as deleted, and calls fsync once. Frees no disk space. */
     void delete(List<PackedObject> objects) throws IOException {
         for (PackedObject object : objects) {
             file.write(object.position(), Bytes.wrap(new byte[] {DELETED}));

@@ -119,7 +119,7 @@ final class PackedObjectStore implements Closeable {
         return file;
     }
 
-    /** Returns whether the store has reached a limit. New objects must then be stored elsewhere. */
+    /** Returns whether the store has reached its maximum number of objects or files. */
     boolean isFull() {
         return index.size() >= limits.objects() || files.size() >= limits.files();
     }
@@ -157,8 +157,7 @@ final class PackedObjectStore implements Closeable {
             throw new IOException("the store is closed");
         }
         if (newest.isPresent()) {
-            // Remove partial writes before switching files. Otherwise open() fails: only the newest file may have
-            // partial writes.
+            // Discard partial writes first: open() tolerates them only in the newest file.
             newest.get().removeUnsynced();
             newest = Optional.empty();
         }
@@ -176,8 +175,7 @@ final class PackedObjectStore implements Closeable {
                 .flatMap(Optional::stream)
                 .toList();
         try {
-            // First discard the data of failed writes. Otherwise crash recovery could restore a deleted object from
-            // that data.
+            // Discard failed writes first. Otherwise crash recovery could bring a deleted object back.
             if (newest.isPresent()) {
                 newest.get().removeUnsynced();
             }
@@ -202,10 +200,7 @@ final class PackedObjectStore implements Closeable {
         }
     }
 
-    /**
-     * Removes files that are more than half unused, after moving their live objects. After a failure, the next deletion
-     * retries.
-     */
+    /** Reclaims the disk space of files that are more than half unused. Only logs I/O errors. */
     private void freeSpace() {
         try {
             for (ObjectPackFile file : files) {
