@@ -112,7 +112,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void packageMayUseOnlyPackagesListedBeforeIt() throws IOException {
+    void architectureRulesAcceptAllowedDependencies() throws IOException {
         JavaClasses allowed = compile(List.of(
                 "package org.apache.kafka.any; public class K {}",
                 "package software.amazon.any; public class S {}",

@@ -64,7 +64,7 @@ final class RequestCostTest {
     }
 
     @Test
-    void eachAppendWritesOnlyItsDataAndThePartitionHead() {
+    void appendCostsOnePutAndOneUpdate() {
         value(TopicEnvironment.produce(process, 0, ofSize(100)));
 
         StoreUsage usual = cost(() -> value(TopicEnvironment.produce(process, 0, ofSize(900))));

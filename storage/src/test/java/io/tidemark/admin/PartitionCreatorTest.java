@@ -74,8 +74,7 @@ final class PartitionCreatorTest {
             if (call == GROW_CALLS && stop == Stop.AFTER) {
                 assertThat(error(again)).as(description).isEqualTo(KafkaError.INVALID_PARTITIONS);
             } else {
-                // Maintenance skips the partition heads that the crash left behind. So the retry itself must refresh
-                // their objectCutoffMs (the oldest accepted upload time).
+                // The retry must update the cutoff time in leftover heads, because the sweep skips them.
                 long objectCutoffMs = crashed.now().minusSeconds(300).toEpochMilli();
                 assertThat(crashed.head(given(again).partition(2)).objectCutoffMs())
                         .as(description)

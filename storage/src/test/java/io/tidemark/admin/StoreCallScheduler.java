@@ -62,7 +62,7 @@ final class StoreCallScheduler {
         }
     }
 
-    /** Decides whether the operation crashes before or after a store call. After a crash, all its calls fail. */
+    /** Randomly crashes the operation at a store call. After a crash, all its store calls fail. */
     private Optional<Loss> crash(boolean hasCrashed) {
         if (hasCrashed || stops()) {
             return Optional.of(Loss.NO_EFFECT_UNKNOWN);

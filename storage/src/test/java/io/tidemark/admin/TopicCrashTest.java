@@ -29,9 +29,8 @@ final class TopicCrashTest {
     private static final NewTopic REQUEST = request("orders", PARTITIONS);
 
     /**
-     * Number of store calls that create a topic: 1. Read the topic. 2. Read the store's clock. 3. Write a purge entry,
-     * so that maintenance cleans up after a crash. 4. Write the head of each partition. 5. Read the store's clock
-     * again. 6. Write the topic. 7. Delete the purge entry.
+     * Number of store calls to create a topic. Besides one write per partition, there are 6 calls. They read and write
+     * the topic, read the clock twice, and schedule and cancel the crash cleanup.
      */
     private static final int CREATE_CALLS = 6 + PARTITIONS;
 
@@ -88,7 +87,7 @@ final class TopicCrashTest {
 
     @ParameterizedTest
     @EnumSource(Stop.class)
-    void topicCanBeRecreatedOnlyIfMarkedDeletingBeforeTheCrash(Stop stop) {
+    void crashedDeletionEitherKeepsTheTopicOrAllowsRecreatingIt(Stop stop) {
         for (int call = 1; call <= DELETE_CALLS; call++) {
             TopicAdminEnvironment env = new TopicAdminEnvironment(call);
             Topic old = given(env.topics().create(REQUEST));
@@ -108,13 +107,10 @@ final class TopicCrashTest {
         }
     }
 
-    /**
-     * 1. A topic deletion crashes after it has marked the topic as deleting. 2. A creation with the same name continues
-     * this deletion, and crashes too. 3. The next creation must succeed.
-     */
+    /** The second crash hits a create request, which first has to finish the crashed deletion. */
     @ParameterizedTest
     @EnumSource(Stop.class)
-    void topicCanBeCreatedAfterDeletionAndRecreationBothCrash(Stop stop) {
+    void topicCanBeRecreatedAfterTwoCrashesInARow(Stop stop) {
         int calls = CREATE_CALLS + DELETE_CALLS - 2;
         for (int call = 1; call <= calls; call++) {
             TopicAdminEnvironment env = new TopicAdminEnvironment(call);

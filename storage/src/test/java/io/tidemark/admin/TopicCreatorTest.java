@@ -27,7 +27,7 @@ final class TopicCreatorTest {
     private final TopicAdminEnvironment env = new TopicAdminEnvironment(3);
 
     @Test
-    void createTopicThatExceedsItsTimeLimitStoresNoTopic() {
+    void topicIsNotStoredIfItsCreationTimesOut() {
         assertThat(createThatTakes(TopicCreator.MAX_TIME.minusMillis(1))).isInstanceOf(ResultOrError.Success.class);
         given(env.topics().delete(ORDERS));
         assertThat(createThatTakes(TopicCreator.MAX_TIME)).isInstanceOf(ResultOrError.Success.class);
@@ -58,7 +58,7 @@ final class TopicCreatorTest {
     }
 
     @Test
-    void topicDeletedDuringCreationStaysScheduledForCleanup() {
+    void createTopicDoesNotCancelTheCleanupOfAConcurrentDelete() {
         FaultInjector store = new FaultInjector().afterEach(call -> {
             if (call.isFor(TopicItem.key(ORDERS)) && env.stored("orders").isPresent()) {
                 given(env.topics().delete(ORDERS));

@@ -89,7 +89,7 @@ final class AuditTest extends AuditTestLog {
     }
 
     @Test
-    void auditReportsProducerStateAboveHighWatermark() {
+    void auditReportsProducerWhoseLastBatchEndsBeyondTheLog() {
         items.update(
                 PartitionHead.key(partition),
                 ItemUpdate.builder()
@@ -110,7 +110,7 @@ final class AuditTest extends AuditTestLog {
     }
 
     @Test
-    void auditReportsGapAfterSegmentThatEndsTooEarly() {
+    void auditReportsMissingOffsetsAfterASegment() {
         LogSegment segment = segment();
         putSegment(new LogSegment(0, MERGED - 2, segment.object(), segment.sizeBytes(), 5, segment.blocks()));
         assertFound(QUICK, AuditRule.LOG_HAS_NO_GAP, "orders-0");
@@ -125,7 +125,7 @@ final class AuditTest extends AuditTestLog {
     }
 
     @Test
-    void auditAcceptsPageOfUnfinishedSealOnlyIfItMatchesTheTail() {
+    void auditAcceptsUncommittedPageOnlyIfItMatchesTheTail() {
         List<BatchReference> tail = env.head(partition).tail();
         items.put(
                 BatchReferencePage.key(partition, SEALED),
@@ -169,7 +169,7 @@ final class AuditTest extends AuditTestLog {
     }
 
     @Test
-    void auditAcceptsTransactionsThatAreQueuedForMaintenance() {
+    void auditAcceptsATransactionInTheMaintenanceQueue() {
         ScheduledTransactionCheck due = new ScheduledTransactionCheck(new TransactionalId("payments"), Instant.EPOCH);
         items.put(due.key(), due.encode(), List.of());
         assertThat(env.audit(QUICK).findings()).isEmpty();
@@ -192,7 +192,7 @@ final class AuditTest extends AuditTestLog {
 
     /** A merge leaves the old batch objects as orphans. They are an error only if the daily orphan sweep is overdue. */
     @Test
-    void auditReportsOldOrphansOnlyIfTheirCleanupIsOverdue() {
+    void auditReportsOrphansOnlyIfTheSweepIsOverdue() {
         env.passes(Duration.ofDays(5));
         env.swept();
         env.mergeAll();

@@ -87,7 +87,7 @@ final class TransactionAuditTest {
 
     @ParameterizedTest
     @EnumSource
-    void auditReportsAbortedTransactionWhoseFirstOffsetIsTooHigh(Stage stage) {
+    void auditReportsAbortedTransactionWithWrongFirstOffset(Stage stage) {
         moveTo(stage);
         put(new AbortedTransaction(3, 1, 2, 2));
 
@@ -96,7 +96,7 @@ final class TransactionAuditTest {
 
     @ParameterizedTest
     @EnumSource
-    void auditReportsAbortedTransactionWhoseLastStableOffsetIsTooHigh(Stage stage) {
+    void auditReportsTransactionThatBeganBelowLastStableOffset(Stage stage) {
         moveTo(stage);
         put(new AbortedTransaction(3, 1, 1, 7));
         put(new AbortedTransaction(7, 4, 6, 0));
@@ -107,7 +107,7 @@ final class TransactionAuditTest {
 
     @ParameterizedTest
     @EnumSource
-    void auditReportsTransactionalRecordsWithoutOpenTransactionOrMarker(Stage stage) {
+    void auditReportsTransactionThatIsNeitherOpenNorEnded(Stage stage) {
         moveTo(stage);
         change(ItemUpdate.builder().remove(PartitionHead.openTransaction(TransactionWritingProcess.numbered(OPEN))));
 

@@ -14,33 +14,32 @@ final class NewestPerKeyFilterTest {
 
     @ParameterizedTest(name = "offset {0} of key {1}, {2}: {3}")
     @CsvSource({
+        // Compaction has scanned the offsets below 100, and last saw the key "known" at offset 50.
         // Columns: offset, key, description, expected decision.
-        // Compaction's offset map covers the offsets below 100. It has the key "mapped", with the newest offset 50.
-        // A "mapped batch" is a batch that the offset map covers completely.
-        "49, mapped, value in a mapped batch, DROP",
-        "50, mapped, value in a mapped batch, KEEP",
-        "51, mapped, value in a mapped batch, KEEP",
-        "49, mapped, tombstone in a mapped batch, DROP",
-        "50, mapped, tombstone in a mapped batch, KEEP_UNTIL_HORIZON",
-        "50, mapped, tombstone in a mapped batch whose horizon is over, DROP",
-        "50, mapped, tombstone in a batch, KEEP",
-        "50, mapped, value in a mapped batch whose horizon is over, KEEP",
-        "10, other, value in a mapped batch, KEEP",
-        "10, other, tombstone in a mapped batch, KEEP_UNTIL_HORIZON",
-        "10, other, tombstone in a mapped batch whose horizon is over, DROP",
-        "10, , value in a mapped batch, DROP",
-        "10, , tombstone in a mapped batch, DROP",
+        "49, known, value in a fully scanned batch, DROP",
+        "50, known, value in a fully scanned batch, KEEP",
+        "51, known, value in a fully scanned batch, KEEP",
+        "49, known, tombstone in a fully scanned batch, DROP",
+        "50, known, tombstone in a fully scanned batch, KEEP_UNTIL_HORIZON",
+        "50, known, tombstone in a fully scanned batch whose horizon is over, DROP",
+        "50, known, tombstone in a batch, KEEP",
+        "50, known, value in a fully scanned batch whose horizon is over, KEEP",
+        "10, other, value in a fully scanned batch, KEEP",
+        "10, other, tombstone in a fully scanned batch, KEEP_UNTIL_HORIZON",
+        "10, other, tombstone in a fully scanned batch whose horizon is over, DROP",
+        "10, , value in a fully scanned batch, DROP",
+        "10, , tombstone in a fully scanned batch, DROP",
         "99, , value in a batch, DROP",
         "100, , value in a batch, KEEP",
-        "100, mapped, value in a batch, KEEP",
-        "100, mapped, tombstone in a batch whose horizon is over, KEEP",
+        "100, known, value in a batch, KEEP",
+        "100, known, tombstone in a batch whose horizon is over, KEEP",
     })
     void compactionRemovesOutdatedRecordsAndExpiredTombstones(
             long offset, String key, String what, CompactionDecision expected) {
         KeyOffsetTable keys = new KeyOffsetTable(5, 1 << 10);
-        keys.put(Bytes.utf8("mapped"), NEWEST);
+        keys.put(Bytes.utf8("known"), NEWEST);
         NewestPerKeyFilter rules =
-                new NewestPerKeyFilter(keys, MAPPED_TO, what.contains("mapped batch"), what.contains("over"));
+                new NewestPerKeyFilter(keys, MAPPED_TO, what.contains("fully scanned batch"), what.contains("over"));
         assertThat(rules.decide(offset, Optional.ofNullable(key).map(Bytes::utf8), what.startsWith("value")))
                 .isEqualTo(expected);
     }

@@ -27,8 +27,8 @@ final class UncompactedRangeTest {
 
     @ParameterizedTest
     @CsvSource({
-        // The first two columns are the offset range that may be compacted. The last three are the expected end offset,
-        // clean bytes and dirty bytes.
+        // Input: start and end of the offsets that may be compacted.
+        // Expected: end offset, clean bytes, dirty bytes.
         "0, 30, 30, 0, 600",
         "10, 30, 30, 100, 500",
         "15, 30, 30, 300, 500",
@@ -101,7 +101,7 @@ final class UncompactedRangeTest {
     }
 
     @Test
-    void nextCompactionCheckIsScheduledWhenMinOrMaxLagExpires() {
+    void compactionIsCheckedAgainAfterMinOrMaxLag() {
         TopicConfig config = config("max.compaction.lag.ms", "5000");
         UncompactedRange range = new UncompactedRange(10, 20, 1_000, 1, Optional.of(Instant.ofEpochMilli(7_000)));
         assertThat(range.nextCheck(config, Optional.of(1_000L))).contains(Instant.ofEpochMilli(6_001));

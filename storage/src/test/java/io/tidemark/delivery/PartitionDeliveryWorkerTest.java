@@ -30,7 +30,7 @@ final class PartitionDeliveryWorkerTest {
     private final DeliveryEnvironment env = new DeliveryEnvironment(2);
 
     @Test
-    void newRecordsAreDeliveredToTheFunctionInOrderAndInBatches() {
+    void functionReceivesRecordsInOrderedBatches() {
         env.append(0, "old");
         env.subscribe();
         env.deliver();
@@ -116,11 +116,11 @@ final class PartitionDeliveryWorkerTest {
     }
 
     @Test
-    void slowInvocationIsRetriedSoonAfterItFails() {
+    void slowFailedInvocationIsRetriedWithinTwoMinutes() {
         env.subscribe();
         env.answer(values -> {
             env.log.passes(Duration.ofMinutes(3));
-            // Simulate the periodic check for crashed deliveries while this delivery still holds its lease.
+            // The periodic check for crashed deliveries runs during this slow invocation.
             env.process.subscriptions().wakeDue(lost -> {});
             return failed();
         });
@@ -216,7 +216,7 @@ final class PartitionDeliveryWorkerTest {
     }
 
     @Test
-    void recordsAreDeliveredEvenIfTheTriggerIsLost() {
+    void deliveryStartsLaterIfItsStartRequestIsLost() {
         env.subscribe();
         env.append(0, "a");
         env.loseStarts();

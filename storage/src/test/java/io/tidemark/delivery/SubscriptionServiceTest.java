@@ -136,7 +136,7 @@ final class SubscriptionServiceTest {
     }
 
     @Test
-    void settingsUpdateDoesNotUndoAConcurrentPause() {
+    void updatingASubscriptionDoesNotUndoAConcurrentPause() {
         env.subscribe();
         FaultInjector changing = new FaultInjector()
                 .beforeFirst(
@@ -191,7 +191,7 @@ final class SubscriptionServiceTest {
     }
 
     @Test
-    void partitionIsNotPausedIfItsCreationIsRetriedAfterResume() {
+    void failedCreatePartitionsDoesNotLeaveDeliveryPaused() {
         env.subscribe();
         value(subscriptions.pause(TOPIC, NAME));
         FaultInjector crash = new FaultInjector()

@@ -43,7 +43,7 @@ final class BatchReferencePageTest {
     }
 
     @Test
-    void pageWithZeroOrMoreThan128BatchReferencesIsRejected() {
+    void emptyOrOversizedPageIsRejected() {
         assertThat(new BatchReferencePage(0, Collections.nCopies(128, SMALL)).lastOffset())
                 .isEqualTo(127);
         assertThatThrownBy(() -> new BatchReferencePage(0, Collections.nCopies(129, SMALL)))

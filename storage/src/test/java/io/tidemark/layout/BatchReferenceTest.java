@@ -64,7 +64,7 @@ final class BatchReferenceTest {
     }
 
     @Test
-    void referenceToMarkerCanRebuildTheControlBatch() {
+    void transactionMarkerCanBeRebuiltFromItsReference() {
         ProducerEpoch transaction = new ProducerEpoch(77, (short) 9);
         for (TimestampType type : TimestampType.values()) {
             for (TransactionResult result : TransactionResult.values()) {

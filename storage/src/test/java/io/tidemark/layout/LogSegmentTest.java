@@ -44,7 +44,7 @@ final class LogSegmentTest {
     }
 
     @Test
-    void objectKeyOfASegmentContainsObjectIdAndFirstBaseOffset() {
+    void segmentObjectKeyHasTheExpectedFormat() {
         String key = SEGMENT.objectKey(PARTITION);
 
         assertThat(key)

@@ -38,7 +38,7 @@ final class ObjectIdTest {
     }
 
     @Test
-    void idOfSmallObjectHasTheSmallFlag() {
+    void objectIdShowsWhetherTheObjectIsSmall() {
         ObjectId small = ID.forSize(SmallObjectItem.MAX_SIZE_BYTES);
 
         assertThat(small.bytes()).isEqualTo(StoredItemExample.bytes("818bcfe569c8f6f7f8f9fafbfcfdfeff"));

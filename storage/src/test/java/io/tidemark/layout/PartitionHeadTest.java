@@ -79,7 +79,7 @@ final class PartitionHeadTest {
     }
 
     @Test
-    void producerStateWithoutBatchesCanBeDecoded() {
+    void headCanBeDecodedIfAProducerHasNoBatches() {
         Item item = GOLDEN.with(
                 "px", new ItemValue.Dictionary(Map.of("Bg", ItemValue.of(StoredItemExample.bytes("04004d")))));
 
@@ -126,7 +126,7 @@ final class PartitionHeadTest {
     }
 
     @Test
-    void headIsRejectedUnlessItsBatchesEndAtHighWatermark() {
+    void headIsRejectedIfItsTailContradictsItsOffsets() {
         assertUnreadable(GOLDEN.with("high", ItemValue.of(1_046)), "tail");
         assertUnreadable(GOLDEN.with("sealed", ItemValue.of(41)), "tail");
         assertUnreadable(GOLDEN.with("tail", ItemValue.Sequence.EMPTY), "tail");

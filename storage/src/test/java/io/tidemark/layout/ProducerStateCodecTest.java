@@ -39,7 +39,7 @@ final class ProducerStateCodecTest {
     }
 
     @Test
-    void producerStateWithTheLargestValuesIsDecodedUnchanged() {
+    void maximumFieldValuesSurviveARoundTrip() {
         Batch batch = new Batch(Integer.MAX_VALUE, Long.MAX_VALUE);
         ProducerState largest =
                 new ProducerState(Short.MAX_VALUE, Integer.MAX_VALUE, 255, List.of(batch, batch, batch, batch, batch));
@@ -48,7 +48,7 @@ final class ProducerStateCodecTest {
     }
 
     @Test
-    void encodingOmitsBaseOffsetOfNewestBatch() {
+    void packedStateDoesNotContainTheNewestBatchOffset() {
         ProducerState one = new ProducerState((short) 1, 5, 9, List.of(new Batch(2, 100), new Batch(3, 50)));
         ProducerState other = new ProducerState((short) 1, 5, 9, List.of(new Batch(2, 777), new Batch(3, 50)));
 

@@ -50,7 +50,7 @@ record StoredItemExample(ItemKey key, Item item) {
         return new Item(attributes);
     }
 
-    /** Returns a copy of this example without this attribute. */
+    /** Returns a copy of the item with {@code attribute} removed. */
     Item without(String attribute) {
         Map<String, ItemValue> attributes = new HashMap<>(item.attributes());
         attributes.remove(attribute);

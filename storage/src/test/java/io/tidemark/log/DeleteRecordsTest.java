@@ -123,7 +123,7 @@ final class DeleteRecordsTest {
     }
 
     @Test
-    void deleteRecordsReturnsTheHigherLogStartOfAConcurrentRequest() {
+    void deleteRecordsDoesNotUndoALargerConcurrentDeletion() {
         append(5);
         FaultInjector faults = new FaultInjector().beforeFirst(StoreCall::isHeadUpdate, () -> delete(process, 5));
 
@@ -144,7 +144,7 @@ final class DeleteRecordsTest {
     }
 
     @Test
-    void deleteRecordsTimesOutAfterTwentyConflicts() {
+    void deleteRecordsTimesOutAfterTooManyWriteConflicts() {
         append(100);
         long[] next = {1};
         FaultInjector racing = new FaultInjector().beforeEach((call, number) -> {

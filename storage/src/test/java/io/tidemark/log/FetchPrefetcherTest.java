@@ -53,7 +53,7 @@ final class FetchPrefetcherTest {
     }
 
     @Test
-    void fetchOfRecordsDeletedAfterPrefetchIsOutOfRange() {
+    void fetchIsOutOfRangeIfPrefetchedRecordsWereDeleted() {
         append(PARTITION, 4);
         prefetch(oneBatch(1));
         env.deleteBefore(PARTITION, 2);
@@ -151,7 +151,7 @@ final class FetchPrefetcherTest {
     }
 
     @Test
-    void fetchWaitsForRunningPrefetchAndDoesNotReadItsObjectAgain() {
+    void fetchReusesAPrefetchThatIsStillRunning() {
         append(PARTITION, 2);
         FutureTask<FetchResult> answer = new FutureTask<>(() -> fetch(oneBatch(0)));
         Thread consumer = new Thread(answer);
@@ -180,7 +180,7 @@ final class FetchPrefetcherTest {
     }
 
     @Test
-    void fetchReturnsTransactionCommittedAfterPrefetch() {
+    void fetchSeesACommitThatHappenedAfterThePrefetch() {
         FetchRequest request = request(PARTITION, 0, FetchPrefetcher.MAX_ANSWER_BYTES);
         TransactionWritingProcess writer = new TransactionWritingProcess(env);
         append(PARTITION, 1);

@@ -93,7 +93,7 @@ final class FetchTest {
         }
         int twoPages = 32 * fetched(0, 1).sizeBytes();
 
-        // Compared with a 1-byte fetch, this fetch reads 2 more pages for its data and 4 more as read-ahead.
+        // The larger fetch reads 6 extra pages: 2 with the requested batches, and 4 as read-ahead.
         assertThat(itemReads(1, twoPages).returned() - itemReads(1, 1).returned())
                 .isEqualTo(2 + 4);
         assertThat(fetched(15, Integer.MIN_VALUE).batches()).hasSize(1);
@@ -216,7 +216,7 @@ final class FetchTest {
     }
 
     @Test
-    void fetchFailsIfPageIsMissingAndDoesNotSkipIt() {
+    void fetchFailsInsteadOfSkippingAMissingPage() {
         for (int i = 0; i < 40; i++) {
             append(1);
         }
@@ -267,7 +267,7 @@ final class FetchTest {
     /**
      * Returns an environment that records each sleep in {@code pauses} instead of sleeping.
      *
-     * @param appendDuringPause for example, 2 appends a batch during the second sleep
+     * @param appendDuringPause number of the sleep during which a batch is appended, counted from 1
      */
     private RuntimeEnvironment environment(List<Duration> pauses, int appendDuringPause) {
         return new RuntimeEnvironment(

@@ -44,7 +44,7 @@ final class ListOffsetsTest {
     private final Tidemark process = env.process();
 
     @Test
-    void lookupInEmptyPartitionFindsNoTimestamp() {
+    void lookupInEmptyPartitionReturnsOffsetZeroOrNoMatch() {
         assertThat(list(process, 0, LATEST)).isEqualTo(offset(0));
         assertThat(list(process, 0, EARLIEST)).isEqualTo(offset(0));
         assertThat(list(process, 0, MAX_TIMESTAMP)).isEqualTo(ResultOrError.of(OffsetLookupResult.NO_MATCH));
@@ -196,8 +196,7 @@ final class ListOffsetsTest {
         StoreInterceptor counting = new FaultInjector().beforeEach((call, number) -> {
             seen.add(offered.size());
         });
-        // This executor never runs a task. It only collects the tasks, so that the test can count them. The calling
-        // thread does all lookups itself.
+        // Use an executor that only collects tasks, so that the test can count the parallel lookups.
         RuntimeEnvironment alone = new RuntimeEnvironment(
                 env.clock(), env.environment().random(), env.environment().sleeper(), offered::add);
 

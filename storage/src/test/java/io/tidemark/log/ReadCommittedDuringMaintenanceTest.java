@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class ReadCommittedDuringMaintenanceTest {
     @ParameterizedTest
     @EnumSource
-    void fetchDuringDeletionNeverReturnsAbortedRecords(TailPageOrSegment location) {
+    void abortedRecordsStayHiddenWhileTheyAreBeingDeleted(TailPageOrSegment location) {
         int calls = callsOfOneFetch(location);
         assertThat(calls).isGreaterThan(3);
         for (int at = 1; at <= calls; at++) {
@@ -65,7 +65,7 @@ final class ReadCommittedDuringMaintenanceTest {
      */
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "TAIL")
-    void fetchDuringInterruptedDeletionNeverReturnsAbortedRecords(TailPageOrSegment location) {
+    void abortedRecordsStayHiddenIfMaintenanceCrashesWhileDeleting(TailPageOrSegment location) {
         int calls = callsOfOneFetch(location);
         for (int at = 1; at <= calls; at++) {
             long aborted = 2;
@@ -94,8 +94,8 @@ final class ReadCommittedDuringMaintenanceTest {
     }
 
     /**
-     * A concurrent merge makes the deleting process work with a stale partition head. That process must still keep the
-     * aborted-transaction item, because the aborted record is still in the log.
+     * The aborted record is still in the log. So its AbortedTransaction item must survive, even if the deletion works
+     * with a stale head.
      */
     @Test
     void abortedRecordStaysHiddenIfPagesAreMergedDuringDeletion() {

@@ -182,7 +182,7 @@ final class ReadCommittedFetchTest {
     }
 
     @Test
-    void repeatedFetchReadsOnlyHeadAndAbortedTransactionItems() {
+    void fetchWithWarmCacheNeedsAtMostTwoItemReads() {
         value(process.write(0, THREE, 0));
         process.abort(0, THREE);
         FaultInjector counted = new FaultInjector();

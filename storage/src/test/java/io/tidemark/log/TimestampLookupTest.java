@@ -37,10 +37,7 @@ class TimestampLookupTest {
 
     private final LookupTestTopic log = new LookupTestTopic();
 
-    /**
-     * Appends five batches of ten records, and moves them to {@code location}. Timestamps per batch: 1000..1009,
-     * 1005..1014, 900..909, 1020..1011 (descending), all 1015.
-     */
+    /** Appends five batches of ten records with out-of-order timestamps, and moves them to {@code location}. */
     private void appendFiveBatches(TailPageOrSegment location) {
         log.append(times(1000, 1));
         log.append(times(1005, 1));
@@ -52,7 +49,7 @@ class TimestampLookupTest {
 
     @ParameterizedTest
     @EnumSource(names = {"TAIL", "PAGE"})
-    void lookupReturnsMatchWithLowestOffsetIfTimestampsAreUnordered(TailPageOrSegment location) {
+    void lookupReturnsLowestMatchingOffsetIfTimestampsAreUnordered(TailPageOrSegment location) {
         appendFiveBatches(location);
         assertThat(log.at(1)).contains(new OffsetAndTimestamp(0, 1000));
         assertThat(log.at(905)).contains(new OffsetAndTimestamp(0, 1000));
@@ -88,7 +85,7 @@ class TimestampLookupTest {
 
     @ParameterizedTest
     @EnumSource(names = {"TAIL", "PAGE"})
-    void lookupReturnsFirstOfTwoBatchesWithSameLargestTimestamp(TailPageOrSegment location) {
+    void lookupReturnsLowerOffsetIfTimestampsAreEqual(TailPageOrSegment location) {
         log.append(100, 300);
         log.append(300, 200);
         moveTo(location);
@@ -156,7 +153,7 @@ class TimestampLookupTest {
     }
 
     @Test
-    void lookupWithoutTimeIndexStartsAtLogStart() {
+    void lookupSkipsDeletedRecordsEvenIfTimeIndexIsEmpty() {
         pages(100, 150, 200);
         log.indexEntries().forEach(log::prune);
         log.deleteUpTo(1);
@@ -233,7 +230,7 @@ class TimestampLookupTest {
     }
 
     @Test
-    void maxTimestampLookupReturnsFirstRecordIfTimestampsAreMissing() {
+    void lookupOfMaxTimestampReturnsFirstRecordIfNoneHasATimestamp() {
         log.append(-1, -1);
         log.append(-1);
         assertThat(log.at(0)).isEmpty();

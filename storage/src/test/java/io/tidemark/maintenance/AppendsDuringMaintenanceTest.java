@@ -100,8 +100,8 @@ final class AppendsDuringMaintenanceTest {
     }
 
     /**
-     * Appends to every partition before each item store call, and before every 16th object store call. More frequent
-     * appends would create objects faster than the orphan sweep deletes them.
+     * Injects appends between the store calls of maintenance. Skips most object store calls, because otherwise the
+     * sweep could not keep up with the new objects.
      */
     private FaultInjector concurrentAppends() {
         AtomicInteger objectCalls = new AtomicInteger();

@@ -33,7 +33,7 @@ final class CompactionCostTest {
         List<LogSegment> before = compacted.segments();
         assertIdleStepReadsNoSegments();
 
-        // appends newer records for some keys of the first segment, so compaction must rewrite only this segment
+        // overwrite keys from the first segment only, so that compaction rewrites no other segment
         fill(BATCHES - 4, 3);
         compacted.merge();
         StoreUsage cost = metered();
@@ -51,8 +51,8 @@ final class CompactionCostTest {
         assertThat(cost.itemWrites().puts()).isEqualTo(1);
         assertThat(cost.itemWrites().updates()).isEqualTo(1);
         assertThat(cost.itemWrites().deletes()).isZero();
-        // The gets read the topic (twice), the partition head and the CompactionCursor.
-        // Five queries read segments, and one reads aborted transactions.
+        // gets: 2 for the topic, 1 for the head, 1 for the compaction cursor
+        // queries: 5 for segments, 1 for aborted transactions
         assertThat(cost.itemReads().gets()).isEqualTo(4);
         assertThat(cost.itemReads().queries()).isEqualTo(6);
     }

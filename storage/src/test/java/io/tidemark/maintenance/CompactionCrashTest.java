@@ -172,10 +172,7 @@ final class CompactionCrashTest {
         }
     }
 
-    /**
-     * Does what a compaction in another process can do: copies each segment to a new object, and makes the segment's
-     * item refer to this copy.
-     */
+    /** Simulates a concurrent compaction by copying each segment to a new object. */
     private static void rewriteSegments(CompactedTopicEnvironment compacted) {
         for (LogSegment old : compacted.segments()) {
             ObjectId object = ObjectId.create(compacted.now(), new Random(54));
@@ -264,7 +261,7 @@ final class CompactionCrashTest {
             compacted.append("k" + random.nextInt(KEYS) + value + "@" + random.nextInt(1_000));
         }
         compacted.passes(CompactedTopicEnvironment.DAY.plusHours(1));
-        // Run the daily garbage collection now, so that the maintenance run under test skips it.
+        // Run the daily sweep now, so that the maintenance run under test skips it.
         compacted.swept();
         return compacted;
     }

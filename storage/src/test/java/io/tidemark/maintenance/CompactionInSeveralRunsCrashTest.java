@@ -144,7 +144,7 @@ final class CompactionInSeveralRunsCrashTest {
         return watched.count();
     }
 
-    /** Creates a log of four compacted and two uncompacted segments, and leaves its next compaction unfinished. */
+    /** Returns a log whose compaction has started but not finished. */
     private static CompactedTopicEnvironment startCompaction(long seed) {
         CompactedTopicEnvironment compacted = RandomCompactedLog.filled(seed, 4, 2);
         assertThat(new LimitedCompactionRunner(compacted).run(SHORT_LIMIT))

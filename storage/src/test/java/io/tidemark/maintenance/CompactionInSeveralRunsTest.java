@@ -23,7 +23,7 @@ final class CompactionInSeveralRunsTest {
     private static final ProducerEpoch FIRST = new ProducerEpoch(7, (short) 0);
     private static final int SMALL = 100;
 
-    /** Columns: random seed; number of store calls after which each compaction run reaches its time limit. */
+    /** Compaction is interrupted each time it has made {@code calls} store calls. */
     @ParameterizedTest
     @CsvSource({"1, 18", "2, 18", "3, 20", "4, 25", "5, 30", "6, 40", "7, 60"})
     void interruptingCompactionDoesNotChangeItsResult(long seed, int calls) {
@@ -52,7 +52,7 @@ final class CompactionInSeveralRunsTest {
         CompactionOfTransactionsTest.check(other, "seed " + seed + ", in the end");
     }
 
-    /** The time or memory limit is so low that one maintenance run cannot read all new record keys. */
+    /** The limits are so low that compaction needs several maintenance runs. */
     @ParameterizedTest
     @CsvSource({"1, 1, 1000000", "2, 12, 100", "3, 17, 1000000", "4, 25, 1000"})
     void timeAndMemoryLimitsDoNotChangeTheCompactionResult(long seed, int calls, int mapSizeBytes) {
@@ -114,10 +114,7 @@ final class CompactionInSeveralRunsTest {
         compacted.assertSound("by the schedule");
     }
 
-    /**
-     * One maintenance run compacts the segment with a transaction's records. A second run compacts the segment with its
-     * marker. The second run must not schedule the marker for removal, because the records still exist.
-     */
+    /** The records and the marker are in different segments, which two separate maintenance runs compact. */
     @Test
     void transactionMarkerIsKeptWhileItsRecordsExist() {
         CompactedTopicEnvironment compacted = RandomCompactedLog.env(21);
@@ -177,10 +174,6 @@ final class CompactionInSeveralRunsTest {
                 cursor.cleaned(), cursor.mappedTo(), compacted.offsets().merged(), cursor.producers());
     }
 
-    /**
-     * A compaction reaches its time limit, and a second run continues it with less memory for keys. The second run can
-     * therefore compact only a part of the log. Later runs must compact the rest.
-     */
     @Test
     void compactionCompletesIfLaterRunHasLessMemory() {
         CompactedTopicEnvironment compacted = RandomCompactedLog.env(23);

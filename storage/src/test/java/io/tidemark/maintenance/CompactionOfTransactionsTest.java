@@ -40,7 +40,7 @@ final class CompactionOfTransactionsTest {
      * Compaction must still remove the record.
      */
     @Test
-    void compactionRemovesAbortedRecordBeforeAbortMarkerReachesASegment() {
+    void abortedRecordIsRemovedEvenIfItsMarkerIsNotMergedYet() {
         CompactedTopicEnvironment compacted = env(2);
         compacted.append("k=a@100");
         compacted.appendIn(FIRST, "k=undone@102");

@@ -63,7 +63,7 @@ final class ConcurrentChangeDuringMaintenanceTest {
         }
     }
 
-    /** A skipped SEAL step is fine: an append may have already moved the batch references out of the head. */
+    /** Maintenance may skip sealing, because an append may have sealed the tail first. */
     @ParameterizedTest
     @EnumSource(
             value = ConcurrentChange.class,

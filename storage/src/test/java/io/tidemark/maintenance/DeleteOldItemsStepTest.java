@@ -63,7 +63,7 @@ final class DeleteOldItemsStepTest {
      * timestamp, so its old and new entries are mixed. Maintenance must delete only the old entries.
      */
     @Test
-    void cleanupKeepsNewIndexEntriesThatAreMixedWithOldOnes() {
+    void cleanupRemovesOnlyObsoleteIndexEntriesIfTimestampsAreUnordered() {
         LogWithStoreCallCounter log = new LogWithStoreCallCounter(0, 5);
         log.set(LogStartUpdateBuilder.move(log.head(), LogWithStoreCallCounter.begin(5)));
         log.page(LogWithStoreCallCounter.timestampMs(1) + 1);

@@ -32,7 +32,7 @@ final class ExpiredMaintenanceRunTest {
     void maintenanceStopsWritingToPartitionsAfterItsTimeLimit(MaintenanceStepConflict conflict) {
         Paused whole = new Paused(conflict, Integer.MAX_VALUE);
         assertThat(whole.run().done()).containsEntry(conflict.step, ConcurrentChangeEnvironment.PARTITIONS);
-        // Freeze at each clock read until shortly after the first partition. All partitions need the same work.
+        // All partitions are alike, so test only freezes during the first partition and shortly after.
         int last = whole.readings / ConcurrentChangeEnvironment.PARTITIONS + 4;
         int tooLate = 0;
         for (int at = 2; at <= last; at++) {
@@ -52,8 +52,8 @@ final class ExpiredMaintenanceRunTest {
     }
 
     /**
-     * Clock that simulates a frozen process. On read number {@code pauseAt}, the time jumps past the maintenance time
-     * limit. From then on, this class records all writes to partitions. Not thread-safe.
+     * Simulates a process that freezes until the maintenance time limit has passed. If {@code pauseAt} is 3, the
+     * process freezes when it reads the clock for the third time. Not thread-safe.
      */
     private static final class Paused extends Clock implements StoreInterceptor {
         private final MaintenanceStepConflict conflict;
@@ -99,10 +99,7 @@ final class ExpiredMaintenanceRunTest {
             return env.now();
         }
 
-        /**
-         * Records each write to the items of a partition after the time limit. Other writes are still allowed, because
-         * they do not change a partition.
-         */
+        /** Collects the partition writes that happen after the time limit. */
         @Override
         public <T> T intercept(StoreCall call, Supplier<T> action) {
             if (readings >= pauseAt && call.isWrite() && call.key().startsWith("P#")) {

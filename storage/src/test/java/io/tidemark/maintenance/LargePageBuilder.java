@@ -17,10 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Creates pages of equal size for merge tests. Two pages exceed 1 MiB, the minimum of {@code segment.bytes}. A test can
- * therefore use {@code segment.bytes} to control the number of pages per segment.
- */
+/** Creates pages of about 640 kB for tests of {@code segment.bytes}, which cannot be set below 1 MiB. */
 final class LargePageBuilder {
     private static final int PAGE = 16;
 

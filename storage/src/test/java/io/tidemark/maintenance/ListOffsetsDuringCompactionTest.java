@@ -27,7 +27,7 @@ final class ListOffsetsDuringCompactionTest {
      * records.
      */
     @Test
-    void timeLookupFindsARecordIfCompactionIsEnabledMeanwhile() {
+    void timestampLookupFindsARecordIfCompactionIsEnabledConcurrently() {
         for (long asked : new long[] {450, -3}) {
             for (int at = 1; at <= 8; at++) {
                 CompactedTopicEnvironment compacted =
@@ -95,7 +95,7 @@ final class ListOffsetsDuringCompactionTest {
     }
 
     @Test
-    void earliestOffsetLookupOmitsTimestampOfUncommittedRecord() {
+    void timestampOfEarliestRecordIsHiddenUntilCommit() {
         CompactedTopicEnvironment compacted = new CompactedTopicEnvironment(6);
         compacted.appendIn(FIRST, "k=undecided@102");
 

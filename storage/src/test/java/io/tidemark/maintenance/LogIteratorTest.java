@@ -23,7 +23,7 @@ final class LogIteratorTest {
 
     private final ConcurrentChangeEnvironment env = new ConcurrentChangeEnvironment();
 
-    /** Appends old records (first page), new records (second page), and old records again (not in a page yet). */
+    /** Appends one page of old records, one page of new records, and a tail of old records. */
     private MaintenanceStepInput appendThreeParts() {
         env.append(ConcurrentChangeEnvironment.CONTESTED, PAGE, 11);
         env.append(ConcurrentChangeEnvironment.CONTESTED, PAGE, 0);
@@ -91,7 +91,7 @@ final class LogIteratorTest {
 
     /** The iterator must not prefetch here, because most callers need only the first element. */
     @Test
-    void iteratorReadsOnlyOneItemForItsFirstElement() {
+    void firstCallOfNextReadsOnlyOneItem() {
         LogWithStoreCallCounter log = new LogWithStoreCallCounter(150, 150);
         for (int part : List.of(0, 7, 150, 151, 299)) {
             long from = LogWithStoreCallCounter.begin(part) + 3;

@@ -14,10 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.LongStream;
 
-/**
- * Test partition on which maintenance is overdue. Running maintenance moves data, deletes data and rebuilds the time
- * index, so tests can race it against lookups.
- */
+/** Test partition with overdue maintenance, for testing lookups while data is moved or deleted. */
 final class LogWithPendingMaintenance {
     static final int RECORDS_A_BATCH = 3;
     static final int BATCHES_A_SEGMENT = 16;
@@ -52,10 +49,7 @@ final class LogWithPendingMaintenance {
         env.passes(Duration.ofHours(25));
     }
 
-    /**
-     * Appends {@code count} batches with unordered timestamps, about {@code daysAgo} days old. One record in the log's
-     * batch {@link #LATEST_AT} gets the largest timestamp instead.
-     */
+    /** Appends batches with unordered timestamps. Batch {@link #LATEST_AT} holds the log's largest timestamp. */
     private void append(int count, int daysAgo) {
         long fromMs = SweepEnvironment.START.minus(Duration.ofDays(daysAgo)).toEpochMilli();
         for (int i = 0; i < count; i++) {

@@ -18,8 +18,8 @@ import java.util.Random;
 import java.util.stream.LongStream;
 
 /**
- * A log for tests that count store calls. It stores only metadata items and no objects, so it can be very long. Each
- * segment or page (called a "part" here) contains one batch.
+ * A test log that counts store calls. It stores only metadata, so it can be very long. In this class, "part" means a
+ * segment or a page. Each part has one batch.
  */
 final class LogWithStoreCallCounter {
     static final int OFFSETS_PER_PART = 10;
@@ -135,7 +135,7 @@ final class LogWithStoreCallCounter {
                 .toList();
     }
 
-    /** Returns the base offsets of the segments and pages numbered {@code from} to {@code before - 1}. */
+    /** Returns the base offset of each segment or page with an index in {@code [from, before)}. */
     static List<Long> begins(int from, int before) {
         return LongStream.range(from, before)
                 .mapToObj(part -> begin((int) part))

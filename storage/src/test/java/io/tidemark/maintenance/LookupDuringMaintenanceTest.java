@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class LookupDuringMaintenanceTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void fixtureTriggersTheExpectedMaintenanceSteps(boolean expires) {
+    void maintenanceRunsAllExpectedStepsOnTheTestLog(boolean expires) {
         LogWithPendingMaintenance log = new LogWithPendingMaintenance(expires);
 
         MaintenanceReport report = log.run(new FaultInjector());
@@ -58,7 +58,7 @@ final class LookupDuringMaintenanceTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void lookupIsCorrectWhereverMaintenanceIsPaused(boolean expires) {
+    void lookupIsCorrectAtEveryPointDuringMaintenance(boolean expires) {
         LogWithPendingMaintenance log = new LogWithPendingMaintenance(expires);
         Reader reader = new Reader(log);
         log.run(new FaultInjector().beforeEach((call, number) -> {
@@ -81,7 +81,7 @@ final class LookupDuringMaintenanceTest {
                     @Override
                     public <T> T intercept(StoreCall call, Supplier<T> action) {
                         if (!call.isWrite()) {
-                            // only the writes of maintenance can affect a lookup, so let its reads pass through
+                            // A read by maintenance cannot affect the lookup.
                             return action.get();
                         }
                         OneTimeAction<T> write = new OneTimeAction<>(action);

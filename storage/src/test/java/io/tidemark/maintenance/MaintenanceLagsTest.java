@@ -33,7 +33,7 @@ final class MaintenanceLagsTest {
     }
 
     @Test
-    void timeSinceLastMaintenanceIsExactWithinOneProcess() {
+    void timeSinceLastMaintenanceIsExactWithoutRestart() {
         assertThat(tick(maintenance).sinceLastRun()).isEmpty();
         env.passes(MINUTE);
         assertThat(tick(maintenance).sinceLastRun()).contains(MINUTE);

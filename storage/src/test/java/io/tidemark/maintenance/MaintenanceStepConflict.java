@@ -26,7 +26,7 @@ import java.util.function.Predicate;
  */
 @SuppressWarnings("ImmutableEnumChecker") // the lambdas have no state
 enum MaintenanceStepConflict {
-    /** A producer moves the batch references from the partition head into a page, just before maintenance does. */
+    /** A producer seals the tail just before maintenance does. */
     SEAL(
             MaintenanceStepName.SEAL,
             (env, partition) -> env.append(partition, 5, 1),
@@ -105,10 +105,7 @@ enum MaintenanceStepConflict {
                 env.append(ConcurrentChangeEnvironment.CONTESTED, ConcurrentChangeEnvironment.PAGE, 1);
             },
             MaintenanceStepConflict::isCompacted),
-    /**
-     * An idle producer becomes active again while maintenance evicts its state from the partition head. The state must
-     * stay in the head.
-     */
+    /** An idle producer becomes active again, just before maintenance removes it from the head. */
     PARK_PRODUCERS(
             MaintenanceStepName.PARK_PRODUCERS,
             (env, partition) -> {
@@ -141,7 +138,7 @@ enum MaintenanceStepConflict {
         this.done = done;
     }
 
-    /** Creates three partitions in which {@link #step} is the first maintenance step with work to do. */
+    /** Creates three partitions that have work for {@link #step}, but not for earlier maintenance steps. */
     ConcurrentChangeEnvironment prepared() {
         ConcurrentChangeEnvironment env =
                 new ConcurrentChangeEnvironment(step == MaintenanceStepName.COMPACT ? "compact,delete" : "delete");
@@ -167,12 +164,7 @@ enum MaintenanceStepConflict {
         return removed && compacted && done.test(env.head());
     }
 
-    /**
-     * Returns whether {@code call} is the write that commits the maintenance step.
-     *
-     * <p>For {@link #COMPACT_REMOVED_DATA}, writing the segment item counts as the commit. A conflict is possible only
-     * before that write.
-     */
+    /** Returns whether {@code call} is the maintenance write that the other process races against. */
     boolean isCommit(StoreCall call, ConcurrentChangeEnvironment env) {
         String key = PartitionHead.key(env.contested).partitionKey();
         if (this == COMPACT_REMOVED_DATA) {
@@ -183,7 +175,7 @@ enum MaintenanceStepConflict {
                 : call.isHeadUpdate() && call.key().startsWith(key + " ");
     }
 
-    /** Returns whether {@code call} is the read whose result the other process will make stale. */
+    /** Returns whether {@code call} reads the data that the conflicting operation will change. */
     boolean isRead(StoreCall call, ConcurrentChangeEnvironment env) {
         String key = PartitionHead.key(env.contested).partitionKey();
         return step == MaintenanceStepName.REMOVE

@@ -86,7 +86,7 @@ final class MergePagesStepTest {
     }
 
     @Test
-    void singlePageIsMergedIntoSegmentAtMaximumAge() {
+    void singlePageIsMergedOnceItIsOldEnough() {
         pages(1);
         Instant since = env.now();
         MaintenanceStepInput early = env.job();
@@ -127,7 +127,7 @@ final class MergePagesStepTest {
      * that segment instead of its own.
      */
     @Test
-    void mergeCommitsSegmentThatAnotherRunHasWrittenFirst() {
+    void mergeReusesTheSegmentOfAConcurrentMerge() {
         oldPages(1);
         MaintenanceStepInput seenByTheOther = env.job();
         oldPages(1);
@@ -182,24 +182,24 @@ final class MergePagesStepTest {
         env.assertSound("cut");
     }
 
-    /** Appends two pages of 16 offsets each. {@code segment.bytes} is their total size plus {@code more} bytes. */
+    /** Each page has 16 offsets, so {@code mergedOffsets} = 32 means that both pages were merged. */
     @ParameterizedTest
     @CsvSource({"-1, 16", "0, 32", "1, 0"})
-    void newPagesAreMergedImmediatelyIfTheyFillASegment(int more, long merged) {
+    void newPagesAreMergedImmediatelyIfTheyFillASegment(int spareBytes, long mergedOffsets) {
         LargePageBuilder large = new LargePageBuilder();
-        large.create(2 * large.pageSizeBytes() + more);
+        large.create(2 * large.pageSizeBytes() + spareBytes);
         large.append(2);
 
         large.merge();
 
-        assertThat(large.head().offsets().merged()).isEqualTo(merged);
+        assertThat(large.head().offsets().merged()).isEqualTo(mergedOffsets);
     }
 
     @ParameterizedTest
     @CsvSource({"-1, 16", "0, 32", "1, 32"})
-    void mergedSegmentIsNotLargerThanConfiguredSegmentSize(int more, long merged) {
+    void mergedSegmentIsNotLargerThanConfiguredSegmentSize(int spareBytes, long mergedOffsets) {
         LargePageBuilder large = new LargePageBuilder();
-        large.create(2 * large.pageSizeBytes() + more);
+        large.create(2 * large.pageSizeBytes() + spareBytes);
         large.append(3);
 
         large.merge();

@@ -70,7 +70,7 @@ final class OffloadIdleProducersStepTest {
     }
 
     @Test
-    void longestIdleProducersAreOffloadedFirst() {
+    void leastRecentlyUsedProducersLeaveTheHeadFirst() {
         for (int id = 0; id < 12; id++) {
             setProducer(id, heads.now().minus(Duration.ofMinutes(20 - id)));
         }
@@ -83,7 +83,7 @@ final class OffloadIdleProducersStepTest {
 
     @ParameterizedTest
     @ValueSource(ints = {63, 64, 65, 66, 200})
-    void activeProducersAreOffloadedIfTheHeadHasTooMany(int count) {
+    void activeProducersAreMovedOutOfTheHeadIfThereAreTooMany(int count) {
         for (int id = 0; id < count; id++) {
             setProducer(id, heads.now());
         }
@@ -100,7 +100,7 @@ final class OffloadIdleProducersStepTest {
     }
 
     @Test
-    void idempotencyKeyStateIsOffloadedWithoutWaitingForIdleTimeout() {
+    void idempotencyKeyIsMovedOutOfTheHeadEvenIfRecentlyUsed() {
         long producerId = IdempotencyKey.idAndSequence(heads.partition.topic(), "payment 9")
                 .producerId();
         setProducer(producerId, heads.now());
@@ -141,7 +141,7 @@ final class OffloadIdleProducersStepTest {
     }
 
     @Test
-    void offloadedProducerStateIsDeletedAfterOneDay() {
+    void producerStateIsDeletedOneDayAfterLeavingTheHead() {
         offloadAll(idempotent(idAndSequence(5, 0, 0), "a", 1));
         Instant offloadedAt = heads.now();
         heads.passes(OffloadIdleProducersStep.EXPIRATION.minusHours(2));
@@ -171,7 +171,7 @@ final class OffloadIdleProducersStepTest {
     }
 
     @Test
-    void producerContinuesItsSequenceAfterOffloadFromTheHead() {
+    void producerContinuesItsSequenceAfterLeavingTheHead() {
         Bytes first = idempotent(idAndSequence(5, 0, 0), "a", 1, 2);
         offloadAll(first);
 
@@ -189,7 +189,7 @@ final class OffloadIdleProducersStepTest {
     }
 
     @Test
-    void producerKeepsItsLatestSequenceAfterTwoOffloads() {
+    void producerKeepsItsSequenceNumberAfterLeavingTheHeadTwice() {
         offloadAll(idempotent(idAndSequence(5, 0, 0), "a", 1));
         offloadAll(idempotent(idAndSequence(5, 0, 1), "b", 2));
 
@@ -198,9 +198,8 @@ final class OffloadIdleProducersStepTest {
                 .isEqualTo(2);
     }
 
-    /** An append is delayed, and its retry succeeds. The original arrives after the producer was offloaded. */
     @Test
-    void delayedDuplicateIsRejectedAfterItsProducerWasOffloaded() {
+    void delayedDuplicateIsRejectedAfterItsProducerLeftTheHead() {
         FaultInjector faults = new FaultInjector().lose(StoreCall::isHeadUpdate, 1, Loss.LATE);
         assertThat(append(faults, idempotent(idAndSequence(5, 3, 0), "a", 7)))
                 .isInstanceOf(ResultOrError.Success.class);
@@ -209,10 +208,10 @@ final class OffloadIdleProducersStepTest {
         assertLateUpdatesAreRejected(1);
     }
 
-    /** A transaction's first append arrives after the transaction has ended and its producer was offloaded. */
+    /** When the append arrives, maintenance has already moved the producer's state out of the head. */
     @Test
     void delayedAppendIsRejectedAfterItsTransactionHasEnded() {
-        // Delay every attempt to append. Between two attempts, one head update fences the previous attempt.
+        // Delay only the appends, which are every second head update. The updates in between only do fencing.
         AtomicInteger updates = new AtomicInteger();
         FaultInjector faults = new FaultInjector()
                 .loseIf(call -> call.isHeadUpdate() && updates.getAndIncrement() % 2 == 0
@@ -244,8 +243,8 @@ final class OffloadIdleProducersStepTest {
     }
 
     /**
-     * Appends the batches, and offloads all their producers from the partition head. Maintenance keeps the eight most
-     * recent producers in the head, so this method temporarily adds eight newer dummies.
+     * Appends the batches, and then makes maintenance move all producers out of the head. Uses eight dummy producers,
+     * because the eight newest producers stay in the head.
      */
     private void offloadAll(Bytes... batches) {
         for (Bytes batch : batches) {

@@ -69,10 +69,6 @@ final class PartitionWithWorkStaysQueuedTest {
         assertThat(compacted.offsets().cleaned()).isEqualTo(4);
     }
 
-    /**
-     * Before the DeleteRecords request, the partition needs no maintenance: all pages are merged, and no record has
-     * expired.
-     */
     @Test
     void deleteRecordsAddsPartitionToMaintenanceQueue() {
         Topic topic = merged();
@@ -87,7 +83,7 @@ final class PartitionWithWorkStaysQueuedTest {
     }
 
     @Test
-    void dailySweepRequeuesPartitionWithDeletedRecords() {
+    void dailySweepRequeuesPartitionThatStillNeedsCleanup() {
         Topic topic = merged();
         deleteBefore(topic, 20);
         deleteDueEntries(env, topic.partition(0));
@@ -120,12 +116,9 @@ final class PartitionWithWorkStaysQueuedTest {
         assertThat(env.head(topic.partition(0)).sealedMax().indexVersion()).isEqualTo(1);
     }
 
-    /**
-     * Only an append to an empty tail schedules maintenance. During a seal the tail is not empty, so maintenance itself
-     * must keep the partition in the queue.
-     */
+    /** The append finds a non-empty tail, so it does not queue the partition. Maintenance must do that. */
     @Test
-    void partitionStaysInMaintenanceQueueIfAppendRunsDuringSeal() {
+    void partitionStaysQueuedIfAppendRacesWithSeal() {
         Topic topic = env.create("orders", 1);
         env.append(topic, 0, 1);
         env.passes(Duration.ofDays(2));

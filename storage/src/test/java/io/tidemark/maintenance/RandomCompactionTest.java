@@ -81,10 +81,9 @@ final class RandomCompactionTest {
         }
 
         /**
-         * Runs maintenance once, sometimes with a failure or crash. Another operation, such as a second maintenance
-         * run, may overlap with it.
+         * Runs maintenance once, with random failures, crashes and concurrent operations.
          *
-         * @param depth how many maintenance runs can be active at the same time
+         * @param depth maximum number of concurrent maintenance runs
          */
         private void maintain(int depth) {
             FaultInjector stores = new FaultInjector();
@@ -151,8 +150,8 @@ final class RandomCompactionTest {
         /**
          * Runs scheduled maintenance for several days, and checks that no work is left.
          *
-         * <p>Deletes the queue entries that the daily orphan sweep adds. Otherwise the test would miss a bug that fails
-         * to schedule maintenance.
+         * <p>The sweep repairs the maintenance queue, which would hide scheduling bugs. So this method undoes the
+         * repairs.
          */
         private void completeWithScheduledRuns() {
             for (int day = 0; day < 6; day++) {

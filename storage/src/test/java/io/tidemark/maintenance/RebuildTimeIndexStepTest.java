@@ -117,8 +117,8 @@ final class RebuildTimeIndexStepTest {
     }
 
     /**
-     * The second rebuild must start before the pages below the log start are deleted. Without these pages, maintenance
-     * cannot detect that the index is stale.
+     * Maintenance must check the index again before it removes the pages of the deleted records. Only these pages show
+     * that the index is stale.
      */
     @Test
     void timeIndexIsRebuiltAgainIfRecordsAreDeletedDuringRebuild() {
@@ -161,7 +161,7 @@ final class RebuildTimeIndexStepTest {
     }
 
     @Test
-    void stalenessCheckReadsOnlyItemsBelowLogStart() {
+    void decidingWhetherToRebuildReadsOnlyItemsBelowLogStart() {
         LogWithStoreCallCounter log = new LogWithStoreCallCounter(150, 150);
         log.moveLow(4);
 

@@ -96,7 +96,7 @@ final class RetentionStepTest {
     }
 
     @Test
-    void logSizeIsCorrectedOnlyOnceIfRetentionRunsConcurrently() {
+    void wrongStoredLogSizeIsNotCorrectedTwiceInARace() {
         append(KEPT);
         increaseSizeInHead(10_000);
         MaintenanceStepInput seen = job();

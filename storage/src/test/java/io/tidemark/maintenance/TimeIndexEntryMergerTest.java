@@ -78,7 +78,7 @@ final class TimeIndexEntryMergerTest {
     }
 
     @Test
-    void mergedEntryPointsToFirstPageThatHadAnIndexEntry() {
+    void timeIndexIsMergedEvenIfTheFirstPageHasNoEntry() {
         lose(FIRST);
 
         merge(log.plain());
@@ -87,7 +87,7 @@ final class TimeIndexEntryMergerTest {
     }
 
     @Test
-    void mergedEntryIgnoresAPageWhoseIndexEntryIsMissing() {
+    void timeIndexIsMergedEvenIfTheLastPageHasNoEntry() {
         lose(LAST);
 
         merge(log.plain());
@@ -104,12 +104,8 @@ final class TimeIndexEntryMergerTest {
         assertThat(log.entries(1)).isEqualTo(expectedWith(before.get(LAST)));
     }
 
-    /**
-     * Another process changes the time index during the merge, so the merge cannot write its new entry. Then the merge
-     * must not delete any old entry.
-     */
     @Test
-    void mergeKeepsOldTimeIndexEntriesIfNewEntryIsRejected() {
+    void mergingKeepsOldTimeIndexEntriesAfterAWriteConflict() {
         TimeIndexEntry changed = new TimeIndexEntry(
                 LogWithStoreCallCounter.timestampMs(LAST),
                 LogWithStoreCallCounter.begin(1),
@@ -129,10 +125,7 @@ final class TimeIndexEntryMergerTest {
         assertThat(log.costOf(() -> merge(log.items())).itemReads().queries()).isZero();
     }
 
-    /**
-     * Merges three pages with very different timestamps. About 300 time index entries of other pages lie between these
-     * timestamps. The merge must not read those entries.
-     */
+    /** The timestamp range of the three merged pages includes about 300 unrelated time index entries. */
     @Test
     void mergingPagesDoesNotScanTheWholeTimeIndex() {
         LogWithStoreCallCounter longer = new LogWithStoreCallCounter(0, 300);

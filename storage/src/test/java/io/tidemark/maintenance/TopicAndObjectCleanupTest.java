@@ -59,7 +59,7 @@ final class TopicAndObjectCleanupTest {
     }
 
     @Test
-    void manuallyRequestedOrphanCleanupRunsAheadOfSchedule() {
+    void orphanSweepCanBeStartedManually() {
         maintenance.run(MaintenanceRequest.due(BUDGET));
         Topic topic = env.create("orders", 1);
         env.append(topic, 0, 5);
@@ -160,7 +160,7 @@ final class TopicAndObjectCleanupTest {
     }
 
     @Test
-    void topicCleanupDoesNotBreakConcurrentCreationDespiteClockSkew() {
+    void cleanupKeepsATopicBeingCreatedDespiteClockSkew() {
         TopicName name = new TopicName("new");
         MaintenanceRunner ahead = new MaintenanceRunner(env.objects(), env.items(), withClockAhead(24));
         FaultInjector creation = new FaultInjector()

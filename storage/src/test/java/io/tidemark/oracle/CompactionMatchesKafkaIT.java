@@ -143,7 +143,7 @@ class CompactionMatchesKafkaIT {
         pair.compactNothing();
         assertThat(pair.left()).hasSize(5);
 
-        // The commit marker makes the broker roll a segment. Its log cleaner may then run again, which is harmless.
+        // The commit may trigger an extra compaction in the broker, which is harmless.
         open.end(pair.topic(), true);
         pair.compactBefore(filler);
 

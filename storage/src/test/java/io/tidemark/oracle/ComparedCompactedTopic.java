@@ -111,10 +111,7 @@ final class ComparedCompactedTopic {
         return brokers;
     }
 
-    /**
-     * Asserts that the batches in both logs have the same offset ranges, and returns the ranges, such as {@code 4..5}.
-     * Ignores the content, because the broker may have compacted once more than Tidemark.
-     */
+    /** Asserts that the batches in both logs have the same offset ranges. Returns the ranges, such as {@code 4..5}. */
     List<String> placesLeft() {
         List<String> brokers = places(both.broker());
         assertThat(places(both.compared())).isEqualTo(brokers);
@@ -128,8 +125,8 @@ final class ComparedCompactedTopic {
     }
 
     /**
-     * Asserts that a lookup of each timestamp finds the same record as a full scan. The broker is allowed to find
-     * nothing, because it searches only one segment.
+     * Asserts that ListOffsets finds the right record for each timestamp. Kafka may miss the record, because it
+     * searches only one segment.
      */
     void assertFound(long... timestamps) {
         List<StoredRecord> left = batches(both.compared()).stream()

@@ -23,10 +23,9 @@ import java.util.Set;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Topic that exists in a broker and in Tidemark. Checks that retention deletes the same batches in both logs. Used by
- * one thread.
+ * Test topic for checking that Kafka and Tidemark delete the same batches by retention. Used by one thread.
  *
- * <p>No two batches share a segment, because retention deletes only whole segments.
+ * <p>Each batch gets its own segment, because retention deletes only whole segments.
  */
 final class ComparedRetentionTopic {
     /**
@@ -77,10 +76,7 @@ final class ComparedRetentionTopic {
         maintain(UNTIL_MERGED, Set.of(MaintenanceStepName.SEAL, MaintenanceStepName.MERGE));
     }
 
-    /**
-     * Runs retention in both logs, so that they delete old records. Then checks that all fetches and lookups return the
-     * same from both logs. Returns the new log start.
-     */
+    /** Runs retention in Kafka and Tidemark, and checks that their reads match. Returns the new log start offset. */
     long retain() {
         KafkaBroker.running().deleteOldSegments(topic);
         maintain(Duration.ZERO, Set.of(MaintenanceStepName.RETENTION));

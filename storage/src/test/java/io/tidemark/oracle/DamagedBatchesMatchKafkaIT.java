@@ -70,7 +70,7 @@ class DamagedBatchesMatchKafkaIT {
 
     @Tag("D92")
     @Test
-    void maxTimestampLookupThatReadsADamagedBatchFails_differsFromKafka() {
+    void lookupOfMaxTimestampFailsOnDamagedBatch_differsFromKafka() {
         String topic = threeBatches(RawBatch.of(900, 200), RawBatch.RECORDS, 0x7F);
         assertThat(both.broker().listOffset(topic, MAX_TIMESTAMP)).isEqualTo(Listed.refused(Errors.INVALID_RECORD));
         assertThat(both.tidemark().listOffset(topic, MAX_TIMESTAMP)).isEqualTo(Listed.refused(Errors.CORRUPT_MESSAGE));
@@ -89,7 +89,7 @@ class DamagedBatchesMatchKafkaIT {
 
     @Tag("D92")
     @Test
-    void fetchFailsOnlyForTheDamagedBatch_differsFromKafka() {
+    void fetchOfADamagedBatchFails_differsFromKafka() {
         String topic = threeBatches(RawBatch.of(300, 200), RawBatch.RECORDS, 0x7F);
         assertThat(both.broker().fetch(topic, 0, 1, MANY_BYTES).batches()).hasSize(2);
         assertThat(both.tidemark().fetch(topic, 0, 1, MANY_BYTES)).isEqualTo(Read.refused(Errors.CORRUPT_MESSAGE));

@@ -18,8 +18,8 @@ final class IntendedDifferenceFilter {
     private IntendedDifferenceFilter() {}
 
     /**
-     * Returns the ListOffsets result to expect from Tidemark. This is the broker's result, unless Tidemark differs from
-     * Kafka on purpose.
+     * Returns the ListOffsets result to expect: {@code intended} where Tidemark differs from Kafka on purpose,
+     * otherwise {@code broker}.
      *
      * @param timestamp the timestamp in the request
      * @param broker the broker's result

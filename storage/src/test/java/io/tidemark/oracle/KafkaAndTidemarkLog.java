@@ -45,7 +45,7 @@ final class KafkaAndTidemarkLog implements ComparedLog {
         return tidemark;
     }
 
-    /** Returns the Tidemark side of the comparison, which is called either in-process or over the network. */
+    /** Returns a client for Tidemark. It uses either method calls or the network. */
     ComparedLog compared() {
         return compared;
     }

@@ -164,10 +164,7 @@ final class KafkaAndTidemarkProducer {
         return header.getLong(RawBatch.BASE_OFFSET) + header.getInt(RawBatch.LAST_OFFSET_DELTA) + 1;
     }
 
-    /**
-     * Returns a copy of the marker with {@code timeMs} as base timestamp. Needed to compare markers on LogAppendTime
-     * topics, where Kafka's base timestamp can be earlier than Tidemark's.
-     */
+    /** Overwrites the marker's base timestamp, which can differ between Kafka and Tidemark with LogAppendTime. */
     private static Bytes madeAt(Bytes marker, long timeMs) {
         byte[] batch = marker.toByteArray();
         ByteBuffer.wrap(batch).putLong(RawBatch.BASE_TIMESTAMP, timeMs);

@@ -32,8 +32,7 @@ final class KafkaProducerCalls implements ComparedProducer {
 
     KafkaProducerCalls(KafkaConnection wire) {
         this.wire = wire;
-        // Waits until the broker can run transactions. The broker creates its internal topic for transactions only
-        // after the first FindCoordinator request.
+        // The first FindCoordinator request creates __transaction_state. Wait until that topic is ready.
         FindCoordinatorRequestData request =
                 new FindCoordinatorRequestData().setKeyType(TRANSACTION).setCoordinatorKeys(List.of("any"));
         ConditionWaiter.until(

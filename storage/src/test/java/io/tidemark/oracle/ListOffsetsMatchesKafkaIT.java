@@ -65,7 +65,7 @@ class ListOffsetsMatchesKafkaIT {
 
     @Tag("D03")
     @Test
-    void lookupOfUnknownNegativeTimestampFails() {
+    void lookupRejectsNegativeTimestampThatKafkaDoesNotDefine() {
         String topic = both.topic();
         for (long timestamp : new long[] {-7, -1000, Long.MIN_VALUE}) {
             assertThat(both.listOffset(topic, timestamp)).isEqualTo(Listed.refused(Errors.UNSUPPORTED_VERSION));
@@ -98,7 +98,7 @@ class ListOffsetsMatchesKafkaIT {
 
     @Tag("D08")
     @Test
-    void invalidTimestampErrorTakesPrecedenceOverUnknownTopic() {
+    void timestampIsValidatedBeforeTheTopicIsLookedUp() {
         assertThat(both.listOffset("nowhere", LATEST)).isEqualTo(Listed.refused(Errors.UNKNOWN_TOPIC_OR_PARTITION));
         assertThat(both.listOffset("nowhere", -9)).isEqualTo(Listed.refused(Errors.UNSUPPORTED_VERSION));
     }
@@ -236,7 +236,7 @@ class ListOffsetsMatchesKafkaIT {
 
     @Tag("D27")
     @Test
-    void lookupReturnsNextMatchIfFirstMatchWasDeleted_differsFromKafka() {
+    void timestampLookupContinuesPastDeletedRecords_differsFromKafka() {
         // Batches of 800 kB and segments of 1 MiB make the broker put each batch in its own segment.
         String topic = both.topic("segment.bytes", "1048576");
         String large = "v".repeat(400_000);
@@ -252,7 +252,7 @@ class ListOffsetsMatchesKafkaIT {
     }
 
     @Test
-    void isolationLevelDoesNotAffectLookupsWithoutTransactions() {
+    void bothIsolationLevelsAgreeIfTheLogHasNoTransactions() {
         String topic = disordered();
         for (long timestamp : new long[] {LATEST, EARLIEST, MAX_TIMESTAMP, 0, 101, 301}) {
             ListOffsetsRequestData readCommitted =

@@ -24,11 +24,11 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * Log that runs random maintenance between requests, to test that maintenance changes no response.
  *
- * <p>One exception: merging pages into segments changes the tiered-storage offsets (ListOffsets -4, -5 and -6). This
- * class verifies these offsets, and then returns the values for a log without segments.
+ * <p>Only the tiered-storage offsets of ListOffsets may change. This class checks them itself, and hides the change
+ * from the caller.
  */
 final class LogWithRandomMaintenance implements ComparedLog {
-    /** The steps that run with the clock set two days into the future. */
+    /** The maintenance steps to choose from at random. The sweep runs separately. */
     private static final List<MaintenanceStepName> STEPS = List.of(
             MaintenanceStepName.SEAL,
             MaintenanceStepName.RETENTION,
@@ -43,7 +43,7 @@ final class LogWithRandomMaintenance implements ComparedLog {
     private int merges;
     private long objectsSwept;
 
-    /** Creates the log. Maintenance skips recent data, so its clock is set into the future. */
+    /** Creates the log. The maintenance clock runs ahead, so that new data looks old enough to process. */
     static LogWithRandomMaintenance over(TestStores stores, ManualClock clock, long seed) {
         MaintenanceRunner late = maintenance(stores, Clock.offset(clock, Duration.ofDays(2)), seed);
         MaintenanceRunner sweeping = maintenance(stores, Clock.offset(clock, OrphanObjectSweep.MIN_GRACE), seed + 1);

@@ -235,7 +235,7 @@ class ProduceMatchesKafkaIT {
 
     @Tag("D56")
     @Test
-    void batchWithInvalidTimestampAndMissingKeyFailsWithInvalidTimestamp() {
+    void invalidTimestampErrorHasPriorityOverMissingKeyError() {
         String topic = both.topic("cleanup.policy", "compact", "message.timestamp.before.max.ms", "1000");
         Bytes sent = RawBatch.of(both.nowMs(), 5).keyed(null, "k").bytes();
         rejects(topic, sent, Errors.INVALID_TIMESTAMP, 0, 1);

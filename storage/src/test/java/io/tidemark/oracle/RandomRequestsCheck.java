@@ -95,10 +95,9 @@ final class RandomRequestsCheck {
     }
 
     /**
-     * Appends the same batches to all logs, and returns their number.
+     * Appends the batches to each compared log, and returns the batch count.
      *
-     * <p>When comparing a LogAppendTime topic with a broker, sends the batches one by one. The test clock can then be
-     * set to the broker's append time for each batch.
+     * <p>With LogAppendTime, sends the batches one by one, so that the test clock can follow the broker's clock.
      */
     private int produce(SortedMap<Integer, Bytes> request) {
         if (calls.appendTimes() && broker.isPresent()) {

@@ -66,8 +66,7 @@ final class RandomTransactionalProducer {
     }
 
     /**
-     * Sends InitProducerId to Kafka and Tidemark, sometimes with a stale epoch. Never sends a stale epoch during a
-     * transaction, because Kafka would abort the transaction and Tidemark would not.
+     * Sends InitProducerId. Uses stale epochs only between transactions, where Tidemark behaves like Kafka.
      *
      * @param named whether the request contains a producer id and an epoch
      */
@@ -99,10 +98,7 @@ final class RandomTransactionalProducer {
                 side -> side.calls().end(transactionalId, side.producerId(), ending, committed));
     }
 
-    /**
-     * Sends a request that may end a transaction, first to the broker and then to Tidemark. Adjusts Tidemark's clock,
-     * so that both transaction markers get the same timestamp.
-     */
+    /** Sends a request that may end a transaction. Makes Tidemark's marker get the same timestamp as Kafka's. */
     private RequestWithAnswers ended(String request, Function<KafkaOrTidemarkProducer, Given> call) {
         long high = both.broker().listOffset(topic, LATEST).offset();
         Given given = asked(call, broker);
@@ -142,12 +138,7 @@ final class RandomTransactionalProducer {
         return sent.isEmpty() ? write(5) : send(sent.get(sent.size() - 1 - random.nextInt(Math.min(7, sent.size()))));
     }
 
-    /**
-     * Sends a batch with a wrong epoch, with a sequence gap, or outside the open transaction.
-     *
-     * <p>Avoids two cases in which Tidemark differs from Kafka on purpose. These are a sequence gap between
-     * transactions, and a future epoch during a transaction.
-     */
+    /** Sends a batch with a wrong epoch, sequence or transactional flag. Avoids known differences from Kafka. */
     RequestWithAnswers writeInvalidBatch(long... timestampsMs) {
         return switch (random.nextInt(3)) {
             case 0 -> send(new Sent(epoch - 1, 0, true, RawBatch.of(timestampsMs)));

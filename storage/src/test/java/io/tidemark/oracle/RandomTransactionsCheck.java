@@ -112,8 +112,8 @@ final class RandomTransactionsCheck {
                     shape(both.broker().fetch(topic, 0, offset, sizeBytes), true),
                     shape(both.compared().fetch(topic, 0, offset, sizeBytes), false));
         }
-        // After DeleteRecords, Kafka's lookups can miss records, and its last stable offset can be stale. So with
-        // deletions, compare only the earliest offset. (-1 = latest, -2 = earliest, -3 = max timestamp)
+        // ListOffsets timestamps: -1 = latest, -2 = earliest, -3 = max timestamp.
+        // After DeleteRecords, compare only the earliest offset. Kafka's other results can then be wrong.
         for (long target : deletes ? new long[] {-2} : new long[] {-1, -2, -3, 0, time(), time()}) {
             same("offset at " + target, broker.listCommitted(topic, target), tidemark.listCommitted(topic, target));
             Listed unused = both.listOffset(topic, target);

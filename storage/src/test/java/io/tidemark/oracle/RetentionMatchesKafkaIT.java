@@ -130,7 +130,7 @@ class RetentionMatchesKafkaIT {
     }
 
     @Test
-    void batchLargerThanASegmentIsRejected() {
+    void batchLargerThanSegmentBytesConfigIsRejected() {
         String small = both.topic("segment.bytes", "1048576");
         for (int more : List.of(-1, 0)) {
             assertThat(both.produce(small, ComparedRetentionTopic.batch(100, (1 << 20) + more))

@@ -79,7 +79,7 @@ class TransactionReadsMatchKafkaIT {
 
     @Tag("D36")
     @Test
-    void fetchReportsAbortedTransactionUnlessStartingAfterTheAbortMarker() {
+    void fetchListsAbortedTransactionOnlyUpToItsMarker() {
         String topic = openTransactionBetweenPlainBatches();
         ProducerEpoch aborted = both.current();
         both.end(topic, false);
@@ -92,7 +92,7 @@ class TransactionReadsMatchKafkaIT {
 
     @Tag("D38")
     @Test
-    void deletingUncommittedRecordsAdvancesLastStableOffsetToLogStart() {
+    void deletingUncommittedRecordsAdvancesTheLastStableOffset() {
         String topic = openTransactionBetweenPlainBatches();
         assertThat(both.logs().deleteRecords(topic, 0, -1)).isEqualTo(new Trimmed(Errors.NONE, 3));
         both.append(topic, RawBatch.of(400));
@@ -134,7 +134,7 @@ class TransactionReadsMatchKafkaIT {
 
     @Tag("D74")
     @Test
-    void nonTransactionalBatchOfAProducerWithOpenTransactionIsRejected() {
+    void producerCannotSendNonTransactionalBatchDuringItsTransaction() {
         String topic = both.topic();
         both.begin();
         both.write(topic, 200);
@@ -205,10 +205,7 @@ class TransactionReadsMatchKafkaIT {
         }
     }
 
-    /**
-     * Creates a topic with three batches, with the timestamps 100, 200 and 300. Only the second batch belongs to a
-     * transaction, and this transaction is still open.
-     */
+    /** Creates a topic with batches at timestamps 100 (plain), 200 (in an open transaction) and 300 (plain). */
     private String openTransactionBetweenPlainBatches() {
         String topic = both.topic();
         both.begin();

@@ -43,7 +43,7 @@ class TransactionalProducerMatchesKafkaIT {
         return TestStores.inMemory();
     }
 
-    /** Returns the producer whose responses are compared with those of the broker. */
+    /** Returns the producer that sends the test's requests to Tidemark. */
     ComparedProducer calls(Tidemark tidemark) {
         return new TidemarkProducerCalls(tidemark);
     }
@@ -64,7 +64,7 @@ class TransactionalProducerMatchesKafkaIT {
 
     @Tag("D69")
     @Test
-    void initProducerIdWithWrongProducerIdOrEpochIsFenced() {
+    void initProducerIdRejectsAWrongIdOrEpoch() {
         begins("new id, epoch 0");
         begins("same id, epoch 1");
         initsAgain("same id, epoch 2", 1);
@@ -111,8 +111,7 @@ class TransactionalProducerMatchesKafkaIT {
         sends(Errors.NONE, 0, 1);
         sends(Errors.NONE, 0, 0);
         ends("same id, epoch 1", 0, true);
-        // Send with epoch 1 first, to wait for the commit marker. The broker rejects epoch 0 only after it has written
-        // that marker.
+        // This send waits until the broker has finished the commit. Only then is the old epoch rejected.
         sends(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, 1, 2);
         sends(Errors.INVALID_PRODUCER_EPOCH, 0, 2);
         sends(Errors.NONE, 1, 0);

@@ -90,7 +90,7 @@ final class OffloadedProducerStoreTest {
     }
 
     @Test
-    void slowOffloadDoesNotLowerTheOffloadWatermark() {
+    void offsetBoundOfOffloadedProducersNeverDecreases() {
         append(0);
         ItemUpdate raise = ItemUpdate.builder()
                 .set(PartitionHead.OFFLOADED_BELOW, ItemValue.of(100))

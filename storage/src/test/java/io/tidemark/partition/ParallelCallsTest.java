@@ -47,7 +47,7 @@ final class ParallelCallsTest {
         }
     }
 
-    /** In a group of 3 calls, 2 go to the executor and 1 stays on the calling thread. */
+    /** Only 2 of every 3 calls are submitted to the executor, because the calling thread runs one itself. */
     @Test
     void groupsOfParallelCallsRunOneAfterAnother() {
         List<Runnable> submitted = new ArrayList<>();

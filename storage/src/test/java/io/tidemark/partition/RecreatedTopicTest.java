@@ -38,7 +38,7 @@ final class RecreatedTopicTest {
     private final Tidemark process = env.process();
 
     @Test
-    void onlyFirstRequestFailsAfterTopicIsRecreated() {
+    void staleTopicCacheCausesOnlyOneFailedRequest() {
         assertFailsOnce(process -> produce(process, 0, plain("a", 10)));
         assertFailsOnce(process -> records(process, 0));
         assertFailsOnce(process -> list(process, 0, LATEST));
@@ -49,7 +49,7 @@ final class RecreatedTopicTest {
     }
 
     @Test
-    void onlyFirstFetchFailsAfterTopicIsRecreated() {
+    void staleTopicCacheCausesOnlyOneFailedFetch() {
         recreateTopic(1);
 
         assertThat(fetch(process, 0, 0, FETCH_BYTES))

@@ -82,7 +82,7 @@ abstract class SizeRoutingObjectStoreContract extends ObjectStoreContract {
     }
 
     @Test
-    void multipartWriteRejectsKeyOfSmallObject() {
+    void smallObjectsCannotUseMultipartUpload() {
         assertThatThrownBy(() -> objects().write(key(1))).isInstanceOf(IllegalArgumentException.class);
     }
 

@@ -1,6 +1,5 @@
 package io.tidemark.partition;
 
-import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,6 +15,7 @@ import io.tidemark.store.StoreUnavailableException.Kind;
 import io.tidemark.store.embedded.EmbeddedStore;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -56,7 +56,7 @@ class SizeRoutingObjectStoreTest extends SizeRoutingObjectStoreContract {
     }
 
     @Test
-    void putFailsWhenItCannotBeRetriedAnyMore() {
+    void putFailsIfRetriesAreExhaustedOrAccessIsDenied() {
         FaultInjector outage = loseResponses(3);
         FaultInjector denied = loseResponses(1).withCause(Kind.DENIED);
 
@@ -69,7 +69,7 @@ class SizeRoutingObjectStoreTest extends SizeRoutingObjectStoreContract {
     }
 
     @Test
-    void wrappingARoutingStoreAgainReturnsTheSameStore() {
+    void wrappingAStoreTwiceIsANoOp() {
         ObjectStore routing = objects();
         assertThat(SizeRoutingObjectStore.of(routing, items(), PARALLEL)).isSameAs(routing);
     }

@@ -48,7 +48,7 @@ final class TailSealerTest {
     }
 
     @Test
-    void timeIndexPointsToFirstBatchThatRaisesMaxTimestamp() {
+    void timeIndexPointsToFirstBatchNewerThanAllEarlierPages() {
         append(500);
         seal.seal(partition, env.head(0));
         append(500);
@@ -112,7 +112,7 @@ final class TailSealerTest {
     }
 
     @Test
-    void sealerReusesShorterPageLeftByACrash() {
+    void sealerReusesLeftoverPageEvenIfTheTailHasGrown() {
         append(300);
         PartitionHead shorter = env.head(0);
         append(100);
@@ -144,7 +144,7 @@ final class TailSealerTest {
     }
 
     @Test
-    void sealerWithStaleHeadReusesLongerPageLeftByACrash() {
+    void sealerReusesLeftoverPageWithMoreBatchesThanExpected() {
         append(300);
         PartitionHead shorter = env.head(0);
         append(100);
@@ -204,7 +204,7 @@ final class TailSealerTest {
     }
 
     @Test
-    void deletingRecordsAfterACrashedSealKeepsTheTimeIndexCorrect() {
+    void timeIndexStaysCorrectAfterSealerCrashAndDeleteRecords() {
         append(900);
         seal.seal(partition, env.head(0));
         append(500);
@@ -236,10 +236,7 @@ final class TailSealerTest {
         TopicEnvironment.value(TopicEnvironment.produce(env.process(), 0, RawBatchBuilder.plain("r", timestampsMs)));
     }
 
-    /**
-     * Simulates a process that seals the tail and crashes before the last step. It has written the page and the index
-     * entry, but the head still contains the tail.
-     */
+    /** Simulates a crash during sealing: writes the page and its time index entry, but does not update the head. */
     private void crashBeforeCommit(PartitionHead seen) {
         FaultInjector faults = new FaultInjector().lose(call -> call.isHeadUpdate(), 1, Loss.NO_EFFECT);
         assertThatThrownBy(() -> new TailSealer(

@@ -61,7 +61,7 @@ final class TopicCacheTest {
     }
 
     @Test
-    void readingDirectlyFromTheStoreUpdatesTheCache() {
+    void freshReadReplacesTheCachedTopic() {
         put("orders");
         reader.cachedOrRead(ORDERS);
         Topic second = put("orders");

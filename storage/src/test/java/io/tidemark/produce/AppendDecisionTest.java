@@ -38,10 +38,7 @@ final class AppendDecisionTest {
     private static final ProducerTransaction TRANSACTION =
             new ProducerTransaction(new ProducerEpoch(PRODUCER, (short) 0), 1);
 
-    /**
-     * A producer that has appended two batches in epoch 4: the sequence numbers 10 to 12 at offset 500, and 13 to 14 at
-     * offset 600.
-     */
+    /** A producer in epoch 4 that has appended two batches. Its next sequence number is 15. */
     private static final ProducerState KNOWN =
             new ProducerState((short) 4, 15, 0, List.of(new Batch(2, 600), new Batch(3, 500)));
 
@@ -80,7 +77,7 @@ final class AppendDecisionTest {
     }
 
     @Test
-    void offloadedProducerStateIsLoadedBeforeAppending() {
+    void appendLoadsProducerStateThatWasEvictedFromTheHead() {
         PartitionHead offloaded = head(Map.of(), 601, OpenTransactions.NONE);
         PendingBatch batch = batch(4, 15);
         assertThat(decide(offloaded, batch)).isEqualTo(Prerequisite.OFFLOADED_STATE);
@@ -97,7 +94,7 @@ final class AppendDecisionTest {
     }
 
     @Test
-    void appendSkipsProducerLookupIfNothingWasOffloaded() {
+    void appendNeedsNoExtraReadIfHeadHoldsAllProducers() {
         assertThat(change(decide(head(Map.of()), batch(0, 40))).before()).isEmpty();
     }
 
@@ -117,7 +114,7 @@ final class AppendDecisionTest {
         PartitionHead head = head(Map.of());
         PendingBatch batch = transactional(0, 0);
         batch.transactionConfirmed(TRANSACTION, head, ARRIVED);
-        // Simulate the end of a transaction by incrementing the head's fencing counter.
+        // Build the head as it looks after a transaction has ended.
         PartitionHead fenced = new PartitionHead(
                 head.offsets(),
                 head.tail(),
@@ -154,7 +151,7 @@ final class AppendDecisionTest {
     }
 
     @Test
-    void batchIsUploadedAgainIfItsUploadHasExpired() {
+    void batchIsUploadedAgainIfItsObjectIsTooOld() {
         PendingBatch batch = plain();
         assertThat(decide(headWithObjectCutoff(OBJECT_MS + 1), batch))
                 .as("the batch has no object yet")

@@ -51,7 +51,7 @@ final class AppendRecordsTest {
     }
 
     @Test
-    void keyedRecordIsPartitionedAsByKafkaProducer() {
+    void recordsArePartitionedByKeyHash() {
         List<ProduceRecordsRequest.RecordWithPartition> entries = new ArrayList<>();
         for (int i = 0; i < 50; i++) {
             entries.add(keyed("key-" + i));
@@ -93,10 +93,7 @@ final class AppendRecordsTest {
         assertThat(value(answers.get(2)).offset()).isEqualTo(1);
     }
 
-    /**
-     * One validation reports at most 10,000 invalid records. To find more, Tidemark must remove the reported records
-     * and validate the batch again.
-     */
+    /** Uses more invalid records than one validation can report (10,000). */
     @Test
     void validRecordsAreAppendedEvenIfManyOthersAreInvalid() {
         compacted();

@@ -177,7 +177,7 @@ final class AppendTest {
     }
 
     @Test
-    void appendUploadsBatchAgainIfFirstUploadIsTooOld() {
+    void batchIsUploadedAgainIfTheSweepMayHaveDeletedIt() {
         FaultInjector risen = new FaultInjector()
                 .beforeFirst(StoreCall::isHeadUpdate, () -> raiseObjectCutoff(TopicEnvironment.START_MS + 1));
         Tidemark process = env.process(risen);
@@ -221,7 +221,7 @@ final class AppendTest {
     }
 
     @Test
-    void sixteenthAppendMovesBatchReferencesFromHeadToPage() {
+    void tailIsSealedWhenItReachesSixteenBatches() {
         Tidemark process = env.process();
         for (int i = 0; i < 15; i++) {
             value(produce(process, 0, plain("a" + i, i)));
@@ -284,10 +284,7 @@ final class AppendTest {
                                 .containsExactly(0, 1));
     }
 
-    /**
-     * Makes the head of partition 0 reject batches that were uploaded before {@code objectCutoffMs}. Maintenance does
-     * this before it deletes orphan objects.
-     */
+    /** Simulates the start of a sweep: partition 0 then rejects batches uploaded before the given time. */
     private void raiseObjectCutoff(long objectCutoffMs) {
         env.items()
                 .update(

@@ -21,7 +21,7 @@ final class ConcurrentAppendTest {
     private final Tidemark others = env.process(new FaultInjector().fail(call -> call.kind() == Kind.PUT));
 
     @Test
-    void appendSucceedsAfterRepeatedlyFindingTheTailFull() {
+    void appendSucceedsEvenIfOtherWritersKeepFillingTheTail() {
         AtomicInteger filled = new AtomicInteger();
         FaultInjector gate = new FaultInjector().beforeEach((call, number) -> {
             int free = AppendDecision.MAX_TAIL_LENGTH - env.head(0).tail().size();
@@ -41,7 +41,7 @@ final class ConcurrentAppendTest {
 
     @Test
     void appendSucceedsDespiteRepeatedHeadUpdateConflicts() {
-        // Increments the fencing counter of the head, so that the head update of an in-flight append fails.
+        // This update causes a write conflict for any in-flight append.
         ItemUpdate fenceAppends =
                 ItemUpdate.builder().add(PartitionHead.FENCING_COUNTER, 1).build();
         FaultInjector gate = new FaultInjector().beforeEach((call, number) -> {

@@ -67,7 +67,7 @@ final class GroupCommitAppenderTest {
         assertThat(values()).containsExactly("a.0", "b.0", "b.1", "c.0", "d.0", "d.1");
     }
 
-    /** Local stores have their own code path: the thread that writes a shared object also appends all its batches. */
+    /** Local stores need their own test, because they use different code to append. */
     @ParameterizedTest
     @EnumSource(Loss.class)
     void lostResponseCausesNoDuplicatesInALocalStore(Loss loss) throws InterruptedException {
@@ -206,7 +206,7 @@ final class GroupCommitAppenderTest {
     }
 
     @Test
-    void transactionStartsAtItsOwnFirstBatchInACombinedAppend() throws InterruptedException {
+    void transactionGetsCorrectStartOffsetInAGroupCommit() throws InterruptedException {
         ProducerEpoch producer =
                 value(process.initProducer(InitProducerIdParameters.begin(Optional.of("t"), Duration.ofMinutes(1))));
         Bytes first = transactional(idAndSequence(producer.producerId(), producer.epoch(), 0), "c", 5);

@@ -58,8 +58,8 @@ final class LostReplyTest {
     }
 
     @Test
-    void appendWithUnknownOutcomeIsFencedBeforeItIsRetried() {
-        // To fence an append, Tidemark sends an extra head update. The append then fails if it arrives late.
+    void timedOutAppendIsInvalidatedBeforeItIsRetried() {
+        // A "fence" is an extra head update that stops a timed-out append from taking effect later.
         for (Bytes batch : List.of(PLAIN, IDEMPOTENT)) {
             assertThat(updates(batch, Loss.NO_EFFECT)).as("append, retry").isEqualTo(2);
             assertThat(updates(batch, Loss.LOST_REPLY))
@@ -88,7 +88,7 @@ final class LostReplyTest {
         }
     }
 
-    /** Appends a batch whose head update fails. All attempts to find out whether that update took effect fail too. */
+    /** Appends a batch while the store keeps failing, so that the outcome of the append stays unknown. */
     private static ResultOrError<BatchAppendResult> appendWithUnclearOutcome(Bytes batch, Loss loss) {
         Trial trial = new Trial(3, true);
         FaultInjector gate = new FaultInjector().lose(StoreCall::isHeadUpdate, 1, loss);

@@ -99,7 +99,7 @@ final class PipelinedProducerTest {
 
     /** Batch 1 is still uploading when batch 2 fails. Batch 3 must not be appended before batch 1. */
     @Test
-    void batchCannotOvertakeAPendingBatchAfterAFailure() {
+    void laterBatchCannotOvertakeABatchThatIsStillUploading() {
         CountDownLatch othersFailed = new CountDownLatch(1);
         AtomicInteger puts = new AtomicInteger();
         FaultInjector faults = new FaultInjector().beforeEach((call, number) -> {
@@ -125,7 +125,7 @@ final class PipelinedProducerTest {
 
     @ParameterizedTest
     @EnumSource(FaultInjector.Loss.class)
-    void pipelinedRequestsAreAppendedOnceAndInOrderIfAReplyIsLost(FaultInjector.Loss loss) {
+    void lostStoreResponseDoesNotDuplicateOrReorderBatches(FaultInjector.Loss loss) {
         FaultInjector faults = new FaultInjector().lose(StoreCall::isHeadUpdate, 1, loss);
 
         List<Long> offsets = produceTogether(process(faults), 0, 1, 2, 3, 4, 5, 6);

@@ -73,7 +73,7 @@ final class ProduceDeadlineTest {
     }
 
     @Test
-    void tailIsNotMovedToAPageAfterTheDeadline() {
+    void tailIsNotSealedAfterTheDeadline() {
         for (int i = 0; i < SEALED_LENGTH - 1; i++) {
             value(produce(env.process(), 0, plain("a" + i, i)));
         }
@@ -95,7 +95,7 @@ final class ProduceDeadlineTest {
     }
 
     @Test
-    void produceReportsUnknownOutcomeIfResponseIsLostAtDeadline() {
+    void outcomeIsUnknownIfCommitResponseIsLostAtDeadline() {
         FaultInjector lost = new FaultInjector().lose(StoreCall::isHeadUpdate, 1, Loss.LOST_REPLY);
         StoreInterceptor slow = passingTheDeadlineAt(StoreCall::isHeadUpdate);
 

@@ -86,14 +86,14 @@ final class TableTimeoutTest {
             assertThat(TopicEnvironment.readFrom(process, 0, 0)).hasSizeGreaterThanOrEqualTo(acknowledged.size());
         }
         late = false;
-        // requests that began during the outage may still be waiting for their timeout
+        // Let the last requests of the outage time out.
         time.sleep(CALL_TIMEOUT.multipliedBy(2));
         over = true;
         time.sleep(Duration.ofSeconds(1));
         stopped = true;
     }
 
-    /** During the simulated outage, the reply to each write is lost. A random half of these writes takes effect. */
+    /** Makes each put and update time out during the outage. About half of them still take effect. */
     private Optional<Loss> timeOutDuringOutage(StoreCall call) {
         boolean isWrite = call.kind() == Kind.PUT || call.kind() == Kind.UPDATE;
         if (!isWrite || !late) {

@@ -54,7 +54,7 @@ final class UncertainAppendResolverTest {
     }
 
     @Test
-    void resolverFencesADelayedAppend() {
+    void delayedAppendIsRejectedOnceReportedAsNotAppended() {
         appendOthers(40);
 
         assertThat(find(0)).isEqualTo(new Result.NotAppended());

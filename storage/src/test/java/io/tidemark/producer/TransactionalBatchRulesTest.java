@@ -14,24 +14,24 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class TransactionalBatchRulesTest {
     private static final String NONE = "-";
 
-    /** A known producer has already appended a batch with epoch 3 and sequence numbers 8 and 9, at offset 40. */
+    /** If {@code isKnown}, the producer's last batch is at offset 40, with epoch 3 and sequences 8 and 9. */
     @ParameterizedTest
     @CsvSource({
-        // known producer?, batch epoch/sequence, transactional?, epoch of open transaction, result (next = accepted)
-        "false, 3/0, true,  -, next",
-        "false, 3/57, true, -, next",
-        "false, 3/1, false, -, next",
-        "true,  3/10, true,  3, next",
-        "true,  3/10, true,  -, next",
+        // Columns: isKnown, epoch/sequence of the batch, transactional, epoch of the open transaction, outcome.
+        "false, 3/0, true,  -, accepted",
+        "false, 3/57, true, -, accepted",
+        "false, 3/1, false, -, accepted",
+        "true,  3/10, true,  3, accepted",
+        "true,  3/10, true,  -, accepted",
         "true,  3/11, true,  3, OUT_OF_ORDER_SEQUENCE_NUMBER",
-        "true,  3/10, false, -, next",
+        "true,  3/10, false, -, accepted",
         "true,  3/10, false, 3, INVALID_TXN_STATE",
         "true,  3/12, false, 3, OUT_OF_ORDER_SEQUENCE_NUMBER",
         "true,  3/8, true,  3, duplicate",
         "true,  3/8, false, 3, duplicate",
         "true,  2/8, true,  3, INVALID_PRODUCER_EPOCH",
         "true,  2/0, true,  -, INVALID_PRODUCER_EPOCH",
-        "true,  4/0, true,  -, next",
+        "true,  4/0, true,  -, accepted",
         "true,  4/1, true,  -, OUT_OF_ORDER_SEQUENCE_NUMBER",
         "true,  4/0, true,  3, CONCURRENT_TRANSACTIONS",
         "true,  4/0, false, 3, INVALID_TXN_STATE",
@@ -50,7 +50,7 @@ final class TransactionalBatchRulesTest {
         Verdict verdict = TransactionalBatchRules.decide(known, idAndSequence, 2, transactional, openTransaction);
 
         switch (outcome) {
-            case "next" -> assertThat(verdict).isInstanceOf(Verdict.Next.class);
+            case "accepted" -> assertThat(verdict).isInstanceOf(Verdict.Next.class);
             case "duplicate" -> assertThat(verdict).isEqualTo(new Verdict.AlreadyAppended(40));
             default ->
                 assertThat(verdict)

@@ -5,10 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Instant;
 import java.util.Optional;
 
-/**
- * Validates batches with topic rules that a test can choose. {@link #lenient} creates rules that accept almost
- * everything. The other methods each change one rule.
- */
+/** Test helper that validates batches. Start with {@link #lenient}, and then set the topic rule under test. */
 final class BatchValidationCase {
     static final long NOW_MS = 1_700_000_000_000L;
 

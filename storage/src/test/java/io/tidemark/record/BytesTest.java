@@ -42,7 +42,7 @@ class BytesTest {
     }
 
     @Test
-    void positionsInASliceOfBytesStartAtZero() {
+    void indexesAreRelativeToTheStartOfTheSlice() {
         Bytes slice = HELLO.slice(1, 3);
 
         assertThat(slice.utf8()).isEqualTo("ell");
@@ -64,7 +64,7 @@ class BytesTest {
     }
 
     @Test
-    void slicedBytesAreComparedByContent() {
+    void bytesWithTheSameContentAreEqual() {
         Bytes slice = Bytes.utf8("say hello").slice(4, 5);
 
         assertThat(slice).isEqualTo(HELLO).hasSameHashCodeAs(HELLO).isEqualByComparingTo(HELLO);

@@ -30,14 +30,9 @@ public final class FaultInjector implements StoreInterceptor {
         NO_EFFECT_UNKNOWN(0),
         /** The call takes effect, but the process gets an error, because the response is lost. */
         LOST_REPLY(0),
-        /**
-         * The process gets an error, but the call still takes effect later: after the next store call of the process.
-         */
+        /** The call throws, but still takes effect after the next store call. */
         LATE(1),
-        /**
-         * The process gets an error, but the call still takes effect later: after three more store calls of the
-         * process.
-         */
+        /** Like {@link #LATE}, but the call takes effect after three more store calls. */
         VERY_LATE(3);
 
         private final int delayCalls;

@@ -31,7 +31,7 @@ final class FaultInjectorTest {
     }
 
     @Test
-    void failedReadIsReportedAsHavingNoEffect() {
+    void failedReadNeverHasAnUnknownOutcome() {
         assertThat(call(READ, CALLS)).containsOnlyKeys(Effect.NONE);
     }
 

@@ -23,7 +23,7 @@ public record StoreCall(Kind kind, String key) {
         DELETE_OBJECTS
     }
 
-    /** Creates a call for an item key. If the item holds a small object, the call counts as an object store call. */
+    /** Describes an access to an item. Small objects stored in DynamoDB count as objects, not as items. */
     static StoreCall of(Kind kind, ItemKey key) {
         boolean isObject = key.partitionKey().startsWith("D#");
         return new StoreCall(isObject ? ofObject(kind) : kind, key.partitionKey() + " " + key.sortKey());

@@ -67,8 +67,8 @@ public record StoredPartition(
     }
 
     /**
-     * Asserts that the head's {@code sealedMax} is an upper bound for all timestamps between the log start and the
-     * tail. Otherwise, timestamp lookups could miss a batch.
+     * Asserts that no sealed batch in the log exceeds the maximum timestamp in the head. Otherwise timestamp lookups
+     * could miss a batch.
      */
     public void assertMaximumCovers() {
         long sealed = head.offsets().sealed();

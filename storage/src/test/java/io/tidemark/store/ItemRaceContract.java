@@ -19,7 +19,7 @@ interface ItemRaceContract extends ItemStoreTestMethods {
     int ROUNDS = 8;
 
     @Test
-    default void concurrentAppendsGetDifferentOffsets() throws Exception {
+    default void concurrentUpdatesOfACounterAndAListAreAtomic() throws Exception {
         given(key("head"), item(Map.of("high", ItemValue.of(0), "tail", ItemValue.Sequence.EMPTY)));
         List<List<Long>> highs = ConcurrentRunner.run(THREADS, thread -> {
             List<Long> seen = new ArrayList<>();

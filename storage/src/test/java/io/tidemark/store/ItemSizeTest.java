@@ -46,7 +46,7 @@ class ItemSizeTest {
     }
 
     @Test
-    void listOrMapNeedsThreeBytesAndOneMoreForEachElement() {
+    void sizeOfListOrMapIncludesOverhead() {
         assertThat(size(ItemValue.Sequence.EMPTY)).isEqualTo(3);
         assertThat(size(ItemValue.Dictionary.EMPTY)).isEqualTo(3);
         assertThat(size(new ItemValue.Sequence(List.of(ItemValue.of("ab"), ItemValue.of("c")))))

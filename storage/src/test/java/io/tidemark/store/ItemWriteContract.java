@@ -48,7 +48,7 @@ interface ItemWriteContract extends ItemStoreTestMethods {
     }
 
     @Test
-    default void differentKeysWithTheSameConcatenatedTextDoNotCollide() {
+    default void keysWithEqualConcatenationDoNotCollide() {
         ItemKey left = new ItemKey(partition() + "a", "b");
         ItemKey right = new ItemKey(partition(), "ab");
         given(left, item(Map.of("n", ItemValue.of(1))));
@@ -90,7 +90,7 @@ interface ItemWriteContract extends ItemStoreTestMethods {
     }
 
     @Test
-    default void deleteOfMissingItemSucceedsUnlessAConditionIsFalse() {
+    default void deleteOfMissingItemSucceeds() {
         assertThat(items().delete(key("none"), List.of())).isEqualTo(applied(Item.EMPTY));
         assertThat(items().delete(key("none"), List.of(absent(AttributePath.of("v")))))
                 .isEqualTo(applied(Item.EMPTY));

@@ -13,10 +13,7 @@ public final class SeededTestRunner {
     /** Whether the tests run at their full size, as in CI. */
     public static final boolean THOROUGH = Boolean.getBoolean("tidemark.thorough");
 
-    /**
-     * Loop increment for tests that inject a fault at one store call after another. CI tests every call. A developer's
-     * machine tests every third call.
-     */
+    /** Tests inject a fault at every n-th store call: every call in CI, every third call locally. */
     public static final int CALL_STEP = THOROUGH ? 1 : 3;
 
     private SeededTestRunner() {}

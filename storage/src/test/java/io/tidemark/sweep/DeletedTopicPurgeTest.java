@@ -100,7 +100,7 @@ final class DeletedTopicPurgeTest {
 
     /** A crash during topic creation or deletion can leave a purge request for a topic that still exists. */
     @Test
-    void pendingPurgeIsDroppedAfterOneHourIfTopicStillExists() {
+    void requestToPurgeALiveTopicIsDiscardedAfterOneHour() {
         Topic topic = filled("orders");
         for (Cause cause : Cause.values()) {
             put(new PendingTopicPurge(topic.id(), topic.name(), 2, cause, env.now()));
@@ -116,7 +116,7 @@ final class DeletedTopicPurgeTest {
     }
 
     @Test
-    void purgeCompletesCrashedTopicDeletion() {
+    void topicDeletionIsCompletedAfterACrash() {
         Topic topic = filled("orders");
         FaultInjector stopping = new FaultInjector().stopAt(4, Stop.AFTER);
         try {
@@ -136,7 +136,7 @@ final class DeletedTopicPurgeTest {
 
     /** The creation crashes after writing the partition heads, but before writing the topic item. */
     @Test
-    void partitionsOfCrashedTopicCreationAreDeletedAfterOneHour() {
+    void orphanPartitionsAreDeletedOneHourAfterTopicCreationCrashes() {
         FaultInjector stopping = new FaultInjector().stopAt(6, Stop.BEFORE);
         try {
             env.process(stopping).topics().create(new NewTopic("orders", Optional.of(2), Map.of()));
@@ -209,7 +209,7 @@ final class DeletedTopicPurgeTest {
     }
 
     @Test
-    void unreadablePendingPurgeDoesNotBlockOtherPurges() {
+    void unreadablePurgeRequestDoesNotBlockOtherPurges() {
         Topic topic = filled("orders");
         env.process().topics().delete(topic.name());
         TopicId bad = TopicId.parse("00000000-0000-4000-8000-000000000001");

@@ -39,7 +39,7 @@ final class ReferencedObjectIdsTest {
     }
 
     @Test
-    void addingTooManyIdsShrinksTheTrackedPrefixRange() {
+    void fewerPrefixesAreTrackedWhenThereAreTooManyIds() {
         ReferencedObjectIds marks = new ReferencedObjectIds(1_000, 0, ObjectId.PREFIX_COUNT);
         List<ObjectId> marked = ids(5_000);
         marked.forEach(marks::add);
@@ -50,7 +50,7 @@ final class ReferencedObjectIdsTest {
     }
 
     @Test
-    void idsOutsideTheTrackedRangeAreIgnored() {
+    void onlyIdsWithAPrefixInTheGivenRangeAreTracked() {
         ReferencedObjectIds marks = new ReferencedObjectIds(10, 3, 5);
         for (int prefixNumber = 2; prefixNumber <= 5; prefixNumber++) {
             marks.add(withPrefix(prefixNumber));

@@ -53,7 +53,7 @@ final class SingleProcessSweepTest {
     }
 
     @Test
-    void appendUploadsAgainIfMaintenanceDeletesItsUncommittedObject() {
+    void batchIsUploadedAgainIfTheSweepDeletesItBeforeCommit() {
         Topic topic = env.create("orders", 1);
         Topic other = env.create("others", 1);
         FaultInjector slow = new FaultInjector().beforeFirst(StoreCall::isHeadUpdate, () -> {

@@ -10,10 +10,7 @@ import java.time.Duration;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests {@link OrphanObjectSweep} when the ids of the referenced objects do not all fit into memory. The sweep must
- * then list the bucket several times. Also tests two concurrent sweeps.
- */
+/** Tests {@link OrphanObjectSweep} with too little memory for all object ids, and with a concurrent sweep. */
 final class SweepWithLittleMemoryTest {
     private static final int PARTITIONS = 40;
 

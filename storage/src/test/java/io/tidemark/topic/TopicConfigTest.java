@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 final class TopicConfigTest {
     @Test
-    void topicWithoutConfigsUsesKafkasDefaultLimitsForBatches() {
+    void defaultBatchLimitsMatchKafka() {
         assertThat(TopicConfig.DEFAULTS.batchRules())
                 .isEqualTo(new BatchValidationSettings(
                         TimestampType.CREATE_TIME,
@@ -97,7 +97,7 @@ final class TopicConfigTest {
     }
 
     @Test
-    void configValuesAreNormalizedOnlyWhenDescribed() {
+    void configValuesAreNormalizedOnlyForDescribeConfigs() {
         TopicConfig config = config(Map.of("retention.ms", " +5 ", "cleanup.policy", "delete ,delete"));
 
         assertThat(config.overrides()).isEqualTo(Map.of("retention.ms", " +5 ", "cleanup.policy", "delete ,delete"));

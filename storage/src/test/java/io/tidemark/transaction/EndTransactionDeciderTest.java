@@ -86,7 +86,7 @@ final class EndTransactionDeciderTest {
     }
 
     @Test
-    void endingATransactionPreservesItsPartitionListAndStartTime() {
+    void transactionKeepsItsPartitionsAndStartTimeInPrepareCommit() {
         TransactionItem decided = written(EndTransactionDecider.decide(
                 request(7, 5, true), Optional.of(item(TransactionItemSamples.ongoing())), NO_NEW_PRODUCER_ID));
 

@@ -92,7 +92,7 @@ final class ExpiredTransactionCleanerTest {
     }
 
     @Test
-    void maintenanceDoesNotAbortTransactionThatCommitsFirst() {
+    void maintenanceDoesNotAbortAConcurrentlyCommittedTransaction() {
         TestTransactionalProducer client = TestTransactionalProducer.started(process);
         value(client.send(0, "a"));
         env.clock().advance(TestTransactionalProducer.TIMEOUT);
@@ -140,7 +140,7 @@ final class ExpiredTransactionCleanerTest {
     }
 
     @Test
-    void missingMarkersAreWrittenBeforeNextTransactionBegins() {
+    void newTransactionWaitsForMarkersOfThePreviousTransaction() {
         TestTransactionalProducer client = TestTransactionalProducer.started(process);
         value(client.send(0, "a"));
         FaultInjector marker = new FaultInjector().fail(StoreCall::isHeadUpdate);
@@ -158,7 +158,7 @@ final class ExpiredTransactionCleanerTest {
 
     /** Transactions that start within seconds of each other can share one maintenance queue entry. */
     @Test
-    void transactionThatSharesAQueueEntryIsAbortedAtItsOwnTimeout() {
+    void transactionTimeoutIsNotAffectedByEarlierTransactions() {
         FaultInjector faults = new FaultInjector();
         TestTransactionalProducer client = TestTransactionalProducer.started(env.process(faults));
         for (int i = 0; i < 10; i++) {
@@ -184,7 +184,7 @@ final class ExpiredTransactionCleanerTest {
     }
 
     @Test
-    void orphanSweepRequeuesTransactionIfItsQueueEntryIsLost() {
+    void sweepRestoresLostTimeoutCheckOfATransaction() {
         TestTransactionalProducer dead = TestTransactionalProducer.started(process);
         value(dead.send(0, "a"));
         queued().forEach(entry -> env.items().delete(entry.key(), List.of()));
@@ -199,7 +199,7 @@ final class ExpiredTransactionCleanerTest {
     }
 
     @Test
-    void sweepRequeuesTransactionIfItsTimeoutCheckIsScheduledTooLate() {
+    void sweepReschedulesTimeoutCheckThatWouldRunTooLate() {
         TestTransactionalProducer dead = TestTransactionalProducer.started(process);
         value(dead.send(0, "a"));
         queued().forEach(entry -> env.items().delete(entry.key(), List.of()));
@@ -220,7 +220,7 @@ final class ExpiredTransactionCleanerTest {
      * first. The next maintenance run must abort the transaction.
      */
     @Test
-    void expiredTransactionIsAbortedEvenIfItsItemIsWrittenLate() {
+    void transactionIsAbortedIfItExpiresBeforeItIsStored() {
         TestTransactionalProducer client = TestTransactionalProducer.started(process);
         FaultInjector faults = new FaultInjector()
                 .beforeFirst(
@@ -239,7 +239,7 @@ final class ExpiredTransactionCleanerTest {
     }
 
     @Test
-    void unusedTransactionalIdIsDeletedWithItsMaintenanceQueueEntries() {
+    void unusedTransactionalIdIsDeletedAfterItExpires() {
         TestTransactionalProducer client = TestTransactionalProducer.started(process);
         value(client.send(0, "a"));
         value(client.commit());

@@ -173,7 +173,7 @@ final class OlderClientTest {
 
     /** In CI, this runs 40,000 transactions. One epoch bump per transaction would overflow the 16-bit epoch. */
     @Test
-    void manyTransactionsUseOnlyOneEpoch() {
+    void producerEpochStaysTheSameAcrossManyTransactions() {
         int transactions = SeededTestRunner.THOROUGH ? 40_000 : 1_000;
         for (int i = 0; i < transactions; i++) {
             client.sendIn(0, "a");

@@ -153,10 +153,7 @@ final class RandomTransactionsWithFaults {
         }
     }
 
-    /**
-     * Sends a batch to a process whose store calls sometimes fail. Retries until the batch is accepted, or rejected
-     * with an error that a retry cannot fix.
-     */
+    /** Produces a batch, and retries after each retriable error. */
     private ResultOrError<BatchAppendResult> send(ProducerEpoch transaction, int sequence, String name, long... times) {
         for (int tries = 0; ; tries++) {
             ResultOrError<BatchAppendResult> answer = anyUnreliable()

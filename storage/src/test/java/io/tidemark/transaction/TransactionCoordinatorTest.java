@@ -282,7 +282,7 @@ final class TransactionCoordinatorTest {
     }
 
     @Test
-    void transactionalIdsWithExtremeCodePointsAreListed() {
+    void transactionalIdsWithUnusualUnicodeCharactersAreListed() {
         List<String> ids = List.of("\u0000", "z", "\uFF5E", "\uDBFF\uDFFF".repeat(TransactionalId.MAX_SIZE_BYTES / 4));
         ids.forEach(id -> value(init(process, id, 1)));
 

@@ -25,7 +25,7 @@ final class TransactionCostTest {
             Runnable::run);
     private final TestTransactionalProducer producer = TestTransactionalProducer.started(env.process());
 
-    /** The batch needs 2.25 write units, the coordinator 3, and the marker 1. */
+    /** Average DynamoDB write units: 2.25 for the batch, 3 for the transaction state, 1 for the commit marker. */
     @Test
     void committedTransactionCostsAboutSixWriteUnits() {
         assertThat(writeUnitsPerTransaction(true)).isBetween(6.0, 6.3);

@@ -85,7 +85,7 @@ final class TransactionMarkerWriterTest {
     }
 
     @Test
-    void lastStableOffsetAdvancesOnlyAfterTheAbortIsRecorded() {
+    void lastStableOffsetDoesNotAdvanceUntilTheAbortCompletes() {
         value(process.write(0, FIRST, 0));
         FaultInjector faults = new FaultInjector().fail(call -> call.kind() == Kind.PUT);
         TransactionWritingProcess failing = new TransactionWritingProcess(env, faults);
@@ -130,7 +130,7 @@ final class TransactionMarkerWriterTest {
     }
 
     @Test
-    void firstBatchIsRejectedIfItsTransactionEndsDuringTheAppend() {
+    void firstBatchOfATransactionIsRejectedAfterConcurrentEndTxn() {
         for (boolean committed : List.of(true, false)) {
             TopicEnvironment fresh = TopicEnvironment.inMemory(1);
             AtomicBoolean ended = new AtomicBoolean();
@@ -152,7 +152,7 @@ final class TransactionMarkerWriterTest {
     }
 
     @Test
-    void secondBatchIsRejectedIfItsTransactionEndsDuringTheAppend() {
+    void secondBatchOfATransactionIsRejectedAfterConcurrentCommit() {
         value(process.write(0, FIRST, 0));
         FaultInjector faults = new FaultInjector().beforeFirst(StoreCall::isHeadUpdate, () -> end(env, true));
         TransactionWritingProcess overtaken = new TransactionWritingProcess(env, faults);
@@ -180,7 +180,7 @@ final class TransactionMarkerWriterTest {
     }
 
     @Test
-    void fullTailIsMovedToAPageBeforeWritingAMarker() {
+    void fullTailIsSealedBeforeWritingAMarker() {
         TransactionWritingProcess unsealed = new TransactionWritingProcess(
                 env, new FaultInjector().fail(call -> call.key().contains(" B#")));
         for (int i = 0; i < BatchReferencePage.MAX_REFERENCES; i++) {
@@ -196,7 +196,7 @@ final class TransactionMarkerWriterTest {
     }
 
     @Test
-    void longTailIsMovedToAPageAfterWritingAMarker() {
+    void longTailIsSealedAfterWritingAMarker() {
         for (int i = 0; i < 15; i++) {
             value(process.write(0, FIRST, i));
         }

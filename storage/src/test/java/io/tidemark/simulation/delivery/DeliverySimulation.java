@@ -122,7 +122,7 @@ final class DeliverySimulation {
             starts.forEach(start -> process.subscriptions()
                     .deliver(start, (name, records) -> function.handle(records), WriteStartDeadline.NONE));
             if (minutes == MAX_MINUTES / 2 && status(process).state() == State.WAITING) {
-                // After ten dead letters in a row, one more failing record blocks the subscription. Unblock it.
+                // Too many consecutive failures have blocked the subscription. Resume it, as a user would.
                 value(process.subscriptions().resume(TopicEnvironment.TOPIC, NAME));
             }
         }

@@ -13,8 +13,8 @@ import java.util.Random;
 import java.util.function.Supplier;
 
 /**
- * Simulates the triggers of deliveries: the DynamoDB stream and the periodic check. Also advances the clock, sometimes
- * so far that a running delivery loses its lease. Used by one thread.
+ * Simulates the DynamoDB stream and the periodic check, which both start deliveries. Also advances the clock, so that
+ * some leases expire. Used by one thread.
  */
 record DeliveryStarterActor(
         SimulatedProcess process,

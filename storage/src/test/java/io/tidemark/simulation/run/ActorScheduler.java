@@ -15,7 +15,7 @@ import java.util.function.Supplier;
  * Decides which simulated client (actor) runs next. Each actor has its own thread, but only one actor runs at a time.
  * One random source makes all choices, so the same seed always gives the same order.
  *
- * <p>A step ends when the running actor waits for its next turn. Delayed store calls take effect between two steps.
+ * <p>Time is counted in steps. In one step, one actor runs until it calls {@link #awaitTurn} or finishes.
  */
 public final class ActorScheduler {
     private static final long TIMEOUT_SECONDS = ConditionWaiter.PATIENCE.toSeconds();

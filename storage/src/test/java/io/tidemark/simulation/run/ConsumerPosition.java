@@ -29,9 +29,9 @@ public final class ConsumerPosition {
     }
 
     /**
-     * Fetches from the current position. If the position is below the log start, only moves it to the log start.
+     * Fetches from the current position. An out-of-range position is reset to the log start.
      *
-     * @return the fetched batches; empty if the fetch failed or the position was moved
+     * @return the fetched batches; empty if the fetch failed or was out of range
      */
     public Optional<FetchedBatches> fetch(BiFunction<Tidemark, Long, FetchResult> request) {
         Optional<FetchResult> answer = process.ask(log -> request.apply(log, next));

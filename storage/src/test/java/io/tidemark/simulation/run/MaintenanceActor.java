@@ -25,8 +25,8 @@ import java.util.Random;
 import java.util.Set;
 
 /**
- * Simulated client that randomly deletes records or runs a maintenance operation. Before each orphan cleanup, it
- * advances the clock, so that even uncommitted uploads look old enough to delete.
+ * Simulated client that randomly deletes records or runs maintenance. It advances the clock before each sweep, so that
+ * the sweep races with appends in flight.
  */
 record MaintenanceActor(
         SimulatedProcess process,

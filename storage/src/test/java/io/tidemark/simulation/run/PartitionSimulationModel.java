@@ -88,8 +88,7 @@ final class PartitionSimulationModel {
     }
 
     /**
-     * Adds a check for the end of the simulation. The lookup's result must match a state that the log had during the
-     * lookup.
+     * Checks at the end of the simulation that a lookup's result was correct at some moment during the lookup.
      *
      * @param mark start of the lookup, from {@link #mark}
      * @param answer the actual result
@@ -128,9 +127,7 @@ final class PartitionSimulationModel {
         claims.forEach(Runnable::run);
     }
 
-    /**
-     * Asserts that no batch in {@code [fromOffset, offset)} has a timestamp above the entry's {@code previousMaxMs}.
-     */
+    /** Asserts that the time-index entry cannot make a search skip a matching batch. */
     void assertTrue(TimeIndexEntry entry) {
         assertThat(batches)
                 .as("%s is true", entry)

@@ -14,8 +14,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Connects one simulated process to the {@link ActorScheduler}. Each store call waits for its turn, and then goes
- * through a {@link FaultInjector}. About a third of the injected faults also crash the process.
+ * Injects delays, failures and crashes into the store calls of one simulated process. {@link ActorScheduler} decides
+ * when each call runs.
  */
 final class ScheduledStoreAccess implements StoreInterceptor, RuntimeEnvironment.Sleeper {
     private static final int MAX_LATE_STEPS = 200;
@@ -44,7 +44,7 @@ final class ScheduledStoreAccess implements StoreInterceptor, RuntimeEnvironment
         return failures;
     }
 
-    /** Pauses the current actor, so that others can continue. */
+    /** Yields to the other simulated threads instead of sleeping. */
     @Override
     public void sleep(Duration duration) {
         if (!crashed) {

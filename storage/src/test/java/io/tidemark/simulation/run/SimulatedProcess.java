@@ -16,8 +16,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * One client of a simulated Tidemark process. The store calls of the process can fail. The process can also crash. Then
- * a new process with empty caches replaces it. Used by one thread.
+ * Client of a simulated Tidemark process that has random store failures and crashes. After a crash, the process
+ * restarts with empty caches. Used by one thread.
  */
 public final class SimulatedProcess {
     private final Host host;
@@ -82,10 +82,7 @@ public final class SimulatedProcess {
         return run(running -> step.apply(host.env.items(running.faults())));
     }
 
-    /**
-     * Runs maintenance with a clock that is ahead by this duration, so that new data looks old enough to be processed.
-     * Returns an empty result if the process crashed.
-     */
+    /** Runs maintenance with its clock set forward, so that new data looks old. Returns empty after a crash. */
     public <T> Optional<T> maintainAhead(Duration ahead, Function<MaintenanceRunner, T> steps) {
         return run(running -> {
             RuntimeEnvironment environment = running.environment();
@@ -109,9 +106,7 @@ public final class SimulatedProcess {
         return faulty;
     }
 
-    /**
-     * Returns an executor that, at random, runs a task at once or never. Callers must run unstarted tasks themselves.
-     */
+    /** Returns an executor that simulates a busy thread pool: about half of the tasks never start. */
     Executor executor() {
         return host.executor();
     }
@@ -133,7 +128,7 @@ public final class SimulatedProcess {
     /** The in-memory state of a process, which is lost when the process crashes. */
     private record Running(ScheduledStoreAccess faults, RuntimeEnvironment environment, Tidemark tidemark) {}
 
-    /** Starts the process, and starts it again after a crash. All clients of the process share this object. */
+    /** Starts the process, and restarts it after a crash. Shared by all clients of the process. */
     private static final class Host {
         private final TopicEnvironment env;
         private final ActorScheduler scheduler;

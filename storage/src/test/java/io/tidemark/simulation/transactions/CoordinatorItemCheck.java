@@ -21,7 +21,7 @@ import java.util.Set;
  * change, and a transaction must never lose a partition from its list.
  */
 final class CoordinatorItemCheck {
-    /** A transaction never counts as overdue during this time after it is first stored, even if it has timed out. */
+    /** Minimum age of a transaction before this check expects maintenance to abort it. */
     private static final Duration ABORT_GRACE_PERIOD = Duration.ofSeconds(4);
 
     private final Map<ProducerTransaction, Boolean> decisions = new HashMap<>();
@@ -126,7 +126,7 @@ final class CoordinatorItemCheck {
                         .noneMatch(transaction -> transaction.producer().equals(producer));
     }
 
-    /** Records that {@code owner} received this producer id and epoch. Fails if another owner already has the pair. */
+    /** Checks that the same producer id and epoch are never given to two different owners. */
     void given(ProducerEpoch epoch, String owner) {
         assertThat(owners.merge(epoch, owner, (first, second) -> first))
                 .as("owner of %s", epoch)

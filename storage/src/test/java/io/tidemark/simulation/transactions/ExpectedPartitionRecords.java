@@ -155,10 +155,7 @@ final class ExpectedPartitionRecords {
         entries.add(new Entry(offset, offset, Optional.of(transaction), List.of()));
     }
 
-    /**
-     * Checks a transaction that has just ended in this partition. Its marker must be stored. If it was aborted, it must
-     * also be in the stored list of aborted transactions, which consumers need.
-     */
+    /** Checks that an ended transaction has its marker and, if aborted, its {@link AbortedTransaction} item. */
     private void checkReleased(ProducerTransaction transaction, long firstOffset) {
         assertThat(markers).as("%s has its marker", transaction).containsKey(transaction);
         if (!coordinator.decision(transaction).orElseThrow()) {

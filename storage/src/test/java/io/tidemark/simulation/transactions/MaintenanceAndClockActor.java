@@ -21,8 +21,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Simulated client that runs maintenance, deletes records, and advances the clock, in random order. Sometimes it runs
- * maintenance with a future time, so that recent data is processed too. Used by one thread.
+ * Simulated client that runs maintenance, deletes records, and advances the clock, in random order. Used by one thread.
  */
 final class MaintenanceAndClockActor implements Runnable {
     private static final int STEPS = 18;
@@ -90,10 +89,7 @@ final class MaintenanceAndClockActor implements Runnable {
         }
     }
 
-    /**
-     * Checks that no maintenance step failed, and returns the report. If a store call failed during the maintenance
-     * run, skips the check and returns an empty result.
-     */
+    /** Returns the report, and asserts that it lists no failures. Returns empty if a fault was injected. */
     private Optional<MaintenanceReport> reportWithoutFaults(Optional<Optional<MaintenanceReport>> report) {
         if (process.wasFaulty()) {
             return Optional.empty();

@@ -35,7 +35,7 @@ final class TransactionSimulation {
      */
     private static final int[] FAULTS_ONE_IN = {0, 80, 40, 15};
 
-    /** Maximum clock skew of a simulated process, as a multiple of {@code stepMs}. */
+    /** Maximum clock skew of a simulated process, in clock ticks of {@link #stepMs} milliseconds. */
     private static final int MAX_SKEW_STEPS = 8;
 
     private static final int MAX_PARTITIONS = 4;
@@ -48,10 +48,7 @@ final class TransactionSimulation {
     private static final int MANY_CALLS = 40;
     private static final Duration MINUTE = Duration.ofMinutes(1);
 
-    /**
-     * Possible forward jumps of the clock, used in about a third of the simulations. A 25-hour jump expires the state
-     * of idle producers.
-     */
+    /** Durations by which the clock may jump forward. The longest one makes idle producers expire. */
     private static final List<Duration> JUMPS =
             List.of(MINUTE, Duration.ofMinutes(20), Duration.ofHours(2), Duration.ofHours(25));
 
@@ -171,8 +168,7 @@ final class TransactionSimulation {
         env.clock().advance(Duration.ofMinutes(16));
         maintain(process);
         if (!jumps.isEmpty() && faults.oneIn() > 0) {
-            // After a clock jump, a transaction may be missing from the maintenance queue. Wait a day, so that the
-            // daily sweep adds it.
+            // Wait for the daily sweep, which requeues transactions that are missing from the maintenance queue.
             passDays(process, 1);
         }
         assertNothingIsOpen();

@@ -24,8 +24,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Model of the records and transactions that the simulated topic must contain. Checks the changed items after each
- * store call. At random times, also checks the records that a READ_COMMITTED consumer gets.
+ * The expected records and transactions of a simulation. Compares them with the stored items, and with the results of
+ * READ_COMMITTED fetches.
  */
 final class TransactionSimulationModel {
     private static final int MAX_FETCH_BYTES = 3_000;

@@ -28,12 +28,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Simulated producer of transactions. It retries each batch until the batch is acknowledged. Then it commits or aborts
- * the transaction, or leaves it open. Other producers may use the same transactional id, and so fence this one. Used by
- * one thread.
+ * Simulated producer that writes transactions, and commits, aborts or abandons them. Another producer may fence it.
+ * Used by one thread.
  *
- * <p>Some of these producers behave like clients before Kafka 4.0: they add partitions to a transaction before they
- * write, keep their epoch when it ends, and go on counting sequence numbers.
+ * <p>Some instances act like clients before Kafka 4.0: they send AddPartitionsToTxn, and keep their epoch across
+ * transactions.
  */
 final class TransactionalProducer implements Runnable {
     private static final int TRANSACTIONS = 7;

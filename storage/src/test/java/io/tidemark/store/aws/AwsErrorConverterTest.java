@@ -75,13 +75,13 @@ class AwsErrorConverterTest {
     }
 
     @Test
-    void tableWithWrongKeySchemaIsReportedAsMissing() {
+    void wrongKeySchemaIsTreatedLikeAMissingTable() {
         SdkException schema = reply(400, "ValidationException", "The provided key element does not match the schema");
         assertThat(translated(schema, WRITE, 1).kind()).isEqualTo(Kind.MISSING);
     }
 
     @Test
-    void writeWithoutConnectionIsReportedAsNotApplied() {
+    void failureToConnectMeansTheWriteWasNotApplied() {
         assertThat(translated(noReply("refused", new ConnectException("Connection refused")), WRITE, 1)
                         .effect())
                 .isEqualTo(Effect.NONE);

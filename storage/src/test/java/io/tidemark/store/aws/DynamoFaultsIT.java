@@ -117,7 +117,7 @@ class DynamoFaultsIT {
      * DynamoDB returns the stored item when a condition fails. A truncated response must not be read as "no such item".
      */
     @Test
-    void conditionalWriteReportsOutageIfErrorResponseIsTruncated() {
+    void truncatedErrorResponseIsReportedAsStoreUnavailable() {
         ItemKey key = given("cut");
         PROXY.injectOnce("PutItem", AwsConnectionFault.CUT_REPLY);
         assertUnavailable(

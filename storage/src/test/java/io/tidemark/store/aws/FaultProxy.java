@@ -95,10 +95,7 @@ public final class FaultProxy implements AutoCloseable {
         ConditionWaiter.holds("no request is running", () -> running.get() == 0);
     }
 
-    /**
-     * Waits until the proxy has accepted all pending connections. Connections are accepted in order, so it is enough to
-     * open one more and wait until the proxy closes it.
-     */
+    /** Waits until the proxy has accepted all pending connections, by queuing one more connection behind them. */
     private void awaitAccepted() {
         try (Socket last = new Socket(server.getInetAddress(), server.getLocalPort())) {
             last.shutdownOutput();

@@ -48,10 +48,7 @@ final class LossyAwsConnection implements AutoCloseable {
         return proxied;
     }
 
-    /**
-     * Returns stores for a test that injects this fault. If the fault is a delay, these stores have a short timeout,
-     * because the test waits until it expires.
-     */
+    /** Returns stores for testing the given fault. If the fault is a delay, they use a short timeout. */
     AwsStores stores(AwsConnectionFault fault) {
         return fault.isLate() ? proxiedWithShortTimeout : proxied;
     }

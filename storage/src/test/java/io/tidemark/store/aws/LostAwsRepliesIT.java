@@ -90,12 +90,8 @@ class LostAwsRepliesIT {
     }
 
     /**
-     * Returns how many head updates an append sends under this fault. The count is the sum of:
-     * <ul>
-     *   <li>the original update
-     *   <li>an update that stops the original from being applied late, if its outcome is unknown
-     *   <li>a retry, if the original was not applied
-     * </ul>
+     * Returns the expected number of head updates for one append. An unknown outcome adds a fencing update, and an
+     * update that was not applied adds a retry.
      */
     private static int headUpdates(AwsConnectionFault fault) {
         int rejecting = fault == AwsConnectionFault.NONE || fault == AwsConnectionFault.THROTTLED ? 0 : 1;
@@ -205,10 +201,7 @@ class LostAwsRepliesIT {
         return log;
     }
 
-    /**
-     * Checks how many requests the SDK sent. Allows extra requests if the fault is a delay, because retries can time
-     * out too.
-     */
+    /** Checks how many requests the SDK sent. An injected delay may cause extra retries. */
     private static void assertSent(String operation, int needed, AwsConnectionFault fault) {
         if (fault.isLate()) {
             assertThat(PROXY.sent(operation)).isGreaterThanOrEqualTo(needed);

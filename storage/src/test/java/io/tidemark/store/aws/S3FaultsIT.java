@@ -60,7 +60,7 @@ class S3FaultsIT {
         assertThat(WIRE.stores(fault).objects().putIfAbsent("put/" + fault, CONTENT))
                 .isTrue();
         PROXY.releaseLate();
-        // Delay faults use a short timeout, so the first retry may time out too and cause a third request.
+        // If the fault is a delay, the timeout is short. The retry may then time out too, causing a third request.
         assertThat(PROXY.sent("PutObject")).isBetween(fault == AwsConnectionFault.NONE ? 1 : 2, fault.isLate() ? 3 : 2);
         assertThat(objects.get("put/" + fault, 0, 99)).contains(CONTENT);
     }
@@ -94,7 +94,7 @@ class S3FaultsIT {
     }
 
     @Test
-    void putReportsThatNothingWasWrittenIfS3IsUnreachable() throws IOException {
+    void putToUnreachableS3FailsWithNoEffect() throws IOException {
         // Reserves a port on which no server listens, so that all connections to this port fail.
         try (Socket reserved = new Socket()) {
             reserved.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
@@ -106,17 +106,14 @@ class S3FaultsIT {
         }
     }
 
-    /**
-     * Returns all faults after which a retry can succeed, except delays. Delays make a test slow, and have the same
-     * result as {@link AwsConnectionFault#DROPPED_REPLY}.
-     */
+    /** Returns the retriable faults, except for the delays, which would make a test slow. */
     static Stream<AwsConnectionFault> quickFaults() {
         return Stream.of(AwsConnectionFault.values()).filter(fault -> fault.isTemporary() && !fault.isLate());
     }
 
     @ParameterizedTest
     @MethodSource("quickFaults")
-    void failedReadsListingsAndDeletesAreRetried(AwsConnectionFault fault) {
+    void temporaryFailureOfGetListOrDeleteIsRetried(AwsConnectionFault fault) {
         String key = "read/" + fault;
         objects.putIfAbsent(key, CONTENT);
         PROXY.injectOnce("GetObject", fault);

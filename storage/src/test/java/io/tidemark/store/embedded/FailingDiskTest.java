@@ -56,7 +56,7 @@ class FailingDiskTest {
     }
 
     @Test
-    void itemIsNotWrittenIfFsyncOfObjectsFails() throws IOException {
+    void itemWriteFailsIfTheObjectStoreCannotFsync() throws IOException {
         store.close();
         AtomicBoolean isFull = new AtomicBoolean(true);
         store = RecordedFileChanges.openStore(directory, () -> {

@@ -31,7 +31,7 @@ class FullMemoryTest {
         }
     }
 
-    /** Program that writes until the memory is full. Then it deletes the first entry, and writes one more. */
+    /** Program that fills the in-memory store, deletes one item or object, and then writes again. */
     static final class Filler {
         private static final EmbeddedStore STORE = EmbeddedStore.inMemory();
 

@@ -86,7 +86,7 @@ class JournalTest {
     }
 
     @Test
-    void journalKeepsNewEntriesAfterClearingHasFailed() throws IOException {
+    void journalRecoversFromFsyncFailureDuringClear() throws IOException {
         Path file = directory.resolve("journal");
         AtomicBoolean isBroken = new AtomicBoolean();
         try (Journal journal = new Journal(new WithFailingSync(file, isBroken), MAX_BYTES)) {
@@ -100,10 +100,7 @@ class JournalTest {
         assertThat(reopen(file)).containsExactly("new");
     }
 
-    /**
-     * 1. The journal is cleared, and a large entry overwrites it. 2. A power loss keeps the old first sector, which
-     * contained the first entry. 3. After the restart, the journal must not return the old entries.
-     */
+    /** A torn write leaves the file's first sector unchanged. The cleared entry there must not reappear. */
     @Test
     void powerLossDuringOverwriteDoesNotRestoreClearedEntries() throws IOException {
         Path file = directory.resolve("journal");

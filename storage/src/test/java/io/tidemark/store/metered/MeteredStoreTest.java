@@ -45,7 +45,7 @@ class MeteredStoreTest {
     }
 
     @Test
-    void getAllCostsReadUnitsForEachKey() {
+    void readingSeveralItemsCostsReadUnitsForEachKey() {
         inner.items().put(KEY, sized(4097), List.of());
         inner.items().put(new ItemKey("p", "t"), sized(100), List.of());
 
@@ -88,7 +88,7 @@ class MeteredStoreTest {
     }
 
     @Test
-    void failedConditionalWriteCostsWriteUnitsForTheStoredItem() {
+    void failedConditionalWriteStillCostsWriteUnits() {
         inner.items().put(KEY, sized(2500), List.of());
         items.update(
                 KEY,

@@ -95,7 +95,7 @@ class LocalObjectStoreTest extends ObjectStoreContract {
     }
 
     @Test
-    void putOnFullDiskFailsOnceTheMemoryBufferIsFull() {
+    void putFailsWhenBothDiskAndWriteBufferAreFull() {
         diskFiles.fault = event -> true;
         Bytes content = Bytes.wrap(new byte[LocalObjectStore.MAX_PACKED_BYTES]);
         int fitting = LocalObjectStore.MAX_NEW_BYTES / content.size();

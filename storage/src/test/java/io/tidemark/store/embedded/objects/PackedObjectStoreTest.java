@@ -110,7 +110,7 @@ class PackedObjectStoreTest {
         assertThat(store.list("", "", 9)).hasSize(1);
     }
 
-    /** Object 0 is moved to a new file, but truncating the old file fails. So the old file keeps a stale copy. */
+    /** A failed truncation leaves a stale copy of object "0" in its old file. */
     @Test
     void staleCopyDoesNotRestoreDeletedObjectOnRestart() throws IOException {
         put(0, 4);
@@ -126,7 +126,7 @@ class PackedObjectStoreTest {
     }
 
     @Test
-    void fileWithOnlyStaleObjectCopiesIsDeletedOnRestart() throws IOException {
+    void reopeningTheStoreDeletesFilesWithoutLiveObjects() throws IOException {
         put(0, 4);
         files.fault = event -> event instanceof Change.Truncated;
         store.delete(names(1, 4).toList());

@@ -22,9 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Simulates a crash after each change of the files. 1. A store creates and deletes objects, and the test records all
- * file changes. 2. For each change, the test restores the files as they were then, and opens a store with them. 3. All
- * acknowledged objects must exist, and no deleted object may return.
+ * Simulates a crash after each file change. After recovery, all acknowledged objects must exist, and deleted objects
+ * must stay deleted.
  */
 class PackedObjectsCrashTest {
     private static final int SEED = 20_261_222;
@@ -131,9 +130,8 @@ class PackedObjectsCrashTest {
     }
 
     /**
-     * Opens a store with these files, and checks that all acknowledged puts and deletes are visible. The operation that
-     * the crash interrupted may or may not be visible. A put that failed just before that operation may also be
-     * visible.
+     * Asserts that all acknowledged puts and deletes survived the crash. Interrupted or failed operations may have
+     * either outcome.
      */
     private void assertContains(Contents contents, int acknowledged) throws IOException {
         Map<String, Bytes> before = states.get(acknowledged);
@@ -148,7 +146,7 @@ class PackedObjectsCrashTest {
         assertThat(possible).as("seed %s, call %s", SEED, acknowledged).containsAllEntriesOf(found);
         assertThat(found).as("seed %s, call %s", SEED, acknowledged).containsAllEntriesOf(certain);
 
-        // the crash may have left two copies of an object: both must be deleted
+        // a deleted object must not come back, even if the crash left two copies of it
         assertThat(reopen(crashed, List.copyOf(found.keySet()))).isEmpty();
         assertThat(reopen(crashed, List.of())).isEmpty();
     }
@@ -161,7 +159,7 @@ class PackedObjectsCrashTest {
             }
         }
         for (Map.Entry<String, byte[]> file : contents.byFile.entrySet()) {
-            // An empty file was either deleted or just created. After a crash, it may or may not exist.
+            // The crash may or may not keep an empty file, which represents a new or deleted file.
             if (file.getValue().length > 0 || random.nextBoolean()) {
                 Files.write(crashed.resolve(file.getKey()), file.getValue());
             }
