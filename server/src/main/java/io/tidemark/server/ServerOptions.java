@@ -20,8 +20,7 @@ import java.util.stream.Stream;
  *
  * @param port the port for the HTTP API; 0 for any free port
  * @param kafkaPort the port for Kafka clients; 0 for any free port
- * @param advertised the address at which clients and other servers reach the Kafka port; empty for the address on
- *     which it listens
+ * @param advertised the Kafka address to advertise, like {@code advertised.listeners}; defaults to the bind address
  * @param maxTransactionTimeout longest timeout that a producer can request for its transactions
  * @param maintenanceInterval time between two maintenance runs; absent if maintenance never runs
  */
@@ -134,7 +133,7 @@ record ServerOptions(
                 return InetSocketAddress.createUnresolved(text.substring(0, colon), port);
             }
         } catch (NumberFormatException e) {
-            // The port is not a number. The code after this block throws the same error as for a missing port.
+            // reported by the exception below
         }
         throw new IllegalArgumentException("--advertise " + text + " is not an address such as 10.0.0.5:9092");
     }
@@ -149,7 +148,7 @@ record ServerOptions(
                 return Optional.of(Duration.ofSeconds(seconds));
             }
         } catch (NumberFormatException e) {
-            // The value is not a number. The code below throws the same error as for a number that is too small.
+            // reported by the exception below
         }
         throw new IllegalArgumentException(
                 "--maintenance-interval " + text + " is neither off nor a number of seconds of 1 or more");

@@ -159,7 +159,7 @@ public final class HttpRequestDispatcher implements AutoCloseable {
                 || path.startsWith(LambdaInvokeApi.PREFIX);
     }
 
-    /** Handles a request whose response can be large. Holds a {@link #largeCalls} permit until the response is sent. */
+    /** Handles a request whose response can be large. {@link #largeCalls} limits how many run at once. */
     private void handleLarge(HttpRequest request, HttpExchange exchange, boolean mayWait) {
         Optional<BooleanSupplier> isAbandoned =
                 mayWait ? Optional.of(() -> exchange.ended().isDone()) : Optional.empty();

@@ -11,7 +11,7 @@ import java.util.function.BooleanSupplier;
  */
 public final class LargeInvocationLimiter {
     private final Semaphore free;
-    /** The client-disconnect check of this thread's long poll; empty if the thread runs no long poll. */
+    /** Checks whether this thread's client has disconnected. Present only during a long poll. */
     private final ThreadLocal<Optional<BooleanSupplier>> current = ThreadLocal.withInitial(Optional::empty);
 
     public LargeInvocationLimiter(int maxCalls) {
@@ -19,10 +19,10 @@ public final class LargeInvocationLimiter {
     }
 
     /**
-     * Waits for a permit, and then runs {@code call}.
+     * Runs {@code call} as soon as the concurrency limit allows it.
      *
-     * <p>Only long polls release their permit while they sleep. Other invocations must keep it, or they could deadlock.
-     * For example, B takes A's permit and waits for A, while A waits for a permit.
+     * <p>Only long polls may release their semaphore permit while they sleep. Other invocations can depend on each
+     * other, so reacquiring the permit could deadlock.
      *
      * @param isAbandoned checks whether the client has disconnected; empty unless the call is a long poll
      */
@@ -40,8 +40,8 @@ public final class LargeInvocationLimiter {
     }
 
     /**
-     * Wraps a sleeper so that a long poll releases its permit while it sleeps. After the sleep, interrupts the long
-     * poll if its client has disconnected.
+     * Wraps a sleeper so that sleeping long polls do not count against the concurrency limit. The wrapper also
+     * interrupts a long poll whose client has disconnected.
      */
     public Sleeper pausing(Sleeper sleeper) {
         return duration -> {
@@ -54,7 +54,7 @@ public final class LargeInvocationLimiter {
             try {
                 sleeper.sleep(duration);
             } finally {
-                // This cannot deadlock, because no other invocation waits for a long poll.
+                // Blocking here cannot deadlock: other invocations never depend on a long poll.
                 free.acquireUninterruptibly();
             }
             if (isAbandoned.get().getAsBoolean()) {

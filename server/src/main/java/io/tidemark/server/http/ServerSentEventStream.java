@@ -30,7 +30,7 @@ final class ServerSentEventStream {
     private static final List<String> OWN_PARAMETERS = List.of("offset", "from", "limit", "max_wait_ms");
 
     private static final int MAX_FETCHED_RECORDS = 500;
-    /** Used as the limit if the client's {@code limit} is malformed, so that the first fetch returns an error. */
+    /** Marks a malformed {@code limit} query parameter. */
     private static final long INVALID = -1;
 
     private static final int UNAVAILABLE = 503;
@@ -107,7 +107,7 @@ final class ServerSentEventStream {
         } else if (reply.status() == UNAVAILABLE) {
             runAfter(MAX_PAUSE);
         } else {
-            // An error cannot be sent inside a stream. The client will connect again, and then gets the error.
+            // The HTTP status is already sent, so just end the stream. The client sees the error when it reconnects.
             exchange.endEvents();
         }
     }

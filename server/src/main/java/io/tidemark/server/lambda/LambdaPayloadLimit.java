@@ -23,10 +23,7 @@ public final class LambdaPayloadLimit {
 
     private LambdaPayloadLimit() {}
 
-    /**
-     * Returns whether a request body is within the size limit. Lambda also counts the bytes added by JSON escaping.
-     * This method does not, because the local server does not escape requests.
-     */
+    /** Returns whether a request body is within the size limit. Unlike Lambda, ignores JSON escaping. */
     public static boolean admits(HttpRequest request) {
         if (request.body().size() <= ALWAYS_ADMITTED_BYTES) {
             return true;

@@ -31,10 +31,7 @@ public record BrokerSettings(
         this(createsTopics, maxTransactionTimeout, groups, true, Optional.empty());
     }
 
-    /**
-     * Returns whether the server coordinates consumer groups. A server that shares its stores does so only if it has an
-     * advertised address.
-     */
+    /** Returns whether this server can coordinate consumer groups. */
     public boolean hasGroups() {
         return isAlone || advertised.isPresent();
     }

@@ -59,7 +59,7 @@ public final class ClusterMembership implements AutoCloseable {
             BooleanSupplier healthCheck,
             ScheduledExecutorService timer) {}
 
-    /** The last known heartbeat of a server, and the time when this process first saw this heartbeat. */
+    /** A server's heartbeat counter, and when this process last saw it change. */
     private record LastHeartbeat(long heartbeats, long sinceNanos) {}
 
     // Only the thread of the timer uses this map.
@@ -78,7 +78,7 @@ public final class ClusterMembership implements AutoCloseable {
         return new ClusterMembership(self, incarnationId, Optional.empty());
     }
 
-    /** Adds this server to the list in the table. A server that restarts with the same address keeps its node id. */
+    /** Registers this server and starts its heartbeats. A restart at the same address keeps the node id. */
     public static ClusterMembership join(
             ServerRegistry registry, Broker address, String incarnationId, BooleanSupplier healthCheck) {
         ServerRegistrationItem entry = registry.join(address.host(), address.port(), incarnationId);
@@ -160,8 +160,8 @@ public final class ClusterMembership implements AutoCloseable {
     }
 
     /**
-     * Sets the action to run when heartbeats resume after {@link #isHeartbeatOverdue} was true. The action runs before
-     * this server coordinates consumer groups again.
+     * Sets the callback for when this server recovers from missed heartbeats. The callback runs before the server
+     * coordinates consumer groups again.
      */
     public void onHeartbeatResumed(Runnable action) {
         onHeartbeatResumed = action;

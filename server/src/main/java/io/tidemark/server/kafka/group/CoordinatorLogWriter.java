@@ -40,7 +40,8 @@ final class CoordinatorLogWriter implements PartitionWriter {
     /**
      * The transaction that an offset commit belongs to.
      *
-     * @param adds whether the server must add the partition to the transaction; older clients do it themselves
+     * @param adds true if the server must add the {@code __consumer_offsets} partition to the transaction. Older
+     *     clients send AddOffsetsToTxn instead.
      */
     record Transaction(String transactionalId, boolean adds, ProducerTransaction transaction) {}
 
@@ -60,8 +61,8 @@ final class CoordinatorLogWriter implements PartitionWriter {
     }
 
     /**
-     * Returns a new {@link VerificationGuard}, which {@code append} later uses as the key to look up the transaction.
-     * Must run inside {@link #inTransaction}.
+     * Saves the current transaction for {@code append}, with the returned guard as its key. Must run inside
+     * {@link #inTransaction}.
      */
     @Override
     public CompletableFuture<VerificationGuard> maybeStartTransactionVerification(
@@ -93,7 +94,7 @@ final class CoordinatorLogWriter implements PartitionWriter {
             return refused(partition, refused.details(), count);
         }
         if (isFirst) {
-            // No other transaction is open, so the log before this batch need not be scanned for markers.
+            // No earlier transaction is open, so the search for commit and abort markers can start at this batch.
             partition.markersReadTo(((ResultOrError.Success<BatchAppendResult>) appended)
                     .value()
                     .baseOffset());

@@ -51,11 +51,10 @@ final class CoordinatorMetadataUpdater {
     }
 
     /**
-     * Makes sure that the coordinator knows the topic. If the topic was deleted and recreated, removes the old topic's
-     * committed offsets.
+     * Refreshes the coordinator's topic list if this topic is not in it.
      *
-     * <p>Call this before reading or committing offsets. Transactional commits carry no topic id, so the offsets of the
-     * old and the new topic could otherwise be mixed up.
+     * <p>Call this before reading or committing offsets. Otherwise a recreated topic could inherit the offsets of the
+     * deleted topic, because transactional commits have no topic id.
      */
     void add(Topic topic) {
         if (!known.containsKey(topic.id())) {

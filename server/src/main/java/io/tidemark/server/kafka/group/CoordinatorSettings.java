@@ -12,7 +12,7 @@ final class CoordinatorSettings {
     private static final Map<String, Object> TIDEMARK = Map.of(
             GroupCoordinatorConfig.OFFSETS_TOPIC_PARTITIONS_CONFIG,
             PARTITIONS,
-            // One thread for each partition, because an append blocks its thread until the stores have answered.
+            // Appends block, so each __consumer_offsets partition needs its own thread.
             GroupCoordinatorConfig.GROUP_COORDINATOR_NUM_THREADS_CONFIG,
             PARTITIONS,
             GroupCoordinatorConfig.GROUP_COORDINATOR_APPEND_LINGER_MS_CONFIG,

@@ -68,7 +68,7 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
     private Optional<RunningCoordinator> running = Optional.empty();
     private boolean isClosed;
 
-    /** The coordinator, and what it needs while it runs. */
+    /** Kafka's group coordinator, and the helpers that notify it of ended transactions and changed topics. */
     record RunningCoordinator(
             GroupCoordinator service, TransactionEndNotifier endNotifier, CoordinatorMetadataUpdater topicUpdater) {}
 
@@ -117,10 +117,7 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
         return running;
     }
 
-    /**
-     * Takes over {@code __consumer_offsets} partitions that have no leader. If there are no other servers, only the
-     * first election is needed.
-     */
+    /** Takes over leaderless {@code __consumer_offsets} partitions. A standalone server does so only once. */
     private void runElection() {
         if (!hasLooked || servers.hasOthers()) {
             tidemark.topics().find(OffsetsTopicPartitionState.TOPIC, List.of()).map(this::runElection);
@@ -171,10 +168,7 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
                 .build();
     }
 
-    /**
-     * Returns the partition of {@code __consumer_offsets} that stores the group. Creates the topic if there are no
-     * groups yet.
-     */
+    /** Returns the group's partition of {@code __consumer_offsets}. Creates that topic if it is missing. */
     public TopicPartition partition(String groupId) {
         RunningCoordinator current = coordinator();
         if (!hasTopic) {

@@ -94,7 +94,7 @@ final class OffsetsTopicPartitionState {
      *
      * @param load id of this load attempt, from {@link #markUnloaded}
      * @param logEnd the real log offset at which the replay ended
-     * @param lastOffset the virtual offset that the coordinator expects next
+     * @param lastOffset the next offset as the coordinator counts it; can differ from {@code logEnd}
      * @param whenDone tells the coordinator that the load is complete. Must run before the coordinator receives a
      *     transaction marker.
      */

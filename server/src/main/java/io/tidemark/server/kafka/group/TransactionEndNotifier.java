@@ -34,17 +34,16 @@ final class TransactionEndNotifier {
      */
     void run(OffsetsTopicPartitionState partition) {
         if (!runIfLoaded(partition)) {
-            // After COORDINATOR_LOAD_IN_PROGRESS, the client retries on this server. After NOT_COORDINATOR, it sends
-            // FindCoordinator.
+            // The error tells the client whether to retry here or to look for another coordinator.
             throw leaderElection.isElected(partition)
                     ? new CoordinatorLoadInProgressException("The coordinator of this group is starting.")
                     : new NotCoordinatorException("Another server coordinates this group.");
         }
     }
 
-    /** Works like {@link #run}, but returns false instead of throwing if this server has not loaded the partition. */
+    /** Passes new transaction markers to the group coordinator. Returns false if the partition is not loaded. */
     boolean runIfLoaded(OffsetsTopicPartitionState partition) {
-        // The lock ensures that markers reach the coordinator in order, and that no reload completes meanwhile.
+        // Without the lock, markers could reach the coordinator out of order, or race with a partition reload.
         synchronized (partition) {
             if (!partition.isLoaded()) {
                 return false;

@@ -18,10 +18,10 @@ public record ClientRequestContext(RequestContext context, BooleanSupplier isOpe
     }
 
     /**
-     * Returns whether the client is known to be still connected. Without this check, a delayed request from a closed
-     * connection could change the client's next transaction.
+     * Returns true only if the client is certainly still connected. A late request from a closed connection must not
+     * change the client's next transaction.
      *
-     * <p>If this server's heartbeat is overdue, the result is false: a paused server may have missed the disconnect.
+     * <p>Returns false while the heartbeat is overdue, because a paused server may have missed the disconnect.
      */
     public boolean mayChangeTransaction() {
         return !isHeartbeatOverdue.getAsBoolean() && isOpen.getAsBoolean();

@@ -19,8 +19,8 @@ import org.apache.kafka.common.network.Send;
  */
 final class ConnectionRequestQueue {
     /**
-     * Maximum number of unanswered requests per connection. At this limit, the server stops reading, and cannot detect
-     * a disconnect. Java producers stay below the limit: by default, they have at most 5 requests in flight.
+     * Maximum number of in-flight requests per connection. At this limit, the server stops reading, and so misses
+     * disconnects. Keep it well above the Java producer's default of 5.
      */
     static final int MAX_UNANSWERED = 32;
 
@@ -104,7 +104,7 @@ final class ConnectionRequestQueue {
      * @param receiving the request that is being received
      */
     boolean isStalled(Optional<NetworkReceive> receiving, long nowMs, long maxMs) {
-        // Ignore a request that has no buffer yet. In that case the server causes the delay, not the client.
+        // The client is not stalled while its request waits for the server to allocate memory.
         int received = receiving
                 .filter(NetworkReceive::memoryAllocated)
                 .map(NetworkReceive::bytesRead)

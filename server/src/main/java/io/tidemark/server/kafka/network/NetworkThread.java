@@ -189,8 +189,7 @@ public final class NetworkThread implements Runnable, AutoCloseable {
                 channel.channelMetadataRegistry().clientInformation(),
                 false);
         AbstractRequest request = context.parseRequest(receive.payload()).request;
-        // Kafka parses an ApiVersions request of an unknown version as version 0. So the request passes this check, and
-        // the client learns the supported versions.
+        // ApiVersions always passes this check: Kafka parses its unknown versions as version 0.
         boolean isServed = served.isServed(header.apiKey(), request.version());
         if (!isServed) {
             throw new InvalidRequestException(header.apiKey() + " version " + header.apiVersion() + " is unsupported");

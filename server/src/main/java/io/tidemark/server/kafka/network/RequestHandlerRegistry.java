@@ -55,8 +55,8 @@ public final class RequestHandlerRegistry {
     }
 
     /**
-     * Like {@link #addBlocking}, but rejects the request if its client has disconnected or this server's heartbeat is
-     * too old. See {@link ClientRequestContext#mayChangeTransaction}.
+     * Registers a blocking handler for requests that change a transaction. Rejects a request if its client may have
+     * disconnected; see {@link ClientRequestContext#mayChangeTransaction}.
      */
     public <R extends AbstractRequest> void addTransactional(
             ApiKeys api, Class<R> type, Function<R, AbstractResponse> handler) {

@@ -18,7 +18,7 @@ final class ConsumerRequestFieldParser {
         };
     }
 
-    /** Returns the leader epoch that the client knows; empty if it sends none. */
+    /** Parses the leader epoch field of a request. Returns empty if the field is not set. */
     static Optional<Integer> leaderEpoch(int epoch) {
         return epoch == NO_LEADER_EPOCH ? Optional.empty() : Optional.of(epoch);
     }

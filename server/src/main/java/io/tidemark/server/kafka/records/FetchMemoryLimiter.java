@@ -15,20 +15,17 @@ import java.util.concurrent.atomic.AtomicLong;
 final class FetchMemoryLimiter {
     private static final int PAGE_BYTES = 8 << 10;
 
-    /** The pool grows in steps of 2^11 Netty memory pages, which is 16 MiB. */
+    /** The pool grows by 16 MiB at a time (8 KiB * 2^11). */
     private static final int GROWTH_EXPONENT = 11;
 
     /** Buffers outside of the heap, which a socket can send without another copy. All threads share one arena. */
     private static final ByteBufAllocator POOL =
             new PooledByteBufAllocator(true, 0, 1, PAGE_BYTES, GROWTH_EXPONENT, 0, 0, false);
 
-    /** Kafka's default for {@code max.partition.fetch.bytes}. */
+    /** Size of the {@link #SPARE} buffer. Equals Kafka's default {@code max.partition.fetch.bytes}. */
     private static final int SPARE_BYTES = 1 << 20;
 
-    /**
-     * Holds one reusable buffer, which is faster than allocating from the pool. The buffer is never released. Otherwise
-     * the pool would free its memory whenever it is idle.
-     */
+    /** One reusable buffer, for speed. Never release it. Otherwise the pool frees its memory whenever it is idle. */
     private static final Queue<ByteBuffer> SPARE =
             new ConcurrentLinkedQueue<>(List.of(POOL.directBuffer(SPARE_BYTES).nioBuffer(0, SPARE_BYTES)));
 
@@ -39,8 +36,8 @@ final class FetchMemoryLimiter {
     }
 
     /**
-     * Reserves memory for the records of one response. Returns empty if no memory is free. A reservation may exceed the
-     * free memory, so that small responses cannot starve large ones.
+     * Reserves memory for the records of one response, or returns empty if the limit is already reached. The last
+     * reservation may exceed the limit. Otherwise small responses could starve large ones.
      */
     Optional<Reservation> reserve(long bytes) {
         if (freeBytes.addAndGet(-bytes) + bytes <= 0 && bytes > 0) {

@@ -80,10 +80,10 @@ final class FetchRequestConverter {
     }
 
     /**
-     * Returns the Fetch response.
+     * Builds the Fetch response.
      *
-     * @param answers the results of {@link #reads}, in the same order
-     * @param buffers returns a buffer of a given size, for the records of one partition
+     * @param answers one result for each request in {@link #reads()}, in the same order
+     * @param buffers allocates a buffer of the given size
      */
     FetchResponse response(List<FetchResult> answers, IntFunction<ByteBuffer> buffers) {
         Iterator<FetchResult> answered = answers.iterator();

@@ -183,7 +183,7 @@ final class PendingFetch {
                 || skipsOffsets(answers);
     }
 
-    /** Returns whether a partition returned no batches, but lets the client skip deleted offsets. */
+    /** Returns whether any empty result still advances the consumer's position past deleted offsets. */
     private boolean skipsOffsets(List<FetchResult> answers) {
         return IntStream.range(0, reads.size())
                 .anyMatch(i -> answers.get(i) instanceof FetchedBatches fetched

@@ -18,12 +18,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Groups consecutive Produce requests of a connection, and appends them together to save writes. Thread-safe.
+ * Combines consecutive Produce requests of a connection into one append, to save writes. Thread-safe.
  *
- * <p>If a client recently had five requests in flight, its group waits briefly for five requests. A client that sends
- * one request at a time never waits.
+ * <p>Example: a client recently had five requests in flight, so the queue waits briefly to collect five. A client that
+ * sends one request at a time never waits.
  *
- * <p>Several groups of a connection can run concurrently, but their batches are appended in order.
+ * <p>Appends of one connection can overlap, but the batches stay in order.
  */
 final class ProduceQueue {
     /** Maximum time to wait for more requests before appending, similar to the producer's {@code linger.ms}. */
@@ -41,7 +41,7 @@ final class ProduceQueue {
     /** The connections with in-flight requests. All their state is guarded by {@code this}. */
     private final Map<String, Connection> busy = new HashMap<>();
 
-    /** For each connection: how many requests were unanswered when its last request arrived. */
+    /** Last known number of in-flight requests per connection. Predicts how many requests to wait for. */
     private final LruCache<String, Integer> lastUnanswered = new LruCache<>(MAX_REMEMBERED_CONNECTIONS);
 
     ProduceQueue(Tidemark tidemark, Executor workers, Duration maxWait) {
@@ -112,10 +112,7 @@ final class ProduceQueue {
         private final CompletableFuture<List<List<ResultOrError<BatchAppendResult>>>> answers =
                 new CompletableFuture<>();
 
-        /**
-         * Completes once the batches are queued for appending. The connection's next {@link RequestGroup} waits for
-         * this future, which keeps the requests in order.
-         */
+        /** Completes when the batches are queued. The connection's next group waits for it, to preserve order. */
         private final CompletableFuture<Boolean> queued = new CompletableFuture<>();
 
         private long sizeBytes;
