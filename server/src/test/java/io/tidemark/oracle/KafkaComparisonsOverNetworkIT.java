@@ -81,8 +81,8 @@ class KafkaComparisonsOverNetworkIT {
     }
 
     /**
-     * Sends only the read requests over the network. Writes bypass the server, because it would reject producer ids
-     * from the Kafka broker. {@link RandomTransactions} tests writes over the network.
+     * Tests only reads over the network; {@link RandomTransactions} tests writes. These tests reuse the Kafka broker's
+     * producer ids, which Tidemark's server would reject.
      */
     @Nested
     class TransactionReads extends TransactionReadsMatchKafkaIT {

@@ -19,9 +19,9 @@ public final class DocumentationCommands {
     public record Result(int status, String output) {}
 
     /**
-     * Runs the commands in a documentation page against a server.
+     * Runs the example commands of a Markdown file against a server.
      *
-     * @param page path of the page, relative to the root of the project
+     * @param page path of the file, relative to the project root
      */
     public static Result run(String page, URI server) throws IOException, InterruptedException {
         Process script = new ProcessBuilder("sh", "../docs/session.sh", page, server + "/v3/clusters/local")

@@ -27,7 +27,7 @@ class DocumentationCommandsIT {
 
     @Test
     void readmeCommandsPrintTheDocumentedOutput(@TempDir Path directory) throws Exception {
-        // Only commands in console blocks are run. The README has two more in its text, so add a block for them.
+        // Copy the README's two inline commands into a console block, because only such blocks are run.
         String readme = Files.readString(Path.of("..", "README.md"));
         String stream = "-N -H 'Accept: text/event-stream'";
         String delete = "curl -X DELETE \"$topics/orders\"";
@@ -54,12 +54,12 @@ class DocumentationCommandsIT {
     }
 
     @Test
-    void subscriptionGuideCommandsPrintTheDocumentedOutput() throws Exception {
+    void commandsInSubscriptionGuidePrintTheDocumentedOutput() throws Exception {
         assertSucceeds("docs/subscriptions.md");
     }
 
     @Test
-    void checkFailsIfOutputDiffersFromTheDocumentation(@TempDir Path directory) throws Exception {
+    void wrongOutputInDocumentationIsDetected(@TempDir Path directory) throws Exception {
         assertThat(run(directory, "3").status()).isZero();
         assertThat(run(directory, "…").status()).isZero();
         assertThat(run(directory, "4").status()).isEqualTo(1);

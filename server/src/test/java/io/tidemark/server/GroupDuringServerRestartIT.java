@@ -33,7 +33,7 @@ final class GroupDuringServerRestartIT {
 
     @ParameterizedTest
     @FieldSource("PROTOCOLS")
-    void groupCopiesRecordsExactlyOnceDespiteServerRestarts(String protocol) throws Exception {
+    void recordsAreProcessedExactlyOnceDespiteServerRestarts(String protocol) throws Exception {
         int port = ServerProcess.freePort();
         String address = "127.0.0.1:" + port;
         ServerProcess server = start(port);

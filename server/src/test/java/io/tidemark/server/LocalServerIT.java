@@ -77,7 +77,7 @@ class LocalServerIT {
     }
 
     @Test
-    void serverReportsForbiddenPortAndPortInUseDifferently() {
+    void errorMessageExplainsWhyThePortCannotBeUsed() {
         assertThat(LocalServer.portProblem("--port", 80, new BindException("Permission denied")))
                 .isEqualTo("port 80 needs root permissions: choose 1024 or higher with --port");
         assertThat(LocalServer.portProblem("--kafka-port", 80, new BindException("Address already in use")))

@@ -22,7 +22,7 @@ class ServerHeapSizeIT {
     private static final int VALUE_BYTES = 4_300_000;
 
     @Test
-    void allClientsCanFetchMaximumSizeResponsesConcurrently() throws Exception {
+    void heapIsLargeEnoughForManyConcurrentLargeFetches() throws Exception {
         byte[] value = new byte[VALUE_BYTES];
         new Random(7).nextBytes(value);
         String data = Base64.getEncoder().encodeToString(value);

@@ -13,7 +13,7 @@ final class LargeInvocationLimiterTest {
     private final LargeInvocationLimiter limiter = new LargeInvocationLimiter(1);
 
     @Test
-    void longPollReleasesItsPermitWhileSleeping() throws InterruptedException {
+    void waitingLongPollDoesNotCountTowardsTheConcurrencyLimit() throws InterruptedException {
         CountDownLatch otherHasRun = new CountDownLatch(1);
         Sleeper sleeper = limiter.pausing(duration -> await(otherHasRun));
         CountDownLatch sleeps = new CountDownLatch(1);
@@ -30,11 +30,11 @@ final class LargeInvocationLimiterTest {
     }
 
     /**
-     * A sleeping append must keep its permit. Otherwise, requests that wait for the append could take all permits,
-     * which is a deadlock.
+     * An append must keep its slot during a backoff. Otherwise requests that wait for the append could take all slots,
+     * causing a deadlock.
      */
     @Test
-    void ordinaryInvocationKeepsItsPermitWhileSleeping() throws InterruptedException {
+    void invocationOtherThanLongPollCountsTowardsTheLimitWhileSleeping() throws InterruptedException {
         AtomicBoolean otherHasRun = new AtomicBoolean();
         Thread other = new Thread(() -> limiter.run(Optional.empty(), () -> otherHasRun.set(true)));
         Sleeper sleeper = limiter.pausing(duration -> {

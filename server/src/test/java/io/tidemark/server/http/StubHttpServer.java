@@ -32,7 +32,7 @@ final class StubHttpServer implements AutoCloseable {
                 new HttpRequestDispatcher(largeCalls, invoke, new LocalApiGateway(router, clock, random)));
     }
 
-    /** Wraps a sleeper, so that a sleeping request does not count towards the server's concurrency limit. */
+    /** Returns a sleeper for long polls, which do not count towards the concurrency limit while they wait. */
     Sleeper pausing(Sleeper sleeper) {
         return largeCalls.pausing(sleeper);
     }

@@ -140,7 +140,7 @@ final class BadInputIT {
     }
 
     @Test
-    void exceedingConnectionLimitClosesOldestIdleConnection() throws IOException {
+    void oldestIdleConnectionIsClosedAboveConnectionLimit() throws IOException {
         List<RawClient> silent = new ArrayList<>();
         try {
             for (int i = 0; i < LIMITS.maxConnections() + 10; i++) {
@@ -177,7 +177,7 @@ final class BadInputIT {
     void connectionsThatStopInTheMiddleOfALargeRequestAreClosed() throws IOException {
         List<RawClient> stalled = new ArrayList<>();
         try {
-            // Announce ten requests of 1 MiB, but send only 100 bytes of each. This exhausts the request memory.
+            // Exhaust the server's request memory: start ten 1 MiB requests, and never finish them.
             for (int i = 0; i < 10; i++) {
                 RawClient client = client();
                 client.send(ByteBuffer.allocate(100).putInt(1 << 20).array());

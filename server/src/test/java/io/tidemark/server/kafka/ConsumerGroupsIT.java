@@ -92,7 +92,7 @@ final class ConsumerGroupsIT {
     }
 
     @Test
-    void abortAfterServerRestartDiscardsTransactionalOffsetCommit() throws Exception {
+    void offsetsAreDiscardedIfTransactionAbortsAfterServerRestart() throws Exception {
         produce("input", 0, 30);
         try (KafkaProducer<String, String> producer =
                 server.producer(Map.of("transactional.id", "copier", "transaction.timeout.ms", 600_000))) {

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks how the server uses its stores: which calls it avoids, and which ones run at the same time. */
+/** Tests that the server avoids unnecessary store calls, and writes objects in parallel. */
 final class StoreCallsIT {
     private static final int TIMEOUT_SECONDS = 60;
 
@@ -85,7 +85,7 @@ final class StoreCallsIT {
     }
 
     @Test
-    void batchesOfOneProducerAreStoredInParallelAndStayInOrder() throws Exception {
+    void parallelWritesKeepTheBatchesOfAProducerInOrder() throws Exception {
         try (TestServer server = new TestServer(NetworkLimits.DEFAULT, new ParallelWrites())) {
             List<Future<RecordMetadata>> sent = new ArrayList<>();
             // Each record has its own batch and its own request.

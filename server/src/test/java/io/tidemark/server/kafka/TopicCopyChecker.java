@@ -131,9 +131,7 @@ public final class TopicCopyChecker implements AutoCloseable {
         assertThat(copiers).allSatisfy(copier -> assertThat(copier.failure()).isEmpty());
     }
 
-    /**
-     * Returns the port of the server that coordinates the group of the copiers; absent if no server answers in time.
-     */
+    /** Returns the port of the group coordinator, or empty if the lookup fails. */
     public OptionalInt coordinatorPort() {
         try {
             return admin.describeConsumerGroups(List.of(TopicCopier.GROUP)).all().get().values().stream()

@@ -54,7 +54,7 @@ class GatewayEventConverterTest {
     private static final ObjectMapper MAPPER = new ObjectMapper();
 
     @Test
-    void convertedEventHasAllFieldsOfApiGatewayFormat2() throws IOException {
+    void convertedEventMatchesApiGatewayPayloadV2() throws IOException {
         HttpRequest request = LambdaTestSamples.request(
                 "POST",
                 "/v3/things/a%2Fb?x=1&x=2&y=%C3%A9",

@@ -12,7 +12,7 @@ final class OffsetsTopicPartitionStateTest {
     private final List<String> reported = new ArrayList<>();
 
     @Test
-    void loadingAPartitionFailsIfANewerLoadHasStarted() {
+    void supersededLoadCannotChangeThePartitionState() {
         int first = partition.markUnloaded();
         partition.setLeaderToken(first, "first");
         int second = partition.markUnloaded();

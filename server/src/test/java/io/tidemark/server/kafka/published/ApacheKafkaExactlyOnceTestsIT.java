@@ -16,10 +16,7 @@ import org.junit.platform.engine.DiscoverySelector;
 /** Tests of transactions in Kafka Streams. */
 @EnabledIfSystemProperty(named = "tidemark.thorough", matches = "true")
 final class ApacheKafkaExactlyOnceTestsIT extends ApacheKafkaTestRunner {
-    /**
-     * Tests that are skipped for the classic group protocol, because they would wait 30 seconds for a session timeout.
-     * With that protocol, Kafka Streams does not leave its group when it stops, even on a real broker.
-     */
+    /** Tests to skip with the classic group protocol, where they would wait 30 seconds for a session timeout. */
     private static final Set<String> WAIT_WITH_CLASSIC_PROTOCOL = Set.of(
             "shouldBeAbleToRestartAfterClose",
             "shouldCommitCorrectOffsetIfInputTopicIsTransactional",

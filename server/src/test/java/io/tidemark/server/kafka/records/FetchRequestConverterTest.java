@@ -36,7 +36,7 @@ final class FetchRequestConverterTest {
         assertThat(records(9, 9).sizeInBytes()).isZero();
     }
 
-    /** Returns the records of the response to a fetch that finds nothing from {@code offset} to {@code nextOffset}. */
+    /** Builds a Fetch response for an offset range without data, and returns its {@code records} field. */
     private static MemoryRecords records(long offset, long nextOffset) {
         FetchTopic topic = new FetchTopic()
                 .setTopic("t")

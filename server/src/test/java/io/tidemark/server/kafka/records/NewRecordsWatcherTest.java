@@ -72,7 +72,7 @@ final class NewRecordsWatcherTest {
     }
 
     @Test
-    void fetchDoesNotMissAppendThatHappensWhileItReads() {
+    void appendJustBeforeFetchStartsWaitingIsNotMissed() {
         ends.put(ORDERS, 5L);
         long changes = watcher.startWatching(List.of(ORDERS));
         watcher.changed(ORDERS);
