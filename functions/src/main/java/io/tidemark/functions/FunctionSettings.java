@@ -23,8 +23,8 @@ import java.util.stream.Stream;
  *
  * @param handler the name of the handler that this process runs
  * @param clusterId the id of the cluster in URLs
- * @param commitMargin time reserved for one commit; no commit starts if less time is left until Lambda's timeout
- * @param maintenanceMargin no maintenance step starts if less than this time is left until Lambda's timeout
+ * @param commitMargin a commit must start at least this long before Lambda's timeout
+ * @param maintenanceMargin a maintenance step must start at least this long before Lambda's timeout
  * @param metrics the formatter for metrics; absent if no metrics are sent
  */
 record FunctionSettings(

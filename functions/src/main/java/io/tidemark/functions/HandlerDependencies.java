@@ -81,7 +81,7 @@ public record HandlerDependencies(
     /**
      * Looks up an offset in one partition, like Kafka's ListOffsets.
      *
-     * @param target epoch milliseconds, or one of Kafka's special numbers in {@link OffsetLookupHandler}
+     * @param target epoch milliseconds, or a special ListOffsets timestamp such as -1 (latest)
      * @throws io.tidemark.functions.http.HttpErrorException if the partition does not exist
      */
     OffsetLookupResult lookUp(

@@ -30,10 +30,7 @@ public final class OffsetLookupHandler implements RequestHandler<APIGatewayV2HTT
     private static final String BOTH = "earliest_and_latest";
     private static final String AT_TIMESTAMP = "timestamp";
 
-    /**
-     * Maps each value of the query parameter {@code offset_type} to its special timestamp in Kafka's ListOffsets
-     * request. {@link #BOTH} and {@link #AT_TIMESTAMP} have no special timestamp; their 0 is a placeholder.
-     */
+    /** The ListOffsets timestamp for each {@code offset_type}, such as -1 for "latest". 0 is only a placeholder. */
     private static final Map<String, Long> TYPES = Map.of(
             BOTH,
             0L,

@@ -7,12 +7,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hooks for Lambda's SnapStart. Lambda runs them before it takes a snapshot of the process, and after it restores a
- * process from the snapshot.
+ * Hooks that Lambda's SnapStart runs before a snapshot and after a restore.
  *
- * <p>Many processes can be restored from one snapshot. They must not use the same producer ids, so each process
- * reserves new ids after it is restored. Other state needs no reset: random numbers come from the operating system, and
- * cache entries, idle connections and credentials expire with time.
+ * <p>Each restored process reserves new producer ids. Otherwise, processes from the same snapshot would assign the same
+ * ids.
+ *
+ * <p>Nothing else needs a reset. Random numbers come from the operating system. Caches, connections and credentials
+ * expire.
  */
 final class SnapStartHooks implements Resource {
     private static final Logger LOG = LoggerFactory.getLogger(SnapStartHooks.class);

@@ -30,10 +30,9 @@ import java.util.logging.Logger;
 import org.junit.jupiter.api.Test;
 
 /**
- * Every HTTP function gets an empty event once a day (see infra/modules/tidemark/schedule.tf). These tests check that
- * the function then does not use the stores, write log lines or send metrics.
+ * Tests that scheduled invocations without work are cheap: no logs, no metrics, and few or no store requests.
  *
- * <p>A maintenance run without work must also write no log lines, send no metrics, and make few store calls.
+ * <p>Covers idle maintenance, and the daily empty event to each HTTP function (infra/modules/tidemark/schedule.tf).
  */
 class DailyEmptyEventTest {
     private static final Logger LOG = Logger.getLogger("io.tidemark");
@@ -61,8 +60,7 @@ class DailyEmptyEventTest {
     @Test
     void maintenanceWithoutWorkCausesNoLogLineAndNoMetric() {
         MaintenanceHandler maintenance = new MaintenanceHandler(service);
-        // The first run does the daily cleanup, which writes log lines. The second run has nothing to do, so it must
-        // write none.
+        // The first invocation is not idle: it does the daily cleanup.
         maintenance.handleRequest(Map.of(), FixedLambdaContext.with(Duration.ofMinutes(1)));
         List<String> logged =
                 logLinesOf(() -> maintenance.handleRequest(Map.of(), FixedLambdaContext.with(Duration.ofMinutes(1))));
@@ -70,9 +68,9 @@ class DailyEmptyEventTest {
         assertThat(metricLines).isEmpty();
     }
 
-    /** Maintenance runs every minute, so its store requests are a large part of what an idle log costs. */
+    /** Maintenance runs every minute, so even an idle log pays for these reads. */
     @Test
-    void idleMaintenanceCostsOnlySixteenReadUnits() {
+    void idleMaintenanceStaysWithinItsReadBudget() {
         MaintenanceHandler maintenance = new MaintenanceHandler(service);
         maintenance.handleRequest(Map.of(), FixedLambdaContext.with(Duration.ofMinutes(1)));
         StoreUsage before = meter.reading();

@@ -75,7 +75,7 @@ class FetchHandlerTest {
     }
 
     @Test
-    void valueIsReturnedAsBinaryIfInvalidInRequestedFormat() {
+    void fetchFallsBackToBinaryIfValueCannotBeDecoded() {
         produce("{\"value\":{\"type\":\"JSON\",\"data\":1}}{\"value\":{\"type\":\"BINARY\",\"data\":\"/w==\"}}");
 
         for (String format : List.of("json", "string")) {
@@ -219,7 +219,7 @@ class FetchHandlerTest {
     }
 
     @Test
-    void errorSuggestsBinaryFetchIfRecordIsTooLargeForJson() {
+    void oversizedJsonFetchFailsWithHintToUseBinary() {
         Bytes batch = BatchWriter.write(
                 List.of(new NewRecord(1, Optional.empty(), Optional.of(Bytes.wrap(new byte[5_000_000])), List.of())),
                 CompressionCodec.GZIP,
@@ -249,7 +249,7 @@ class FetchHandlerTest {
     }
 
     @Test
-    void errorSuggestsJsonFetchIfBatchIsTooLargeForBinary() {
+    void oversizedBinaryFetchFailsWithHintToUseJson() {
         String value = "x".repeat(2_400_000);
         produce(("{\"value\":{\"type\":\"STRING\",\"data\":\"" + value + "\"}}").repeat(2));
 
@@ -288,7 +288,7 @@ class FetchHandlerTest {
     }
 
     @Test
-    void largestBinaryBodyFitsResponseLimitAfterBase64Encoding() {
+    void binaryResponseLimitLeavesRoomForBase64Overhead() {
         assertThat((HttpLimits.MAX_BINARY_BYTES + 2L) / 3 * 4).isEqualTo(HttpLimits.MAX_CARRIED_BYTES);
     }
 

@@ -31,7 +31,8 @@ class FunctionSettingsTest {
     void missingEnvironmentVariablesGetDefaultValues() {
         FunctionSettings settings = FunctionSettings.of(AWS);
         assertThat(settings.handler()).isEqualTo("lookup");
-        assertThat(settings.stores()).isEqualTo(new StoreLocation.AwsLocation(AwsSettings.of("the-table", "the-bucket")));
+        assertThat(settings.stores())
+                .isEqualTo(new StoreLocation.AwsLocation(AwsSettings.of("the-table", "the-bucket")));
         assertThat(settings.clusterId()).isEqualTo("tidemark");
         assertThat(settings.commitMargin()).isEqualTo(Duration.ofSeconds(6));
         assertThat(settings.maintenanceMargin()).isEqualTo(Duration.ofSeconds(15));

@@ -147,7 +147,7 @@ class HttpApiTest {
 
     @ParameterizedTest
     @EnumSource
-    void unavailableStoreReturns503WithAdviceAndRetryAfterHeader(StoreUnavailableException.Kind kind) {
+    void unavailableStoreCauses503WithRetryAfterHeader(StoreUnavailableException.Kind kind) {
         APIGatewayV2HTTPResponse response =
                 failing(new StoreUnavailableException(StoreUnavailableException.Effect.NONE, kind, "secret"));
         assertThat(response.getStatusCode()).isEqualTo(503);
@@ -187,7 +187,7 @@ class HttpApiTest {
     }
 
     @Test
-    void creatingDispatcherFailsIfARouteHasNoHandler() {
+    void dispatcherRequiresAHandlerForEveryRoute() {
         assertThatThrownBy(() -> new HttpEventDispatcher(HttpLambdaFunction.FETCH, "test", INVOCATIONS, Map.of()))
                 .hasMessageContaining("fetchRecords");
     }

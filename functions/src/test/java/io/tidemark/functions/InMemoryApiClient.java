@@ -183,7 +183,7 @@ final class InMemoryApiClient {
         }
     }
 
-    /** Finds the route for an event. The path is already URL-decoded if the event has a route key. */
+    /** Finds the route for an event. URL-decodes the path, unless a route key shows that it is already decoded. */
     private static Optional<Route> route(APIGatewayV2HTTPEvent event) {
         String path = event.getRawPath();
         List<String> segments = event.getRouteKey() == null

@@ -28,7 +28,7 @@ class MaintenanceHandlerTest {
     private final MaintenanceHandler later = handler(tidemark(Clock.offset(Clock.systemUTC(), Duration.ofDays(2))));
 
     @Test
-    void scheduledMaintenanceHandlesPartitionOnlyWhenItIsDue() {
+    void scheduledMaintenanceVisitsOnlyPartitionsWithPendingWork() {
         produce();
 
         Map<String, Object> report = later.handleRequest(Map.of(), FixedLambdaContext.with(Duration.ofMinutes(1)));

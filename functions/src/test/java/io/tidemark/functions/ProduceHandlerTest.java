@@ -81,7 +81,7 @@ class ProduceHandlerTest {
     }
 
     @Test
-    void batchEndpointReturnsTheIdOfEachEntry() {
+    void batchEndpointLabelsResultsWithClientSuppliedIds() {
         HttpAnswer answer = api.post(BATCH, """
             {"entries":[{"id":"a","partition_id":0},{"id":"b","partition_id":9},{"id":"c","partition_id":0}]}\
             """);

@@ -72,10 +72,7 @@ class SnapStartHooksTest {
         assertThat(denial.calls()).map(call -> call.kind().name()).containsExactly(expected.split(" "));
     }
 
-    /**
-     * Simulates a snapshot by copying the random generator. As a control, copies of a seeded generator must create
-     * equal ids.
-     */
+    /** Copying the random generator simulates a restore from a snapshot. */
     @Test
     void processesRestoredFromOneSnapshotCreateDifferentObjectIds() throws IOException, ClassNotFoundException {
         RandomGenerator random = environment.random();
@@ -86,7 +83,7 @@ class SnapStartHooksTest {
     }
 
     @Test
-    void restoredProcessUsesItsOwnBlockOfProducerIds() {
+    void restoredProcessReservesNewProducerIds() {
         HandlerDependencies service = service();
         long first = producerId(service);
         assertThat(producerId(service)).isEqualTo(first + 1);

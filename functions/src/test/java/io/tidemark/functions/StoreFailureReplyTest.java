@@ -55,7 +55,7 @@ class StoreFailureReplyTest {
     }
 
     @Test
-    void requestWithIdempotencyKeyReturns503UntilAllItsRecordsAreStored() {
+    void partlyFailedProduceReturns503IfItHasAnIdempotencyKey() {
         Map<String, String> headers = Map.of("content-type", "application/json", "idempotency-key", "order 9");
         failPartition(1);
         assertThat(api.send("POST", RECORDS, headers, BOTH).status()).isEqualTo(503);

@@ -161,7 +161,7 @@ class TransactionsHandlerTest {
     }
 
     @Test
-    void transactionIsNotFoundIfGatewayDecodesSlashInItsId() {
+    void transactionalIdWithUnescapedSlashReturns404() {
         init("a/b");
 
         assertThat(routed("GET", "", "a/b", "").status()).isEqualTo(404);

@@ -17,10 +17,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * Lambda handler that starts the function {@code deliver} for each partition with new records.
+ * Lambda handler that starts delivery to subscribers when a partition has new records.
  *
- * <p>DynamoDB Streams calls this handler when a partition head (the item with the partition's offsets) changes. A
- * schedule also calls it every minute, to restart stopped deliveries, for example after a crash.
+ * <p>DynamoDB Streams invokes it when a head changes. It also runs every minute, to restart stalled deliveries.
  */
 @Named(DeliveryTriggerHandler.NAME)
 public final class DeliveryTriggerHandler implements RequestHandler<Map<String, Object>, Map<String, Object>> {

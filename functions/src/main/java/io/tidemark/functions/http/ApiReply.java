@@ -62,9 +62,7 @@ public record ApiReply(int status, Map<String, String> headers, MediaType type, 
         return event;
     }
 
-    /**
-     * Returns the size of the body after it is encoded for Lambda's response. Base64 or JSON escapes make it larger.
-     */
+    /** Returns the size of the body in the Lambda response, after base64 encoding or JSON escaping. */
     long carriedBytes() {
         return type == MediaType.OCTETS
                 ? (body.size() + 2L) / 3 * 4

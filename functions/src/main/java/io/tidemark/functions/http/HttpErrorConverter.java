@@ -57,11 +57,9 @@ public final class HttpErrorConverter {
     }
 
     /**
-     * Returns the five-digit HTTP error code for one of Kafka's errors, as in Confluent's REST v3. The codes of
-     * temporary errors begin with 503, so that HTTP clients retry.
+     * Maps a Kafka error to a five-digit code of Confluent's REST v3. Codes that begin with 503 mean "retry".
      *
-     * <p>"Unknown topic" is temporary in Kafka, because a broker may not know a new topic yet. In Tidemark, the topic
-     * really does not exist, so HTTP clients must not retry.
+     * <p>Unlike in Kafka, "unknown topic" is not retriable here: the topic really does not exist.
      */
     private static int errorCode(KafkaError error) {
         return switch (error) {

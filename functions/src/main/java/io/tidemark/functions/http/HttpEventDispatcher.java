@@ -27,10 +27,7 @@ import java.util.stream.Collectors;
 public final class HttpEventDispatcher {
     private static final System.Logger LOG = System.getLogger(HttpEventDispatcher.class.getName());
 
-    /**
-     * An event without any fields. A schedule sends it to each function once a day, because Lambda deactivates a
-     * function with SnapStart after 14 days without a call.
-     */
+    /** The daily keep-alive event. Lambda deactivates a SnapStart function after 14 days without an invocation. */
     private static final APIGatewayV2HTTPEvent EMPTY_EVENT = new APIGatewayV2HTTPEvent();
 
     private final HttpLambdaFunction function;

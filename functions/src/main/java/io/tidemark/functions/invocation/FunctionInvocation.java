@@ -63,7 +63,7 @@ public final class FunctionInvocation {
         return deadline;
     }
 
-    /** Returns whether it is too late to start a commit, because Lambda's timeout is near. */
+    /** Returns whether Lambda's timeout is too near to start a write. */
     public boolean isLate() {
         return deadline.hasPassed(clock);
     }

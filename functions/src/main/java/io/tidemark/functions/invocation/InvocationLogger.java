@@ -10,8 +10,7 @@ import java.util.function.Consumer;
 /**
  * Adds the request id and the function name to log lines. Prints the metrics when an invocation ends.
  *
- * <p>All store calls of the process count towards the current invocation. Use this class only if the process runs one
- * invocation at a time, as on Lambda.
+ * <p>Requires one invocation at a time, as on Lambda. Otherwise the metrics of concurrent invocations get mixed.
  */
 public final class InvocationLogger implements InvocationObserver {
     private final Clock clock;

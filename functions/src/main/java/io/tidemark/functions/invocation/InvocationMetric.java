@@ -23,10 +23,7 @@ public enum InvocationMetric {
     OBJECT_WRITES("ObjectWrites"),
     /** Number of writes to DynamoDB that were rejected because their condition was false. */
     CONFLICTS("Conflicts", Unit.COUNT),
-    /**
-     * Number of batches in the longest tail. A tail is the list of the newest batches in a partition's head item. A
-     * growing value means that sealing, which moves batches out of the tail, is too slow.
-     */
+    /** Number of batches in the longest tail. A growing value means that sealing is too slow. */
     SEAL_LAG("SealLag", Unit.COUNT),
     MAINTENANCE_SKIPPED("MaintenanceSkipped", Unit.COUNT),
     MAINTENANCE_FAILED("MaintenanceFailed", Unit.COUNT),

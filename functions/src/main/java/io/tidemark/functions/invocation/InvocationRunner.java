@@ -18,7 +18,7 @@ public final class InvocationRunner {
     /**
      * Creates a runner.
      *
-     * @param commitMargin no commit starts if less than this time is left until Lambda's timeout
+     * @param commitMargin the minimum time before Lambda's timeout that must remain to start a commit
      */
     public InvocationRunner(Clock clock, Duration commitMargin, InvocationObserver observer) {
         this.clock = clock;

@@ -120,7 +120,7 @@ class BackgroundHandlersTest {
     }
 
     @Test
-    void subscriberIsNotInvokedIfTooLittleTimeIsLeft() {
+    void subscriberIsNotInvokedIfLambdaTimeoutIsTooClose() {
         deliver.handleRequest(startEvent(), left(320));
         assertThat(delivered).isEmpty();
 

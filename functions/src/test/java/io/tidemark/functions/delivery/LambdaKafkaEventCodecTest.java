@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.lambda.powertools.utilities.EventDeserializer;
 
-/** Checks the event and the response of Lambda's Kafka trigger with AWS's own libraries. */
+/** Tests that {@link LambdaKafkaEventCodec} is compatible with Lambda's Kafka trigger. */
 class LambdaKafkaEventCodecTest {
     private static final TopicPartition ORDERS = new TopicPartition(new TopicName("orders"), 0);
     private static final List<DeliveredRecord> RECORDS = List.of(

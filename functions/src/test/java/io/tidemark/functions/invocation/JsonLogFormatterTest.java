@@ -81,7 +81,7 @@ class JsonLogFormatterTest {
     }
 
     @Test
-    void formatterIsSetOnALogHandlerAndItsChildren() {
+    void formatterIsAlsoAppliedToNestedLogHandlers() {
         QueueHandler inner = new QueueHandler();
         QueueHandler outer = new QueueHandler();
         inner.setFormatter(new PatternFormatter("%m"));

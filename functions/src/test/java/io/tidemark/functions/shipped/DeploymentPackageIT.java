@@ -321,7 +321,7 @@ class DeploymentPackageIT {
         return response;
     }
 
-    /** Waits for the metrics of {@code calls} invocations. Returns all log lines that mention the topic. */
+    /** Returns the log lines about a topic, after waiting until {@code calls} invocations are logged. */
     private static List<JsonNode> linesAbout(String handler, String topic, int calls) throws InterruptedException {
         return function(handler)
                 .lines(line -> line.contains("\"_aws\"") && line.contains("\"topic\":\"" + topic + "\""), calls)

@@ -211,10 +211,7 @@ final class IamActionCollector {
         }
     }
 
-    /**
-     * Runs a delivery that needs extra IAM actions: it must recreate the dead-letter topic, and write a large failed
-     * record to S3.
-     */
+    /** Exercises subscriptions, including the rare paths: recreating the dead-letter topic, and writing to S3. */
     private void deliver() {
         call("DELETE", TOPICS + "/kept.roles.dead", "");
         call("POST", SUBSCRIPTION + ":pause", "");
@@ -322,7 +319,7 @@ final class IamActionCollector {
         }
     }
 
-    /** Creates new handler dependencies. Their clocks run {@code age} ahead, so that stored data looks old. */
+    /** Creates handler dependencies whose clock is in the future, so that stored data looks old. */
     private HandlerDependencies service() {
         Clock clock = Clock.offset(Clock.systemUTC(), age);
         RuntimeEnvironment environment = new RuntimeEnvironment(clock, new SecureRandom(), pause -> {}, Runnable::run);

@@ -33,7 +33,7 @@ record IamRolePolicy(Set<Action> allowed) {
         return new IamRolePolicy(allowed);
     }
 
-    /** Returns the called actions that the role does not allow. */
+    /** Returns the IAM actions that the function used without permission. */
     List<Action> denied(Set<Action> called) {
         return called.stream()
                 .filter(action -> allowed.stream().noneMatch(each -> covers(each, action)))

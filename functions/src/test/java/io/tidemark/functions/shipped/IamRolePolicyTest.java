@@ -33,7 +33,7 @@ class IamRolePolicyTest {
     }
 
     @Test
-    void iamPermissionThatNoAwsCallNeedsIsReported() {
+    void unusedIamPermissionIsReported() {
         assertThat(policy.unused(Set.of(GET_ITEM))).containsExactly(new Action("s3:GetObject", "log/data/*"));
     }
 }

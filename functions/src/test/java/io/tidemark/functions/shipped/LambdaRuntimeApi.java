@@ -17,10 +17,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/**
- * A local server with Lambda's Runtime API, for one function process. The process gets its events from this server, and
- * sends its answers to it.
- */
+/** Fake of Lambda's Runtime API. One function process polls it for events and posts its responses. */
 final class LambdaRuntimeApi implements AutoCloseable {
     private static final String VERSION = "/2018-06-01/runtime";
     private static final String NEXT = VERSION + "/invocation/next";
@@ -34,7 +31,7 @@ final class LambdaRuntimeApi implements AutoCloseable {
     private final AtomicInteger invocations = new AtomicInteger();
     private final AtomicInteger restores = new AtomicInteger();
 
-    /** The answer of a function to an event. If {@code succeeded} is false, the body describes the error. */
+    /** A function's response. If {@code succeeded} is false, the body describes the error. */
     record Answer(boolean succeeded, String body) {}
 
     private record Invocation(String id, String event, long deadlineMs) {}

@@ -23,8 +23,8 @@ import java.util.TreeSet;
  */
 public final class TerraformRolesCheck {
     /**
-     * IAM actions that are exempt from the check for unused permissions, each with the reason. A key such as
-     * {@code produce s3:GetObject} exempts the action for one function only.
+     * Permissions that a role may have without using them, each with the reason. A key is {@code action} (for all
+     * functions) or {@code function action}.
      */
     private static final Map<String, String> NOT_CALLED = Map.ofEntries(
             Map.entry("logs:CreateLogStream", "Lambda writes the logs with the role of the function"),
