@@ -204,6 +204,6 @@ final class MergePagesStepTest {
 
         large.merge();
 
-        assertThat(large.head().offsets().merged()).isEqualTo(merged);
+        assertThat(large.head().offsets().merged()).isEqualTo(mergedOffsets);
     }
 }
