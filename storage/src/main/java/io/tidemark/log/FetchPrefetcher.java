@@ -95,6 +95,11 @@ public final class FetchPrefetcher {
         return prefetch != null && prefetch.result().getNow(Optional.empty()).isPresent();
     }
 
+    /** Returns true if no prefetch is running and no prefetched response is in memory. */
+    public synchronized boolean isEmpty() {
+        return prefetches.isEmpty();
+    }
+
     private void run(FetchRequest request, Prefetch prefetch) {
         try {
             if (!prefetch.claimed().getAndSet(true)) {

@@ -10,6 +10,7 @@ import io.tidemark.store.ConditionWaiter;
 import io.tidemark.store.SeededTestRunner;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,10 +29,12 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.requests.ApiVersionsRequest;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that the server avoids unnecessary store calls, and writes objects in parallel. */
@@ -152,15 +155,58 @@ final class StoreCallsIT {
         }
 
         assertThat(calls.count(Kind.GET_OBJECT)).isEqualTo(4);
-        // The network thread must never block on AWS. Its only allowed store call is a GET on a local store.
-        assertThat(calls.callsOfNetworkThread).isSubsetOf(hasLocalStores ? Set.of(Kind.GET) : Set.of());
+        // The network thread must never wait for AWS.
+        assertThat(calls.callsOfNetworkThread).isEqualTo(hasLocalStores ? Set.of(Kind.GET, Kind.GET_OBJECT) : Set.of());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 128, false, true", "1, 129, false, false", "2, 1, false, false", "1, 1, true, false"})
+    void networkThreadRunsOnlySmallPrefetchesOfASingleConsumer(
+            int partitions, int batches, boolean hasOtherConsumer, boolean usesNetworkThread) throws Exception {
+        CallCounter calls = new CallCounter();
+        calls.isLocal = true;
+        TopicPartition first = new TopicPartition("first", 0);
+        TopicPartition second = new TopicPartition("second", 0);
+        try (TestServer server = new TestServer(NetworkLimits.DEFAULT, calls);
+                RawClient consumer = new RawClient(server.port())) {
+            try (KafkaProducer<String, String> producer = server.producer(Map.of("batch.size", 1))) {
+                for (int i = 0; i < 3 * batches; i++) {
+                    Future<?> unused = producer.send(new ProducerRecord<>("first", 0, "key", "x".repeat(1_000)));
+                }
+                for (int i = 0; i < 3; i++) {
+                    producer.send(new ProducerRecord<>("second", 0, "key", "x".repeat(1_000)))
+                            .get();
+                }
+            }
+            if (hasOtherConsumer) {
+                fetchAndAwaitNetworkThread(consumer, List.of(second), 1);
+            }
+            calls.callsOfNetworkThread.clear();
+
+            fetchAndAwaitNetworkThread(consumer, List.of(first, second).subList(0, partitions), batches);
+
+            assertThat(calls.callsOfNetworkThread.contains(Kind.GET)).isEqualTo(usesNetworkThread);
+        }
+    }
+
+    private static void fetchAndAwaitNetworkThread(RawClient consumer, List<TopicPartition> partitions, int batches)
+            throws Exception {
+        int bytesPerBatch = 1_073;
+        consumer.call(fetch(partitions, 0, batches * bytesPerBatch));
+        consumer.call(new ApiVersionsRequest.Builder().build());
     }
 
     private static FetchRequest fetchOfOneBatch(TopicPartition partition, long offset) {
+        return fetch(List.of(partition), offset, 15_000);
+    }
+
+    private static FetchRequest fetch(List<TopicPartition> partitions, long offset, int maxBytes) {
         short versionWithTopicNames = 12;
         FetchRequest.PartitionData data =
-                new FetchRequest.PartitionData(Uuid.ZERO_UUID, offset, -1, 15_000, Optional.empty());
-        return FetchRequest.Builder.forConsumer(versionWithTopicNames, 0, 1, Map.of(partition, data))
+                new FetchRequest.PartitionData(Uuid.ZERO_UUID, offset, -1, maxBytes, Optional.empty());
+        Map<TopicPartition, FetchRequest.PartitionData> requested = new LinkedHashMap<>();
+        partitions.forEach(partition -> requested.put(partition, data));
+        return FetchRequest.Builder.forConsumer(versionWithTopicNames, 0, 1, requested)
                 .build();
     }
 

@@ -1,6 +1,7 @@
 package io.tidemark.server.kafka.records;
 
 import io.tidemark.Tidemark;
+import io.tidemark.log.FetchPrefetcher;
 import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchResult;
 import io.tidemark.log.FetchedBatches;
@@ -32,6 +33,9 @@ final class PendingFetch {
 
     /** If there is no free memory for the records, a fetch tries again after this time. */
     private static final Duration MEMORY_PAUSE = Duration.ofMillis(20);
+
+    /** Reading more batches than this would block the network thread for too long. */
+    private static final int MAX_BATCHES_OF_CHEAP_READ = 128;
 
     private final Tidemark tidemark;
     private final NewRecordsWatcher watcher;
@@ -143,15 +147,33 @@ final class PendingFetch {
     private void answer(List<FetchResult> answers, FetchMemoryLimiter.Reservation reserved) {
         try {
             List<FetchRequest> next = readsToPrefetch(answers);
+            boolean isCheap = isCheapToRead(answers);
             // Prefetch only after the response is sent. Otherwise the prefetch would slow the response down.
             reply.complete(new KafkaReply(Optional.of(topics.response(answers, reserved::allocate)), () -> {
                 reserved.release();
-                next.forEach(read -> tidemark.prefetcher().start(read, workers));
+                next.forEach(read -> prefetch(read, isCheap));
             }));
         } catch (RuntimeException | Error e) {
             reserved.release();
             reply.completeExceptionally(e);
         }
+    }
+
+    private boolean isCheapToRead(List<FetchResult> answers) {
+        return tidemark.prefetcher().hasLocalStores()
+                && answers.size() == 1
+                && answers.get(0) instanceof FetchedBatches fetched
+                && fetched.batches().size() <= MAX_BATCHES_OF_CHEAP_READ;
+    }
+
+    /**
+     * Runs a cheap prefetch on the network thread, which saves a thread switch. If several consumers need prefetches,
+     * worker threads run them in parallel.
+     */
+    private void prefetch(FetchRequest read, boolean isCheap) {
+        FetchPrefetcher prefetcher = tidemark.prefetcher();
+        Executor executor = isCheap && prefetcher.isEmpty() ? Runnable::run : workers;
+        prefetcher.start(read, executor);
     }
 
     /** Predicts the consumer's next reads. Includes only partitions where the consumer lags by more than one fetch. */
