@@ -1,6 +1,6 @@
 package io.tidemark.admin;
 
-import io.tidemark.layout.ScheduledPartitionCheck;
+import io.tidemark.layout.PartitionMaintenanceTask;
 import io.tidemark.layout.TopicItem;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
@@ -69,7 +69,7 @@ final class TopicConfigUpdater {
     private void schedulePartitions(Topic topic) {
         Instant now = environment.clock().instant();
         topics.forEachPartition(topic, partition -> {
-            ScheduledPartitionCheck entry = ScheduledPartitionCheck.notBefore(topic.name(), partition, now);
+            PartitionMaintenanceTask entry = PartitionMaintenanceTask.notBefore(topic.name(), partition, now);
             items.put(entry.key(), entry.encode(), List.of());
         });
     }

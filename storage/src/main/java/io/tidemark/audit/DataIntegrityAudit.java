@@ -4,8 +4,8 @@ import io.tidemark.layout.LastMaintenanceRun;
 import io.tidemark.layout.MaintenanceQueueEntry;
 import io.tidemark.layout.OrphanSweepCursor;
 import io.tidemark.layout.PartitionHead;
+import io.tidemark.layout.PartitionMaintenanceTask;
 import io.tidemark.layout.PendingTopicPurge;
-import io.tidemark.layout.ScheduledPartitionCheck;
 import io.tidemark.layout.TopicItem;
 import io.tidemark.layout.TransactionItem;
 import io.tidemark.partition.SizeRoutingObjectStore;
@@ -93,9 +93,9 @@ public final class DataIntegrityAudit {
         for (ItemRangeQuery transactions : TransactionItem.ranges(ITEMS_PER_QUERY)) {
             checkReadable(transactions, TransactionItem::decode, findings);
         }
-        for (int shard = 0; shard < ScheduledPartitionCheck.SHARDS; shard++) {
+        for (int shard = 0; shard < PartitionMaintenanceTask.SHARDS; shard++) {
             checkReadable(
-                    ScheduledPartitionCheck.due(shard, END_OF_TIME, ITEMS_PER_QUERY),
+                    PartitionMaintenanceTask.due(shard, END_OF_TIME, ITEMS_PER_QUERY),
                     MaintenanceQueueEntry::decode,
                     findings);
         }

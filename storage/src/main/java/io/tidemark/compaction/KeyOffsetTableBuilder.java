@@ -1,8 +1,8 @@
 package io.tidemark.compaction;
 
 import io.tidemark.layout.LogSegment;
+import io.tidemark.partition.BatchByteRange;
 import io.tidemark.partition.BatchLoader;
-import io.tidemark.partition.BatchRange;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.topic.PartitionId;
 import java.util.List;
@@ -51,7 +51,7 @@ final class KeyOffsetTableBuilder {
      */
     void add(
             PartitionId partition, LogSegment segment, BatchLoader batches, CompactionTransactionTracker transactions) {
-        for (List<BatchRange> piece : BatchLoader.chunks(partition, List.of(segment), from)) {
+        for (List<BatchByteRange> piece : BatchLoader.chunks(partition, List.of(segment), from)) {
             for (StoredBatch batch : batches.load(piece)) {
                 if (!isFull && !batch.isControl() && batch.lastOffset() >= from && !transactions.isAborted(batch)) {
                     add(batch);

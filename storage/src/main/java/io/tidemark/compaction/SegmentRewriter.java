@@ -2,8 +2,8 @@ package io.tidemark.compaction;
 
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.ObjectId;
+import io.tidemark.partition.BatchByteRange;
 import io.tidemark.partition.BatchLoader;
-import io.tidemark.partition.BatchRange;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.topic.PartitionId;
@@ -40,7 +40,7 @@ final class SegmentRewriter implements AutoCloseable {
 
     /** Rewrites the segment without its outdated records. Returns the new segment, or empty if nothing changed. */
     Optional<LogSegment> run(OutdatedRecordRemover filter) {
-        List<List<BatchRange>> pieces = BatchLoader.chunks(partition, List.of(segment), segment.beginOffset());
+        List<List<BatchByteRange>> pieces = BatchLoader.chunks(partition, List.of(segment), segment.beginOffset());
         boolean changed = false;
         for (int i = 0; i < pieces.size(); i++) {
             List<StoredBatch> read = batches.load(pieces.get(i));

@@ -9,7 +9,7 @@ import io.tidemark.layout.SubscriptionCursor.Attempts;
 import io.tidemark.layout.SubscriptionCursor.State;
 import io.tidemark.log.ListOffsetsService;
 import io.tidemark.log.PartitionFetcher;
-import io.tidemark.partition.BatchRange;
+import io.tidemark.partition.BatchByteRange;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.PartitionReader;
 import io.tidemark.partition.PartitionSnapshot;
@@ -136,7 +136,7 @@ public final class SubscriptionService {
         long lag = Math.max(0, cursor.end(head) - next);
         Optional<Duration> behind = Optional.empty();
         if (lag > 0) {
-            Iterator<BatchRange> ranges = snapshot.batchRangesFrom(next);
+            Iterator<BatchByteRange> ranges = snapshot.batchRangesFrom(next);
             long timestampMs = ranges.hasNext() ? ranges.next().maxTimestampMs() : -1;
             long ageMs = Math.max(0, environment.clock().millis() - timestampMs);
             behind = timestampMs < 0 ? Optional.empty() : Optional.of(Duration.ofMillis(ageMs));

@@ -5,7 +5,7 @@ import io.tidemark.store.ItemKey;
 import java.time.Instant;
 
 /** An entry in the maintenance queue. It says what maintenance must check, and when. */
-public sealed interface MaintenanceQueueEntry permits ScheduledPartitionCheck, ScheduledTransactionCheck {
+public sealed interface MaintenanceQueueEntry permits PartitionMaintenanceTask, TransactionMaintenanceTask {
     ItemKey key();
 
     Instant at();
@@ -18,8 +18,8 @@ public sealed interface MaintenanceQueueEntry permits ScheduledPartitionCheck, S
      * @throws UnreadableItemException if the key contains neither a partition nor a transactional id
      */
     static MaintenanceQueueEntry decode(ItemKey key, Item item) {
-        return ScheduledTransactionCheck.isAt(key)
-                ? ScheduledTransactionCheck.decode(key, item)
-                : ScheduledPartitionCheck.decode(key, item);
+        return TransactionMaintenanceTask.isAt(key)
+                ? TransactionMaintenanceTask.decode(key, item)
+                : PartitionMaintenanceTask.decode(key, item);
     }
 }

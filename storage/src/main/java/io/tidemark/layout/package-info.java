@@ -14,9 +14,9 @@
  * <tr><td>same</td><td>{@code run}</td><td>{@link io.tidemark.layout.LastMaintenanceRun}</td></tr>
  * <tr><td>same</td><td>{@code producer-ids}</td><td>{@link io.tidemark.layout.ProducerIdBlock}</td></tr>
  * <tr><td>{@code N#<0..15>}</td><td>{@code due#<time>#<topic id>#<partition>}</td>
- * <td>{@link io.tidemark.layout.ScheduledPartitionCheck}</td></tr>
+ * <td>{@link io.tidemark.layout.PartitionMaintenanceTask}</td></tr>
  * <tr><td>same</td><td>{@code due#<time>#x#<transactional id>}</td>
- * <td>{@link io.tidemark.layout.ScheduledTransactionCheck}</td></tr>
+ * <td>{@link io.tidemark.layout.TransactionMaintenanceTask}</td></tr>
  * <tr><td>{@code X#<0..15>}</td><td>transactional id</td><td>{@link io.tidemark.layout.TransactionItem}</td></tr>
  * <tr><td>{@code D#<0..15>}</td><td>{@code <hex>/<ulid>}</td><td>{@link io.tidemark.layout.SmallObjectItem}</td></tr>
  * <tr><td>{@code P#<topic id>#<partition>}</td><td>{@code H}</td><td>{@link io.tidemark.layout.PartitionHead}</td></tr>

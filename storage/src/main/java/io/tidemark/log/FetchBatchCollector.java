@@ -2,7 +2,7 @@ package io.tidemark.log;
 
 import io.tidemark.layout.AbortedTransaction;
 import io.tidemark.partition.AbortedTransactionList;
-import io.tidemark.partition.BatchRange;
+import io.tidemark.partition.BatchByteRange;
 import io.tidemark.partition.PartitionSnapshot;
 import io.tidemark.record.StoredBatch;
 import java.util.ArrayList;
@@ -69,7 +69,7 @@ record FetchBatchCollector(FetchRequest request, PartitionSnapshot snapshot) {
     private List<StoredBatch> batchesBefore(long end) {
         long from = request.offset();
         while (from < end) {
-            List<BatchRange> ranges = rangesToRead(from, end);
+            List<BatchByteRange> ranges = rangesToRead(from, end);
             if (ranges.isEmpty()) {
                 return List.of();
             }
@@ -88,12 +88,12 @@ record FetchBatchCollector(FetchRequest request, PartitionSnapshot snapshot) {
     }
 
     /** Chooses the batches and blocks to read, up to the size limit. The first one is always read in full. */
-    private List<BatchRange> rangesToRead(long from, long end) {
-        List<BatchRange> chosen = new ArrayList<>();
+    private List<BatchByteRange> rangesToRead(long from, long end) {
+        List<BatchByteRange> chosen = new ArrayList<>();
         long left = maxSizeBytes();
-        Iterator<BatchRange> ranges = snapshot.batchRangesWithReadAhead(from, left);
+        Iterator<BatchByteRange> ranges = snapshot.batchRangesWithReadAhead(from, left);
         while (ranges.hasNext() && (left > 0 || chosen.isEmpty())) {
-            BatchRange range = ranges.next();
+            BatchByteRange range = ranges.next();
             if (range.baseOffset() >= end) {
                 return chosen;
             }

@@ -1,7 +1,7 @@
 package io.tidemark.log;
 
 import io.tidemark.log.ListOffsetsRequest.OffsetQuery;
-import io.tidemark.partition.BatchRange;
+import io.tidemark.partition.BatchByteRange;
 import io.tidemark.partition.ParallelCalls;
 import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.partition.PartitionReader;
@@ -182,7 +182,7 @@ public final class ListOffsetsService {
         }
 
         private Optional<OffsetAndTimestamp> firstRecordFrom(long offset) {
-            Iterator<BatchRange> ranges = snapshot.batchRangesFrom(offset);
+            Iterator<BatchByteRange> ranges = snapshot.batchRangesFrom(offset);
             while (ranges.hasNext()) {
                 for (StoredBatch batch : snapshot.load(ranges.next())) {
                     Optional<OffsetAndTimestamp> first = batch.firstAtOrAfter(Long.MIN_VALUE, offset);

@@ -1,7 +1,7 @@
 package io.tidemark.log;
 
 import io.tidemark.layout.SegmentOrPage;
-import io.tidemark.partition.BatchRange;
+import io.tidemark.partition.BatchByteRange;
 import io.tidemark.partition.PartitionSnapshot;
 import io.tidemark.partition.StalePartitionHeadException;
 import io.tidemark.record.OffsetAndTimestamp;
@@ -26,9 +26,9 @@ final class TimestampLookup {
         if (timestampMs > snapshot.head().maxTimestampMs()) {
             return Optional.empty();
         }
-        Iterator<BatchRange> ranges = snapshot.batchRangesFrom(searchStart(timestampMs));
+        Iterator<BatchByteRange> ranges = snapshot.batchRangesFrom(searchStart(timestampMs));
         while (ranges.hasNext()) {
-            BatchRange range = ranges.next();
+            BatchByteRange range = ranges.next();
             Optional<OffsetAndTimestamp> match =
                     range.maxTimestampMs() < timestampMs ? Optional.empty() : firstIn(range, timestampMs);
             if (match.isPresent()) {
@@ -52,7 +52,7 @@ final class TimestampLookup {
                 .orElse(low);
     }
 
-    private Optional<OffsetAndTimestamp> firstIn(BatchRange range, long timestampMs) {
+    private Optional<OffsetAndTimestamp> firstIn(BatchByteRange range, long timestampMs) {
         return snapshot.load(range).stream()
                 .flatMap(batch -> batch.firstAtOrAfter(timestampMs, snapshot.logStartOffset()).stream())
                 .findFirst();
@@ -75,9 +75,9 @@ final class TimestampLookup {
     private Optional<OffsetAndTimestamp> maximumOfAllRanges() {
         Optional<OffsetAndTimestamp> inFirstRange = Optional.empty();
         long largestMs = SegmentOrPage.NO_TIMESTAMP;
-        Iterator<BatchRange> ranges = snapshot.batchRangesFrom(snapshot.logStartOffset());
+        Iterator<BatchByteRange> ranges = snapshot.batchRangesFrom(snapshot.logStartOffset());
         while (ranges.hasNext()) {
-            BatchRange range = ranges.next();
+            BatchByteRange range = ranges.next();
             if (range.baseOffset() < snapshot.logStartOffset()) {
                 inFirstRange = maximumIn(range);
             } else {
@@ -94,7 +94,7 @@ final class TimestampLookup {
         return match;
     }
 
-    private Optional<OffsetAndTimestamp> maximumIn(BatchRange range) {
+    private Optional<OffsetAndTimestamp> maximumIn(BatchByteRange range) {
         return snapshot.load(range).stream()
                 .flatMap(batch -> batch.firstWithMaxTimestamp(snapshot.logStartOffset()).stream())
                 .reduce((first, next) -> next.timestampMs() > first.timestampMs() ? next : first);

@@ -1,6 +1,6 @@
 package io.tidemark.maintenance;
 
-import io.tidemark.layout.ScheduledTransactionCheck;
+import io.tidemark.layout.TransactionMaintenanceTask;
 import io.tidemark.transaction.ExpiredTransactionCleaner;
 import java.time.Instant;
 import java.util.Optional;
@@ -22,7 +22,7 @@ final class EndTransactionsStep {
      * Runs maintenance for one transactional id. Adds failures to the report instead of throwing them. After a failure,
      * the id stays in the maintenance queue and is retried later.
      */
-    void run(ScheduledTransactionCheck entry, Instant now, MaintenanceReportBuilder report) {
+    void run(TransactionMaintenanceTask entry, Instant now, MaintenanceReportBuilder report) {
         try {
             Optional<ExpiredTransactionCleaner.CheckResult> checked = expiry.check(entry.id(), now);
             if (checked.isEmpty()) {

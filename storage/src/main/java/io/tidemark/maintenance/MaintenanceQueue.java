@@ -1,8 +1,8 @@
 package io.tidemark.maintenance;
 
 import io.tidemark.layout.MaintenanceQueueEntry;
-import io.tidemark.layout.ScheduledPartitionCheck;
-import io.tidemark.layout.ScheduledTransactionCheck;
+import io.tidemark.layout.PartitionMaintenanceTask;
+import io.tidemark.layout.TransactionMaintenanceTask;
 import io.tidemark.layout.UnreadableItemException;
 import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemQueryResult;
@@ -44,7 +44,7 @@ final class MaintenanceQueue {
      */
     List<MaintenanceQueueEntry> due(Instant now, MaintenanceFailureLog failures) {
         List<MaintenanceQueueEntry> due = new ArrayList<>();
-        for (int shard = 0; shard < ScheduledPartitionCheck.SHARDS; shard++) {
+        for (int shard = 0; shard < PartitionMaintenanceTask.SHARDS; shard++) {
             try {
                 due.addAll(readShard(shard, now, failures));
             } catch (RuntimeException e) {
@@ -58,11 +58,11 @@ final class MaintenanceQueue {
     private List<MaintenanceQueueEntry> readShard(int shard, Instant now, MaintenanceFailureLog failures) {
         List<MaintenanceQueueEntry> due = new ArrayList<>();
         int partitions = 0;
-        ItemIterator stored = new ItemIterator(items, ScheduledPartitionCheck.due(shard, now, ENTRIES_PER_QUERY));
+        ItemIterator stored = new ItemIterator(items, PartitionMaintenanceTask.due(shard, now, ENTRIES_PER_QUERY));
         for (int read = 0; read < MAX_READ && stored.hasNext(); read++) {
             Optional<MaintenanceQueueEntry> entry = decode(stored.next(), failures);
             boolean isPartition =
-                    entry.filter(ScheduledPartitionCheck.class::isInstance).isPresent();
+                    entry.filter(PartitionMaintenanceTask.class::isInstance).isPresent();
             if (!isPartition || partitions < MAX_PARTITIONS) {
                 entry.ifPresent(due::add);
             }
@@ -82,18 +82,18 @@ final class MaintenanceQueue {
     }
 
     /** Reschedules the partition for {@code next}, or deletes its queue entry if {@code next} is empty. */
-    void replace(ScheduledPartitionCheck entry, Optional<Instant> next) {
-        replaceBy(entry, next.map(time -> ScheduledPartitionCheck.notBefore(entry.topic(), entry.partition(), time)));
+    void replace(PartitionMaintenanceTask entry, Optional<Instant> next) {
+        replaceBy(entry, next.map(time -> PartitionMaintenanceTask.notBefore(entry.topic(), entry.partition(), time)));
     }
 
     /** Reschedules the transactional id for {@code next}, or deletes its queue entry if {@code next} is empty. */
-    void replace(ScheduledTransactionCheck entry, Optional<Instant> next) {
-        replaceBy(entry, next.map(time -> new ScheduledTransactionCheck(entry.id(), time)));
+    void replace(TransactionMaintenanceTask entry, Optional<Instant> next) {
+        replaceBy(entry, next.map(time -> new TransactionMaintenanceTask(entry.id(), time)));
     }
 
     /** Reschedules an unfinished partition, so that the next maintenance run handles other waiting partitions first. */
-    void postpone(ScheduledPartitionCheck entry, Instant now) {
-        ScheduledPartitionCheck later = ScheduledPartitionCheck.notAfter(entry.topic(), entry.partition(), now);
+    void postpone(PartitionMaintenanceTask entry, Instant now) {
+        PartitionMaintenanceTask later = PartitionMaintenanceTask.notAfter(entry.topic(), entry.partition(), now);
         if (later.at().isAfter(entry.at())) {
             replaceBy(entry, Optional.of(later));
         }

@@ -4,8 +4,8 @@ import io.tidemark.compaction.LogCompaction;
 import io.tidemark.concurrent.LruCache;
 import io.tidemark.layout.LastMaintenanceRun;
 import io.tidemark.layout.MaintenanceQueueEntry;
-import io.tidemark.layout.ScheduledPartitionCheck;
-import io.tidemark.layout.ScheduledTransactionCheck;
+import io.tidemark.layout.PartitionMaintenanceTask;
+import io.tidemark.layout.TransactionMaintenanceTask;
 import io.tidemark.partition.ParallelCalls;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.SizeRoutingObjectStore;
@@ -124,7 +124,7 @@ public final class MaintenanceRunner {
             MaintenanceTimeLimits time,
             MaintenanceReportBuilder report) {
         for (MaintenanceQueueEntry entry : due) {
-            if (!(entry instanceof ScheduledTransactionCheck transaction)) {
+            if (!(entry instanceof TransactionMaintenanceTask transaction)) {
                 continue;
             }
             if (time.isOverForPartitions()) {
@@ -147,10 +147,10 @@ public final class MaintenanceRunner {
      * Distributes the queued partitions over the threads, one list per thread. Queue entries for the same partition go
      * to the same thread.
      */
-    private List<List<ScheduledPartitionCheck>> groups(List<MaintenanceQueueEntry> due) {
-        Map<Integer, List<ScheduledPartitionCheck>> groups = new TreeMap<>();
+    private List<List<PartitionMaintenanceTask>> groups(List<MaintenanceQueueEntry> due) {
+        Map<Integer, List<PartitionMaintenanceTask>> groups = new TreeMap<>();
         for (MaintenanceQueueEntry entry : due) {
-            if (entry instanceof ScheduledPartitionCheck partition) {
+            if (entry instanceof PartitionMaintenanceTask partition) {
                 int group = Math.floorMod(partition.key().partitionKey().hashCode(), settings.parallel());
                 groups.computeIfAbsent(group, any -> new ArrayList<>()).add(partition);
             }
@@ -172,7 +172,7 @@ public final class MaintenanceRunner {
             return;
         }
         for (int partition = 0; partition < topic.partitionCount(); partition++) {
-            partitions.run(new ScheduledPartitionCheck(name, topic.partition(partition), time.start()), report);
+            partitions.run(new PartitionMaintenanceTask(name, topic.partition(partition), time.start()), report);
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.tidemark.maintenance;
 
-import io.tidemark.layout.ScheduledPartitionCheck;
+import io.tidemark.layout.PartitionMaintenanceTask;
 import io.tidemark.sweep.OrphanObjectSweep;
 import java.time.Duration;
 
@@ -19,7 +19,7 @@ public record MaintenanceSettings(Duration mergeMaxAge, Duration sweepGrace, int
     /** Maximum value of {@code mergeMaxAge} and {@code sweepGrace}, so that calculations with them cannot overflow. */
     public static final Duration MAX = Duration.ofDays(30);
 
-    public static final int MAX_PARALLEL = ScheduledPartitionCheck.SHARDS;
+    public static final int MAX_PARALLEL = PartitionMaintenanceTask.SHARDS;
 
     public static final MaintenanceSettings USUAL =
             new MaintenanceSettings(Duration.ofDays(1), OrphanObjectSweep.MIN_GRACE, 2);

@@ -6,8 +6,8 @@ import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.PartitionHead;
+import io.tidemark.partition.BatchByteRange;
 import io.tidemark.partition.BatchLoader;
-import io.tidemark.partition.BatchRange;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.StalePartitionHeadException;
 import io.tidemark.store.ConditionalWriteResult;
@@ -149,7 +149,7 @@ final class MergePagesStep implements MaintenanceStep {
         LogSegment written;
         try (SegmentWriter writer =
                 new SegmentWriter(objects, job.partition(), begin, pages.get(0).baseOffset(), object)) {
-            for (List<BatchRange> chunk :
+            for (List<BatchByteRange> chunk :
                     BatchLoader.chunks(job.partition(), pages, pages.get(0).baseOffset())) {
                 batches.load(chunk).forEach(writer::add);
             }

@@ -1,7 +1,7 @@
 package io.tidemark.maintenance;
 
 import io.tidemark.layout.PartitionHead;
-import io.tidemark.layout.ScheduledPartitionCheck;
+import io.tidemark.layout.PartitionMaintenanceTask;
 import io.tidemark.maintenance.DeadlineEnforcingItemStore.RunTooOldException;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.TopicCache;
@@ -64,7 +64,7 @@ final class PartitionMaintenanceRunner {
      * Runs the steps for the partition of this queue entry. Reports a failure instead of throwing it, so that
      * maintenance continues with the other partitions.
      */
-    void run(ScheduledPartitionCheck entry, MaintenanceReportBuilder report) {
+    void run(PartitionMaintenanceTask entry, MaintenanceReportBuilder report) {
         if (time.isOverForPartitions()) {
             report.leftDue();
             return;
@@ -78,7 +78,7 @@ final class PartitionMaintenanceRunner {
         }
     }
 
-    private void maintain(ScheduledPartitionCheck entry, MaintenanceReportBuilder report) {
+    private void maintain(PartitionMaintenanceTask entry, MaintenanceReportBuilder report) {
         Optional<MaintenanceStepInput> job = read(entry);
         if (job.isEmpty()) {
             // The topic was deleted, so only remove the queue entry. The PURGE step deletes the partition's data.
@@ -95,7 +95,7 @@ final class PartitionMaintenanceRunner {
         }
     }
 
-    private Optional<MaintenanceStepInput> read(ScheduledPartitionCheck entry) {
+    private Optional<MaintenanceStepInput> read(PartitionMaintenanceTask entry) {
         Optional<Topic> topic = topics.fresh(entry.topic())
                 .filter(found -> found.id().equals(entry.partition().topic()));
         if (topic.isEmpty()) {
@@ -210,7 +210,7 @@ final class PartitionMaintenanceRunner {
                 head.sealedMax().indexVersion());
     }
 
-    private void postponeAfterFailure(ScheduledPartitionCheck entry) {
+    private void postponeAfterFailure(PartitionMaintenanceTask entry) {
         try {
             queue.postpone(entry, time.start());
         } catch (RuntimeException e) {

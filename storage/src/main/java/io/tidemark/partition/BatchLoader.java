@@ -1,7 +1,7 @@
 package io.tidemark.partition;
 
 import io.tidemark.layout.SegmentOrPage;
-import io.tidemark.partition.BatchRange.BatchSource;
+import io.tidemark.partition.BatchByteRange.BatchSource;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.CorruptBatchException;
 import io.tidemark.record.KafkaError;
@@ -19,7 +19,7 @@ public final class BatchLoader {
     /** Approximate maximum size of one ranged GET. Larger reads are split into parallel requests. */
     private static final int RANGE_SIZE_BYTES = 1 << 20;
 
-    /** Maximum bytes to load at once; see {@link #chunks}. A single {@link BatchRange} may exceed this limit. */
+    /** Maximum bytes to load at once; see {@link #chunks}. A single {@link BatchByteRange} may exceed this limit. */
     static final int CHUNK_SIZE_BYTES = 8 << 20;
 
     private static final int BASE_OFFSET_SIZE_BYTES = Long.BYTES;
@@ -31,11 +31,12 @@ public final class BatchLoader {
     }
 
     /** Splits the data from offset {@code from} on into chunks that are small enough to {@link #load} at once. */
-    public static List<List<BatchRange>> chunks(PartitionId partition, List<? extends SegmentOrPage> parts, long from) {
-        List<List<BatchRange>> chunks = new ArrayList<>();
+    public static List<List<BatchByteRange>> chunks(
+            PartitionId partition, List<? extends SegmentOrPage> parts, long from) {
+        List<List<BatchByteRange>> chunks = new ArrayList<>();
         long sizeBytes = 0;
         for (SegmentOrPage part : parts) {
-            for (BatchRange range : BatchRange.of(partition, part)) {
+            for (BatchByteRange range : BatchByteRange.of(partition, part)) {
                 if (range.lastOffset() < from) {
                     continue;
                 }
@@ -51,22 +52,22 @@ public final class BatchLoader {
     }
 
     /**
-     * Reads all batches in these {@link BatchRange}s, in order.
+     * Reads all batches in these {@link BatchByteRange}s, in order.
      *
      * @throws StalePartitionHeadException if an object does not exist any more, because maintenance has compacted or deleted it
      */
-    public List<StoredBatch> load(List<BatchRange> ranges) {
-        List<List<BatchRange>> groups = adjacent(ranges);
+    public List<StoredBatch> load(List<BatchByteRange> ranges) {
+        List<List<BatchByteRange>> groups = adjacent(ranges);
         List<ObjectRange> objectRanges = new ArrayList<>(groups.size());
-        for (List<BatchRange> group : groups) {
+        for (List<BatchByteRange> group : groups) {
             if (group.get(0).source() instanceof BatchSource.Stored source) {
                 objectRanges.add(new ObjectRange(source.objectKey(), source.position(), sizeBytes(group)));
             }
         }
         Iterator<Optional<Bytes>> contents = objects.getAll(objectRanges).iterator();
         List<StoredBatch> batches = new ArrayList<>();
-        for (List<BatchRange> group : groups) {
-            BatchRange first = group.get(0);
+        for (List<BatchByteRange> group : groups) {
+            BatchByteRange first = group.get(0);
             if (first.source() instanceof BatchSource.GeneratedMarker source) {
                 Bytes marker = source.marker().bytes();
                 batches.add(checked(first, StoredBatch.at(first.baseOffset(), marker)));
@@ -78,10 +79,10 @@ public final class BatchLoader {
     }
 
     /**
-     * Groups {@link BatchRange}s that are contiguous in the same object, so that each group needs only one ranged GET.
+     * Groups {@link BatchByteRange}s that are contiguous in the same object, so that each group needs only one ranged GET.
      */
-    private static List<List<BatchRange>> adjacent(List<BatchRange> ranges) {
-        List<List<BatchRange>> groups = new ArrayList<>();
+    private static List<List<BatchByteRange>> adjacent(List<BatchByteRange> ranges) {
+        List<List<BatchByteRange>> groups = new ArrayList<>();
         for (int from = 0; from < ranges.size(); ) {
             int to = from + 1;
             int sizeBytes = ranges.get(from).sizeBytes();
@@ -97,20 +98,20 @@ public final class BatchLoader {
         return groups;
     }
 
-    private static int sizeBytes(List<BatchRange> ranges) {
+    private static int sizeBytes(List<BatchByteRange> ranges) {
         int sizeBytes = 0;
-        for (BatchRange range : ranges) {
+        for (BatchByteRange range : ranges) {
             sizeBytes += range.sizeBytes();
         }
         return sizeBytes;
     }
 
     /** Splits the result of one ranged GET into batches, and adds them to {@code batches}. */
-    private static void addBatches(List<StoredBatch> batches, List<BatchRange> adjacent, Optional<Bytes> content) {
+    private static void addBatches(List<StoredBatch> batches, List<BatchByteRange> adjacent, Optional<Bytes> content) {
         String key = ((BatchSource.Stored) adjacent.get(0).source()).objectKey();
         Bytes bytes = content.orElseThrow(() -> new StalePartitionHeadException("object " + key + " is gone"));
         int position = 0;
-        for (BatchRange range : adjacent) {
+        for (BatchByteRange range : adjacent) {
             if (bytes.size() < position + range.sizeBytes()) {
                 throw damaged(range, "its object ends early");
             }
@@ -128,8 +129,8 @@ public final class BatchLoader {
      * Parses consecutive batches of a segment, and adds them to {@code batches}. After a partial read, ignores a
      * truncated last batch.
      */
-    private static void addBatches(List<StoredBatch> batches, BatchRange range, Bytes block) {
-        boolean isCut = ((BatchSource.Stored) range.source()).content() == BatchRange.ContentKind.CUT_BLOCK;
+    private static void addBatches(List<StoredBatch> batches, BatchByteRange range, Bytes block) {
+        boolean isCut = ((BatchSource.Stored) range.source()).content() == BatchByteRange.ContentKind.CUT_BLOCK;
         int position = 0;
         while (position < block.size()) {
             Bytes rest = block.slice(position, block.size() - position);
@@ -149,14 +150,14 @@ public final class BatchLoader {
         }
     }
 
-    private static StoredBatch checked(BatchRange range, StoredBatch batch) {
+    private static StoredBatch checked(BatchByteRange range, StoredBatch batch) {
         if (batch.lastOffset() != range.lastOffset()) {
             throw damaged(range, "its last offset is " + batch.lastOffset());
         }
         return batch.verified();
     }
 
-    private static CorruptBatchException damaged(BatchRange range, String reason) {
+    private static CorruptBatchException damaged(BatchByteRange range, String reason) {
         return new CorruptBatchException(
                 KafkaError.CORRUPT_MESSAGE,
                 "The batch at offset " + range.baseOffset() + " is damaged: " + reason + ". It was read from "

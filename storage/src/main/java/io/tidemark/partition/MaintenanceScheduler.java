@@ -1,7 +1,7 @@
 package io.tidemark.partition;
 
 import io.tidemark.concurrent.LruCache;
-import io.tidemark.layout.ScheduledPartitionCheck;
+import io.tidemark.layout.PartitionMaintenanceTask;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.StoreUnavailableException;
@@ -27,7 +27,7 @@ final class MaintenanceScheduler {
 
     private final ItemStore items;
     private final RuntimeEnvironment environment;
-    private final LruCache<PartitionId, ScheduledPartitionCheck> written = new LruCache<>(MAX_REMEMBERED);
+    private final LruCache<PartitionId, PartitionMaintenanceTask> written = new LruCache<>(MAX_REMEMBERED);
 
     MaintenanceScheduler(ItemStore items, RuntimeEnvironment environment) {
         this.items = items;
@@ -37,7 +37,7 @@ final class MaintenanceScheduler {
     /** Adds the partition to the maintenance queue. Best effort: a daily check restores missing queue entries. */
     void schedule(TopicName topic, PartitionId partition) {
         Instant time = environment.clock().instant().plus(DELAY);
-        ScheduledPartitionCheck entry = ScheduledPartitionCheck.notBefore(topic, partition, time);
+        PartitionMaintenanceTask entry = PartitionMaintenanceTask.notBefore(topic, partition, time);
         if (written.put(partition, entry).filter(entry::equals).isPresent()) {
             return;
         }

@@ -82,8 +82,8 @@ public final class PartitionSnapshot {
         }
     }
 
-    /** Iterates lazily over the {@link BatchRange}s, starting with the one that contains {@code offset}. */
-    public Iterator<BatchRange> batchRangesFrom(long offset) {
+    /** Iterates lazily over the {@link BatchByteRange}s, starting with the one that contains {@code offset}. */
+    public Iterator<BatchByteRange> batchRangesFrom(long offset) {
         return ranges(LogIterator.of(items, partition, head, offset), offset);
     }
 
@@ -92,18 +92,18 @@ public final class PartitionSnapshot {
      *
      * @param expectedBytes how many bytes of batches the caller expects to read
      */
-    public Iterator<BatchRange> batchRangesWithReadAhead(long offset, long expectedBytes) {
+    public Iterator<BatchByteRange> batchRangesWithReadAhead(long offset, long expectedBytes) {
         return ranges(LogIterator.of(items, partition, head, offset).expecting(expectedBytes), offset);
     }
 
-    private Iterator<BatchRange> ranges(Iterator<SegmentOrPage> parts, long offset) {
+    private Iterator<BatchByteRange> ranges(Iterator<SegmentOrPage> parts, long offset) {
         return new Iterator<>() {
-            private final Queue<BatchRange> unread = new ArrayDeque<>();
+            private final Queue<BatchByteRange> unread = new ArrayDeque<>();
 
             @Override
             public boolean hasNext() {
                 while (unread.isEmpty() && parts.hasNext()) {
-                    for (BatchRange range : BatchRange.of(partition, parts.next())) {
+                    for (BatchByteRange range : BatchByteRange.of(partition, parts.next())) {
                         if (range.lastOffset() >= offset) {
                             unread.add(range);
                         }
@@ -113,7 +113,7 @@ public final class PartitionSnapshot {
             }
 
             @Override
-            public BatchRange next() {
+            public BatchByteRange next() {
                 if (!hasNext()) {
                     throw new NoSuchElementException();
                 }
@@ -122,15 +122,15 @@ public final class PartitionSnapshot {
         };
     }
 
-    /** Reads all batches of one {@link BatchRange}, and checks their checksums and offsets. */
-    public List<StoredBatch> load(BatchRange range) {
+    /** Reads all batches of one {@link BatchByteRange}, and checks their checksums and offsets. */
+    public List<StoredBatch> load(BatchByteRange range) {
         return loadAll(List.of(range));
     }
 
     /**
-     * Works like {@link #load} for several {@link BatchRange}s. Adjacent byte ranges of an object share one request.
+     * Works like {@link #load} for several {@link BatchByteRange}s. Adjacent byte ranges of an object share one request.
      */
-    public List<StoredBatch> loadAll(List<BatchRange> ranges) {
+    public List<StoredBatch> loadAll(List<BatchByteRange> ranges) {
         return loader.load(ranges);
     }
 

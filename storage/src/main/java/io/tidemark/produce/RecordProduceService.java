@@ -1,6 +1,6 @@
 package io.tidemark.produce;
 
-import io.tidemark.partition.BatchRange;
+import io.tidemark.partition.BatchByteRange;
 import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.partition.PartitionReader;
 import io.tidemark.partition.PartitionSnapshot;
@@ -115,7 +115,8 @@ public final class RecordProduceService {
 
     private static Map<Long, Long> timestamps(PartitionSnapshot snapshot, BatchAppendResult batch) {
         Map<Long, Long> timestamps = new HashMap<>();
-        Iterator<BatchRange> ranges = snapshot.batchRangesFrom(Math.max(batch.baseOffset(), snapshot.logStartOffset()));
+        Iterator<BatchByteRange> ranges =
+                snapshot.batchRangesFrom(Math.max(batch.baseOffset(), snapshot.logStartOffset()));
         if (ranges.hasNext()) {
             snapshot.load(ranges.next()).stream()
                     .filter(stored -> stored.baseOffset() == batch.baseOffset())

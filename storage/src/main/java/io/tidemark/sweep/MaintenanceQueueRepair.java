@@ -2,9 +2,9 @@ package io.tidemark.sweep;
 
 import io.tidemark.layout.MaintenanceQueueEntry;
 import io.tidemark.layout.PartitionHead;
-import io.tidemark.layout.ScheduledPartitionCheck;
-import io.tidemark.layout.ScheduledTransactionCheck;
+import io.tidemark.layout.PartitionMaintenanceTask;
 import io.tidemark.layout.TransactionItem;
+import io.tidemark.layout.TransactionMaintenanceTask;
 import io.tidemark.layout.UnreadableItemException;
 import io.tidemark.partition.OffloadedProducerStore;
 import io.tidemark.producer.TransactionalId;
@@ -61,9 +61,9 @@ final class MaintenanceQueueRepair {
      * that add missing entries.
      */
     void readQueue() {
-        for (int shard = 0; shard < ScheduledPartitionCheck.SHARDS; shard++) {
+        for (int shard = 0; shard < PartitionMaintenanceTask.SHARDS; shard++) {
             ItemIterator stored =
-                    new ItemIterator(items, ScheduledPartitionCheck.due(shard, END_OF_TIME, ENTRIES_PER_QUERY));
+                    new ItemIterator(items, PartitionMaintenanceTask.due(shard, END_OF_TIME, ENTRIES_PER_QUERY));
             while (queuedPartitions.size() + queuedTransactions.size() < MAX_QUEUED && stored.hasNext()) {
                 readEntry(stored.next());
             }
@@ -79,9 +79,9 @@ final class MaintenanceQueueRepair {
             LOG.error("cannot read an entry of the maintenance queue, key={}", stored.key(), e);
             return;
         }
-        if (entry instanceof ScheduledPartitionCheck partition) {
+        if (entry instanceof PartitionMaintenanceTask partition) {
             queuedPartitions.add(partition.partition());
-        } else if (entry instanceof ScheduledTransactionCheck transaction) {
+        } else if (entry instanceof TransactionMaintenanceTask transaction) {
             queuedTransactions.merge(transaction.id(), transaction.at(), BinaryOperator.minBy(Instant::compareTo));
         }
     }
@@ -94,8 +94,8 @@ final class MaintenanceQueueRepair {
                 || !needsMaintenance(checked)) {
             return;
         }
-        ScheduledPartitionCheck entry =
-                ScheduledPartitionCheck.notBefore(checked.topic().name(), checked.partition(), now);
+        PartitionMaintenanceTask entry =
+                PartitionMaintenanceTask.notBefore(checked.topic().name(), checked.partition(), now);
         items.put(entry.key(), entry.encode(), List.of());
         restored++;
     }
@@ -134,7 +134,7 @@ final class MaintenanceQueueRepair {
             if (queued.isPresent() && !queued.get().isAfter(due)) {
                 return;
             }
-            ScheduledTransactionCheck entry = new ScheduledTransactionCheck(item.id(), due);
+            TransactionMaintenanceTask entry = new TransactionMaintenanceTask(item.id(), due);
             items.put(entry.key(), entry.encode(), List.of());
             restored++;
         } catch (UnreadableItemException | IllegalArgumentException e) {

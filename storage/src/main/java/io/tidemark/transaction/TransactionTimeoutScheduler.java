@@ -1,7 +1,7 @@
 package io.tidemark.transaction;
 
 import io.tidemark.concurrent.LruCache;
-import io.tidemark.layout.ScheduledTransactionCheck;
+import io.tidemark.layout.TransactionMaintenanceTask;
 import io.tidemark.producer.TransactionalId;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.RuntimeEnvironment;
@@ -88,7 +88,8 @@ final class TransactionTimeoutScheduler {
     }
 
     private void put(TransactionalId id, Instant time) {
-        ScheduledTransactionCheck entry = new ScheduledTransactionCheck(id, Instant.ofEpochMilli(time.toEpochMilli()));
+        TransactionMaintenanceTask entry =
+                new TransactionMaintenanceTask(id, Instant.ofEpochMilli(time.toEpochMilli()));
         items.put(entry.key(), entry.encode(), List.of());
         lastEntries.put(id, entry.at());
     }

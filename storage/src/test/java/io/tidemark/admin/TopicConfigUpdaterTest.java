@@ -7,7 +7,7 @@ import static io.tidemark.topic.TopicConfigChange.reset;
 import static io.tidemark.topic.TopicConfigChange.set;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.layout.ScheduledPartitionCheck;
+import io.tidemark.layout.PartitionMaintenanceTask;
 import io.tidemark.layout.TopicItem;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
@@ -85,7 +85,7 @@ final class TopicConfigUpdaterTest {
 
         Topic topic = given(topics.describe(ORDERS));
         Instant now = env.environment().clock().instant();
-        ScheduledPartitionCheck entry = ScheduledPartitionCheck.notBefore(ORDERS, topic.partition(0), now);
+        PartitionMaintenanceTask entry = PartitionMaintenanceTask.notBefore(ORDERS, topic.partition(0), now);
         assertThat(env.items().get(entry.key())).isPresent();
     }
 

@@ -8,11 +8,11 @@ import io.tidemark.layout.CompactionCursor;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.OrphanSweepCursor;
 import io.tidemark.layout.PartitionHead;
+import io.tidemark.layout.PartitionMaintenanceTask;
 import io.tidemark.layout.PendingTopicPurge;
-import io.tidemark.layout.ScheduledPartitionCheck;
-import io.tidemark.layout.ScheduledTransactionCheck;
 import io.tidemark.layout.TimeIndexEntry;
 import io.tidemark.layout.TopicItem;
+import io.tidemark.layout.TransactionMaintenanceTask;
 import io.tidemark.producer.TransactionalId;
 import io.tidemark.record.Bytes;
 import io.tidemark.simulation.FaultInjector;
@@ -156,7 +156,7 @@ final class AuditTest extends AuditTestLog {
                 TimeIndexEntry.key(partition, 1, 7_000),
                 CompactionCursor.key(partition),
                 TopicItem.key(new TopicName("broken")),
-                ScheduledPartitionCheck.notBefore(topic.name(), partition, Instant.EPOCH)
+                PartitionMaintenanceTask.notBefore(topic.name(), partition, Instant.EPOCH)
                         .key(),
                 PendingTopicPurge.key(TopicId.parse("00000000-0000-4000-8000-000000000001")),
                 OrphanSweepCursor.key());
@@ -170,7 +170,7 @@ final class AuditTest extends AuditTestLog {
 
     @Test
     void auditAcceptsATransactionInTheMaintenanceQueue() {
-        ScheduledTransactionCheck due = new ScheduledTransactionCheck(new TransactionalId("payments"), Instant.EPOCH);
+        TransactionMaintenanceTask due = new TransactionMaintenanceTask(new TransactionalId("payments"), Instant.EPOCH);
         items.put(due.key(), due.encode(), List.of());
         assertThat(env.audit(QUICK).findings()).isEmpty();
     }
@@ -231,7 +231,7 @@ final class AuditTest extends AuditTestLog {
     @Test
     void auditReportIsTruncatedAtMaxFindings() {
         for (int i = 0; i < AuditReport.MAX_FINDINGS + 5; i++) {
-            ItemKey key = ScheduledPartitionCheck.notBefore(topic.name(), partition, Instant.ofEpochSecond(600L * i))
+            ItemKey key = PartitionMaintenanceTask.notBefore(topic.name(), partition, Instant.ofEpochSecond(600L * i))
                     .key();
             items.put(key, new Item(Map.of("v", ItemValue.of(9))), List.of());
         }

@@ -3,7 +3,7 @@ package io.tidemark.maintenance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.layout.PartitionHead;
-import io.tidemark.layout.ScheduledPartitionCheck;
+import io.tidemark.layout.PartitionMaintenanceTask;
 import io.tidemark.layout.TopicItem;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreCall;
@@ -58,7 +58,7 @@ final class MaintenanceQueueHandlingTest {
     @ValueSource(ints = {1, 100, 101, 250})
     void unreadableQueueEntryDoesNotBlockOtherEntries(int count) {
         appendEverywhere();
-        String shard = ScheduledPartitionCheck.notBefore(topic.name(), topic.partition(0), env.now())
+        String shard = PartitionMaintenanceTask.notBefore(topic.name(), topic.partition(0), env.now())
                 .key()
                 .partitionKey();
         List<Item> damaged = List.of(
@@ -87,11 +87,11 @@ final class MaintenanceQueueHandlingTest {
     @Test
     void maintenanceContinuesIfOneQueueShardIsUnreadable() {
         appendEverywhere();
-        String shard = ScheduledPartitionCheck.notBefore(topic.name(), topic.partition(0), Instant.EPOCH)
+        String shard = PartitionMaintenanceTask.notBefore(topic.name(), topic.partition(0), Instant.EPOCH)
                 .key()
                 .partitionKey();
         long inShard = IntStream.range(0, PARTITIONS)
-                .filter(i -> ScheduledPartitionCheck.notBefore(topic.name(), topic.partition(i), Instant.EPOCH)
+                .filter(i -> PartitionMaintenanceTask.notBefore(topic.name(), topic.partition(i), Instant.EPOCH)
                         .key()
                         .partitionKey()
                         .equals(shard))
@@ -143,15 +143,15 @@ final class MaintenanceQueueHandlingTest {
         appendEverywhere();
         Instant longAgo = env.now().minus(Duration.ofDays(1));
         for (String name : List.of("many", "more")) {
-            Topic damaged = env.create(name, (READ_AT_ONCE + 1) * ScheduledPartitionCheck.SHARDS / 2);
+            Topic damaged = env.create(name, (READ_AT_ONCE + 1) * PartitionMaintenanceTask.SHARDS / 2);
             for (int i = 0; i < damaged.partitionCount(); i++) {
                 env.items()
                         .put(
                                 PartitionHead.key(damaged.partition(i)),
                                 new Item(Map.of("v", ItemValue.of(9))),
                                 List.of());
-                ScheduledPartitionCheck entry =
-                        ScheduledPartitionCheck.notBefore(damaged.name(), damaged.partition(i), longAgo);
+                PartitionMaintenanceTask entry =
+                        PartitionMaintenanceTask.notBefore(damaged.name(), damaged.partition(i), longAgo);
                 env.items().put(entry.key(), entry.encode(), List.of());
             }
         }
@@ -173,12 +173,12 @@ final class MaintenanceQueueHandlingTest {
     void slowPartitionDoesNotPreventOrphanSweep() {
         appendEverywhere();
         String slow = PartitionHead.key(topic.partition(0)).partitionKey();
-        ScheduledPartitionCheck own = ScheduledPartitionCheck.notAfter(topic.name(), topic.partition(0), env.now());
+        PartitionMaintenanceTask own = PartitionMaintenanceTask.notAfter(topic.name(), topic.partition(0), env.now());
         for (int steps = 0; steps < 3; steps++) {
-            Instant at = own.at().minus(ScheduledPartitionCheck.STEP.multipliedBy(steps));
-            env.items().delete(new ScheduledPartitionCheck(own.topic(), own.partition(), at).key(), List.of());
+            Instant at = own.at().minus(PartitionMaintenanceTask.STEP.multipliedBy(steps));
+            env.items().delete(new PartitionMaintenanceTask(own.topic(), own.partition(), at).key(), List.of());
         }
-        ScheduledPartitionCheck oldest = ScheduledPartitionCheck.notBefore(
+        PartitionMaintenanceTask oldest = PartitionMaintenanceTask.notBefore(
                 topic.name(), topic.partition(0), env.now().minus(Duration.ofDays(1)));
         env.items().put(oldest.key(), oldest.encode(), List.of());
         StoreInterceptor faults = new FaultInjector().beforeEach((call, number) -> {

@@ -2,8 +2,8 @@ package io.tidemark.maintenance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.layout.ScheduledPartitionCheck;
-import io.tidemark.layout.ScheduledTransactionCheck;
+import io.tidemark.layout.PartitionMaintenanceTask;
+import io.tidemark.layout.TransactionMaintenanceTask;
 import io.tidemark.producer.TransactionalId;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.embedded.EmbeddedStore;
@@ -19,9 +19,10 @@ final class MaintenanceQueueTest {
 
     private final ItemStore items = EmbeddedStore.inMemory().items();
     private final MaintenanceQueue queue = new MaintenanceQueue(items);
-    private final ScheduledPartitionCheck entry = ScheduledPartitionCheck.notBefore(
+    private final PartitionMaintenanceTask entry = PartitionMaintenanceTask.notBefore(
             new TopicName("orders"), new PartitionId(TopicId.parse("0b7e6a5c-9d4f-4c1e-8a2b-3f5d7c9e1b20"), 0), TEN);
-    private final ScheduledTransactionCheck transaction = new ScheduledTransactionCheck(new TransactionalId("t"), TEN);
+    private final TransactionMaintenanceTask transaction =
+            new TransactionMaintenanceTask(new TransactionalId("t"), TEN);
 
     /**
      * Maintenance replaces a queue entry by writing a new one and deleting the old one. If both have the same due time,
@@ -46,7 +47,7 @@ final class MaintenanceQueueTest {
         queue.replace(entry, Optional.of(TEN.plusMillis(1)));
 
         assertThat(items.get(entry.key())).isEmpty();
-        assertThat(items.get(ScheduledPartitionCheck.notBefore(entry.topic(), entry.partition(), TEN.plusMillis(1))
+        assertThat(items.get(PartitionMaintenanceTask.notBefore(entry.topic(), entry.partition(), TEN.plusMillis(1))
                         .key()))
                 .isPresent();
     }

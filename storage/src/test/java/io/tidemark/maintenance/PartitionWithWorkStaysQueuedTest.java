@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.layout.MaintenanceQueueEntry;
 import io.tidemark.layout.PartitionHead;
-import io.tidemark.layout.ScheduledPartitionCheck;
+import io.tidemark.layout.PartitionMaintenanceTask;
 import io.tidemark.log.DeleteRecordsRequest;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreInterceptor;
@@ -53,15 +53,15 @@ final class PartitionWithWorkStaysQueuedTest {
         compacted.merge();
         compacted.swept();
         deleteDueEntries(compacted, compacted.partition);
-        ScheduledPartitionCheck only =
-                ScheduledPartitionCheck.notAfter(compacted.topic.name(), compacted.partition, compacted.now());
+        PartitionMaintenanceTask only =
+                PartitionMaintenanceTask.notAfter(compacted.topic.name(), compacted.partition, compacted.now());
         compacted.items().put(only.key(), only.encode(), List.of());
 
         compacted.runDue(StoreInterceptor.NONE);
         assertThat(compacted.offsets().cleaned()).isEqualTo(2);
         Instant over = Instant.ofEpochMilli(young).plus(LAG);
         assertThat(due(compacted, compacted.partition))
-                .containsExactly(ScheduledPartitionCheck.notBefore(compacted.topic.name(), compacted.partition, over)
+                .containsExactly(PartitionMaintenanceTask.notBefore(compacted.topic.name(), compacted.partition, over)
                         .at());
 
         compacted.passes(LAG);
@@ -74,7 +74,7 @@ final class PartitionWithWorkStaysQueuedTest {
         Topic topic = merged();
 
         deleteBefore(topic, 20);
-        env.passes(ScheduledPartitionCheck.STEP.multipliedBy(2));
+        env.passes(PartitionMaintenanceTask.STEP.multipliedBy(2));
         MaintenanceReport report = run(new FaultInjector());
 
         assertThat(report.done()).containsEntry(MaintenanceStepName.REMOVE, 1);
@@ -90,7 +90,7 @@ final class PartitionWithWorkStaysQueuedTest {
 
         env.passes(Duration.ofDays(2));
         run(new FaultInjector());
-        env.passes(ScheduledPartitionCheck.STEP);
+        env.passes(PartitionMaintenanceTask.STEP);
         run(new FaultInjector());
 
         assertThat(segments(topic)).isEqualTo(1);
@@ -109,7 +109,7 @@ final class PartitionWithWorkStaysQueuedTest {
 
         env.passes(Duration.ofDays(2));
         run(new FaultInjector());
-        env.passes(ScheduledPartitionCheck.STEP);
+        env.passes(PartitionMaintenanceTask.STEP);
         MaintenanceReport report = run(new FaultInjector());
 
         assertThat(report.done()).containsEntry(MaintenanceStepName.REBUILD_INDEX, 1);
@@ -188,18 +188,18 @@ final class PartitionWithWorkStaysQueuedTest {
     }
 
     private static List<Instant> due(SweepEnvironment env, PartitionId partition) {
-        return entries(env, partition).map(ScheduledPartitionCheck::at).toList();
+        return entries(env, partition).map(PartitionMaintenanceTask::at).toList();
     }
 
-    private static Stream<ScheduledPartitionCheck> entries(SweepEnvironment env, PartitionId partition) {
-        return IntStream.range(0, ScheduledPartitionCheck.SHARDS)
-                .mapToObj(shard -> ScheduledPartitionCheck.due(shard, Instant.ofEpochMilli(Long.MAX_VALUE), 100))
+    private static Stream<PartitionMaintenanceTask> entries(SweepEnvironment env, PartitionId partition) {
+        return IntStream.range(0, PartitionMaintenanceTask.SHARDS)
+                .mapToObj(shard -> PartitionMaintenanceTask.due(shard, Instant.ofEpochMilli(Long.MAX_VALUE), 100))
                 .map(range -> env.items().query(range))
                 .map(ItemQueryResult::entries)
                 .flatMap(List::stream)
                 .map(entry -> MaintenanceQueueEntry.decode(entry.key(), entry.item()))
-                .filter(ScheduledPartitionCheck.class::isInstance)
-                .map(ScheduledPartitionCheck.class::cast)
+                .filter(PartitionMaintenanceTask.class::isInstance)
+                .map(PartitionMaintenanceTask.class::cast)
                 .filter(entry -> entry.partition().equals(partition));
     }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.layout.MaintenanceQueueEntry;
 import io.tidemark.layout.PartitionHead;
-import io.tidemark.layout.ScheduledPartitionCheck;
+import io.tidemark.layout.PartitionMaintenanceTask;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.FaultInjector.Stop;
 import io.tidemark.simulation.StoreInterceptor;
@@ -179,13 +179,13 @@ final class RandomCompactionTest {
         }
 
         private Set<ItemKey> queue() {
-            return IntStream.range(0, ScheduledPartitionCheck.SHARDS)
-                    .mapToObj(shard -> ScheduledPartitionCheck.due(shard, Instant.ofEpochMilli(Long.MAX_VALUE), 1_000))
+            return IntStream.range(0, PartitionMaintenanceTask.SHARDS)
+                    .mapToObj(shard -> PartitionMaintenanceTask.due(shard, Instant.ofEpochMilli(Long.MAX_VALUE), 1_000))
                     .map(range -> compacted.items().query(range))
                     .map(ItemQueryResult::entries)
                     .flatMap(List::stream)
                     .filter(entry ->
-                            MaintenanceQueueEntry.decode(entry.key(), entry.item()) instanceof ScheduledPartitionCheck)
+                            MaintenanceQueueEntry.decode(entry.key(), entry.item()) instanceof PartitionMaintenanceTask)
                     .map(ItemQueryResult.ItemWithKey::key)
                     .collect(Collectors.toSet());
         }

@@ -47,7 +47,7 @@ final class BatchLoaderTest {
      */
     private static List<List<Long>> chunks(long from, BatchReferencePage... pages) {
         return BatchLoader.chunks(PARTITION, List.of(pages), from).stream()
-                .map(chunk -> chunk.stream().map(BatchRange::baseOffset).toList())
+                .map(chunk -> chunk.stream().map(BatchByteRange::baseOffset).toList())
                 .toList();
     }
 

@@ -7,7 +7,7 @@ import io.tidemark.Tidemark;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.OrphanSweepCursor;
 import io.tidemark.layout.PartitionHead;
-import io.tidemark.layout.ScheduledPartitionCheck;
+import io.tidemark.layout.PartitionMaintenanceTask;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.FaultInjector;
@@ -277,15 +277,15 @@ final class OrphanObjectSweepTest {
         Topic topic = env.create("orders", 3, Map.of());
         env.append(topic, 0, 5);
         env.append(topic, 1, 6);
-        ScheduledPartitionCheck lost = onlyEntry(topic, 0);
+        PartitionMaintenanceTask lost = onlyEntry(topic, 0);
         env.items().delete(lost.key(), List.of());
-        ScheduledPartitionCheck kept = onlyEntry(topic, 1);
+        PartitionMaintenanceTask kept = onlyEntry(topic, 1);
         env.passes(HOUR);
 
         assertThat(env.swept().dueRestored()).isEqualTo(1);
 
         assertThat(entries(topic, 0))
-                .containsExactly(ScheduledPartitionCheck.notBefore(topic.name(), topic.partition(0), env.now()));
+                .containsExactly(PartitionMaintenanceTask.notBefore(topic.name(), topic.partition(0), env.now()));
         assertThat(entries(topic, 1)).containsExactly(kept);
         assertThat(entries(topic, 2)).as("nothing was written").isEmpty();
         assertThat(env.swept().dueRestored())
@@ -302,19 +302,19 @@ final class OrphanObjectSweepTest {
         assertThat(env.exists(garbage)).isTrue();
     }
 
-    private ScheduledPartitionCheck onlyEntry(Topic topic, int partition) {
-        List<ScheduledPartitionCheck> entries = entries(topic, partition);
+    private PartitionMaintenanceTask onlyEntry(Topic topic, int partition) {
+        List<PartitionMaintenanceTask> entries = entries(topic, partition);
         assertThat(entries).hasSize(1);
         return entries.get(0);
     }
 
-    private List<ScheduledPartitionCheck> entries(Topic topic, int partition) {
-        List<ScheduledPartitionCheck> entries = new ArrayList<>();
-        for (int shard = 0; shard < ScheduledPartitionCheck.SHARDS; shard++) {
+    private List<PartitionMaintenanceTask> entries(Topic topic, int partition) {
+        List<PartitionMaintenanceTask> entries = new ArrayList<>();
+        for (int shard = 0; shard < PartitionMaintenanceTask.SHARDS; shard++) {
             for (ItemQueryResult.ItemWithKey entry : env.items()
-                    .query(ScheduledPartitionCheck.due(shard, env.now().plus(DAY), 1_000))
+                    .query(PartitionMaintenanceTask.due(shard, env.now().plus(DAY), 1_000))
                     .entries()) {
-                Optional.of(ScheduledPartitionCheck.decode(entry.key(), entry.item()))
+                Optional.of(PartitionMaintenanceTask.decode(entry.key(), entry.item()))
                         .filter(found -> found.partition().equals(topic.partition(partition)))
                         .ifPresent(entries::add);
             }

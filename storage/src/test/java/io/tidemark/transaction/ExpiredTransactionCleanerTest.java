@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Tidemark;
 import io.tidemark.layout.MaintenanceQueueEntry;
-import io.tidemark.layout.ScheduledPartitionCheck;
-import io.tidemark.layout.ScheduledTransactionCheck;
+import io.tidemark.layout.PartitionMaintenanceTask;
 import io.tidemark.layout.TransactionItem;
+import io.tidemark.layout.TransactionMaintenanceTask;
 import io.tidemark.maintenance.MaintenanceReport;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.maintenance.MaintenanceStepName;
@@ -203,7 +203,7 @@ final class ExpiredTransactionCleanerTest {
         TestTransactionalProducer dead = TestTransactionalProducer.started(process);
         value(dead.send(0, "a"));
         queued().forEach(entry -> env.items().delete(entry.key(), List.of()));
-        ScheduledTransactionCheck overtaken = new ScheduledTransactionCheck(
+        TransactionMaintenanceTask overtaken = new TransactionMaintenanceTask(
                 new TransactionalId(TestTransactionalProducer.ID),
                 env.clock().instant().plus(Duration.ofDays(7)));
         env.items().put(overtaken.key(), overtaken.encode(), List.of());
@@ -261,7 +261,7 @@ final class ExpiredTransactionCleanerTest {
 
     @Test
     void queueEntryIsDeletedIfItsTransactionalIdIsMissing() {
-        ScheduledTransactionCheck entry = new ScheduledTransactionCheck(
+        TransactionMaintenanceTask entry = new TransactionMaintenanceTask(
                 new TransactionalId("missing"), env.clock().instant());
         env.items().put(entry.key(), entry.encode(), List.of());
 
@@ -282,12 +282,12 @@ final class ExpiredTransactionCleanerTest {
         assertThat(queued()).hasSizeLessThanOrEqualTo(3);
     }
 
-    private List<ScheduledTransactionCheck> queued() {
-        List<ScheduledTransactionCheck> queued = new ArrayList<>();
-        for (int shard = 0; shard < ScheduledPartitionCheck.SHARDS; shard++) {
-            ItemQueryResult page = env.items().query(ScheduledPartitionCheck.due(shard, END_OF_TIME, 500));
+    private List<TransactionMaintenanceTask> queued() {
+        List<TransactionMaintenanceTask> queued = new ArrayList<>();
+        for (int shard = 0; shard < PartitionMaintenanceTask.SHARDS; shard++) {
+            ItemQueryResult page = env.items().query(PartitionMaintenanceTask.due(shard, END_OF_TIME, 500));
             page.entries().forEach(entry -> {
-                if (MaintenanceQueueEntry.decode(entry.key(), entry.item()) instanceof ScheduledTransactionCheck due) {
+                if (MaintenanceQueueEntry.decode(entry.key(), entry.item()) instanceof TransactionMaintenanceTask due) {
                     queued.add(due);
                 }
             });

@@ -24,7 +24,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /**
- * Stores objects in a local directory. Small objects are packed together into files ({@link PackedObjectStore}). Large
+ * Stores objects in a local directory. Small objects are packed together into files ({@link SmallObjectDiskStore}). Large
  * objects, and those that are written in parts, have a file each ({@link FileObjectStore}). Thread-safe.
  *
  * <p>New small objects stay in memory until {@link #sync}, so that many of them share one fsync.
@@ -34,7 +34,7 @@ public final class LocalObjectStore implements ObjectStore, Closeable {
     private static final String FILES = "objects";
     private static final String TEMPORARY_FILES = "side";
 
-    /** Maximum size of an object in the {@link PackedObjectStore}. */
+    /** Maximum size of an object in the {@link SmallObjectDiskStore}. */
     static final int MAX_PACKED_BYTES = 1 << 20;
 
     /** Limit for the total size of the unsynced objects in memory. The last added object may exceed the limit. */
@@ -47,7 +47,7 @@ public final class LocalObjectStore implements ObjectStore, Closeable {
 
     private final Path directory;
     private final long reservedBytes;
-    private final PackedObjectStore packed;
+    private final SmallObjectDiskStore packed;
     private final FileObjectStore files;
 
     /** Small objects that are not on disk yet. Synchronize on this map to write them to disk or to delete them. */
@@ -57,11 +57,11 @@ public final class LocalObjectStore implements ObjectStore, Closeable {
 
     /**
      * Locks for creating objects, striped by object key. Without them, two threads could store the same key in both
-     * {@link PackedObjectStore} and {@link FileObjectStore}.
+     * {@link SmallObjectDiskStore} and {@link FileObjectStore}.
      */
     private final List<Object> locks = Stream.generate(Object::new).limit(LOCKS).toList();
 
-    private LocalObjectStore(Path directory, long reservedBytes, PackedObjectStore packed, FileObjectStore files) {
+    private LocalObjectStore(Path directory, long reservedBytes, SmallObjectDiskStore packed, FileObjectStore files) {
         this.directory = directory;
         this.reservedBytes = reservedBytes;
         this.packed = packed;
@@ -70,17 +70,17 @@ public final class LocalObjectStore implements ObjectStore, Closeable {
 
     /** Opens the store in this directory. */
     public static LocalObjectStore open(Path directory) throws IOException {
-        return open(directory, UninterruptibleFile::new, PackedObjectStore.CapacityLimits.DEFAULT, RESERVED_BYTES);
+        return open(directory, UninterruptibleFile::new, SmallObjectDiskStore.CapacityLimits.DEFAULT, RESERVED_BYTES);
     }
 
     static LocalObjectStore open(
             Path directory,
-            PackedObjectStore.FileOpener opener,
-            PackedObjectStore.CapacityLimits limits,
+            SmallObjectDiskStore.FileOpener opener,
+            SmallObjectDiskStore.CapacityLimits limits,
             long reservedBytes)
             throws IOException {
         FileObjectStore files = FileObjectStore.open(directory.resolve(FILES), directory.resolve(TEMPORARY_FILES));
-        PackedObjectStore packed = PackedObjectStore.open(directory.resolve(PACKED), opener, limits);
+        SmallObjectDiskStore packed = SmallObjectDiskStore.open(directory.resolve(PACKED), opener, limits);
         return new LocalObjectStore(directory, reservedBytes, packed, files);
     }
 

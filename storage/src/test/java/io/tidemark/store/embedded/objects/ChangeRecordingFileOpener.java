@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /** File opener that records all file changes, and can simulate a full or broken disk. Not thread-safe. */
-final class ChangeRecordingFileOpener implements PackedObjectStore.FileOpener {
+final class ChangeRecordingFileOpener implements SmallObjectDiskStore.FileOpener {
     private static final int SECTOR = 512;
 
     final List<Event> events = new ArrayList<>();

@@ -31,7 +31,7 @@ class LocalObjectStoreTest extends ObjectStoreContract {
 
     @BeforeEach
     void open() throws IOException {
-        store = LocalObjectStore.open(directory, diskFiles, PackedObjectStore.CapacityLimits.DEFAULT, 0);
+        store = LocalObjectStore.open(directory, diskFiles, SmallObjectDiskStore.CapacityLimits.DEFAULT, 0);
     }
 
     @AfterEach
@@ -54,7 +54,7 @@ class LocalObjectStoreTest extends ObjectStoreContract {
 
     @Test
     void smallObjectGetsItsOwnFileIfPackFilesAreFull() throws IOException {
-        PackedObjectStore.CapacityLimits limits = new PackedObjectStore.CapacityLimits(1, 9, 9);
+        SmallObjectDiskStore.CapacityLimits limits = new SmallObjectDiskStore.CapacityLimits(1, 9, 9);
         try (LocalObjectStore full = LocalObjectStore.open(directory.resolve("full"), diskFiles, limits, 0)) {
             full.putIfAbsent("a", Bytes.utf8("1"));
             full.sync();
@@ -111,7 +111,7 @@ class LocalObjectStoreTest extends ObjectStoreContract {
 
     @Test
     void freeSpaceCheckFailsIfTheDiskIsAlmostFull() throws IOException {
-        PackedObjectStore.CapacityLimits limits = PackedObjectStore.CapacityLimits.DEFAULT;
+        SmallObjectDiskStore.CapacityLimits limits = SmallObjectDiskStore.CapacityLimits.DEFAULT;
         try (LocalObjectStore full =
                 LocalObjectStore.open(directory.resolve("full"), diskFiles, limits, Long.MAX_VALUE)) {
             assertThatThrownBy(full::checkFreeSpace)

@@ -31,8 +31,8 @@ class PackedObjectsCrashTest {
     private static final int MAX_OBJECT_BYTES = 1_500;
 
     /** Limits that allow only a few objects per file, so that the store often creates, copies and removes files. */
-    private static final PackedObjectStore.CapacityLimits SMALL_FILES =
-            new PackedObjectStore.CapacityLimits(CALLS, CALLS, 5_000);
+    private static final SmallObjectDiskStore.CapacityLimits SMALL_FILES =
+            new SmallObjectDiskStore.CapacityLimits(CALLS, CALLS, 5_000);
 
     @TempDir
     Path directory;
@@ -89,7 +89,8 @@ class PackedObjectsCrashTest {
 
     private List<Event> record() throws IOException {
         ChangeRecordingFileOpener files = new ChangeRecordingFileOpener();
-        try (PackedObjectStore store = PackedObjectStore.open(directory.resolve("recorded"), files, SMALL_FILES)) {
+        try (SmallObjectDiskStore store =
+                SmallObjectDiskStore.open(directory.resolve("recorded"), files, SMALL_FILES)) {
             for (int call = 0; call < CALLS; call++) {
                 Map<String, Bytes> state = new HashMap<>(states.get(call));
                 if (random.nextInt(3) > 0) {
@@ -115,7 +116,7 @@ class PackedObjectsCrashTest {
     }
 
     /** Stores an object, and returns whether that succeeded. Injects an I/O error into about one put in four. */
-    private boolean put(PackedObjectStore store, String key, Bytes content, ChangeRecordingFileOpener files) {
+    private boolean put(SmallObjectDiskStore store, String key, Bytes content, ChangeRecordingFileOpener files) {
         int failing = random.nextInt(12);
         AtomicInteger count = new AtomicInteger();
         files.fault = event -> count.getAndIncrement() == failing;
@@ -170,7 +171,8 @@ class PackedObjectsCrashTest {
     /** Opens a store, deletes some objects, and returns all others. */
     private static Map<String, Bytes> reopen(Path crashed, List<String> deleted) throws IOException {
         Map<String, Bytes> found = new HashMap<>();
-        try (PackedObjectStore store = PackedObjectStore.open(crashed, new ChangeRecordingFileOpener(), SMALL_FILES)) {
+        try (SmallObjectDiskStore store =
+                SmallObjectDiskStore.open(crashed, new ChangeRecordingFileOpener(), SMALL_FILES)) {
             store.delete(deleted);
             for (StoredObject object : store.list("", "", CALLS)) {
                 found.put(

@@ -17,9 +17,9 @@ import java.util.List;
  * @param maxTimestampMs upper bound for the record timestamps, not always exact after compaction; -1 if no record has a
  *     timestamp
  */
-public record BatchRange(BatchSource source, int sizeBytes, long baseOffset, long lastOffset, long maxTimestampMs) {
+public record BatchByteRange(BatchSource source, int sizeBytes, long baseOffset, long lastOffset, long maxTimestampMs) {
 
-    /** Where the bytes of a {@link BatchRange} come from. */
+    /** Where the bytes of a {@link BatchByteRange} come from. */
     public sealed interface BatchSource {
 
         /**
@@ -33,7 +33,7 @@ public record BatchRange(BatchSource source, int sizeBytes, long baseOffset, lon
         record GeneratedMarker(TransactionMarker marker) implements BatchSource {}
     }
 
-    /** The kind of data in a {@link BatchRange}. */
+    /** The kind of data in a {@link BatchByteRange}. */
     public enum ContentKind {
         /** One batch. Its base offset is stored as 0, because it was not known when the object was written. */
         BATCH,
@@ -46,20 +46,20 @@ public record BatchRange(BatchSource source, int sizeBytes, long baseOffset, lon
     }
 
     /** Splits a segment into its blocks, or a page into its batches. Returns them in offset order. */
-    static List<BatchRange> of(PartitionId partition, SegmentOrPage part) {
+    static List<BatchByteRange> of(PartitionId partition, SegmentOrPage part) {
         return part instanceof LogSegment segment ? of(partition, segment) : of((BatchReferencePage) part);
     }
 
-    private static List<BatchRange> of(BatchReferencePage page) {
-        List<BatchRange> ranges = new ArrayList<>(page.references().size());
+    private static List<BatchByteRange> of(BatchReferencePage page) {
+        List<BatchByteRange> ranges = new ArrayList<>(page.references().size());
         for (BatchReferenceWithOffset batch : page.referencesWithOffsets()) {
             ranges.add(of(batch));
         }
         return ranges;
     }
 
-    static BatchRange of(BatchReferenceWithOffset batch) {
-        return new BatchRange(
+    static BatchByteRange of(BatchReferenceWithOffset batch) {
+        return new BatchByteRange(
                 source(batch.reference()),
                 batch.reference().sizeBytes(),
                 batch.baseOffset(),
@@ -74,15 +74,15 @@ public record BatchRange(BatchSource source, int sizeBytes, long baseOffset, lon
         return new BatchSource.GeneratedMarker(((BatchReference.Marker) reference).content());
     }
 
-    private static List<BatchRange> of(PartitionId partition, LogSegment segment) {
+    private static List<BatchByteRange> of(PartitionId partition, LogSegment segment) {
         List<LogSegment.Block> blocks = segment.blocks();
-        List<BatchRange> ranges = new ArrayList<>(blocks.size());
+        List<BatchByteRange> ranges = new ArrayList<>(blocks.size());
         for (int i = 0; i < blocks.size(); i++) {
             LogSegment.Block block = blocks.get(i);
             boolean isLast = i + 1 == blocks.size();
             long end = isLast ? segment.sizeBytes() : blocks.get(i + 1).position();
             long lastOffset = isLast ? segment.lastOffset() : blocks.get(i + 1).baseOffset() - 1;
-            ranges.add(new BatchRange(
+            ranges.add(new BatchByteRange(
                     new BatchSource.Stored(segment.objectKey(partition), block.position(), ContentKind.BLOCK),
                     Math.toIntExact(end - block.position()),
                     block.baseOffset(),
@@ -98,20 +98,20 @@ public record BatchRange(BatchSource source, int sizeBytes, long baseOffset, lon
     }
 
     /** Returns this block truncated to at most {@code maxSizeBytes}. If this is not a block, returns it unchanged. */
-    public BatchRange cutTo(long maxSizeBytes) {
+    public BatchByteRange cutTo(long maxSizeBytes) {
         if (!isBlock() || sizeBytes <= maxSizeBytes) {
             return this;
         }
         BatchSource.Stored whole = (BatchSource.Stored) source;
         BatchSource cut = new BatchSource.Stored(whole.objectKey(), whole.position(), ContentKind.CUT_BLOCK);
-        return new BatchRange(cut, (int) maxSizeBytes, baseOffset, lastOffset, maxTimestampMs);
+        return new BatchByteRange(cut, (int) maxSizeBytes, baseOffset, lastOffset, maxTimestampMs);
     }
 
     /**
      * Returns whether {@code next} begins exactly where this batch range ends in the same object, so that one request
      * can read both batch ranges.
      */
-    boolean isFollowedBy(BatchRange next) {
+    boolean isFollowedBy(BatchByteRange next) {
         return source instanceof BatchSource.Stored here
                 && next.source instanceof BatchSource.Stored there
                 && here.objectKey().equals(there.objectKey())

@@ -12,10 +12,10 @@ import io.tidemark.topic.TopicName;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
-final class ScheduledTransactionCheckTest {
+final class TransactionMaintenanceTaskTest {
     private static final Instant AT = Instant.ofEpochMilli(1_700_000_000_123L);
-    private static final ScheduledTransactionCheck DUE =
-            new ScheduledTransactionCheck(new TransactionalId("orders#1"), AT);
+    private static final TransactionMaintenanceTask DUE =
+            new TransactionMaintenanceTask(new TransactionalId("orders#1"), AT);
 
     @Test
     void encodingMatchesGoldenFile() {
@@ -27,7 +27,7 @@ final class ScheduledTransactionCheckTest {
 
     @Test
     void queueEntryOfAPartitionIsNotDecodedAsATransactionEntry() {
-        ScheduledPartitionCheck partition = ScheduledPartitionCheck.notBefore(
+        PartitionMaintenanceTask partition = PartitionMaintenanceTask.notBefore(
                 new TopicName("orders"), new PartitionId(TopicId.parse("0f8fad5b-d9cb-469f-a165-70867728950e"), 1), AT);
 
         assertThat(MaintenanceQueueEntry.decode(partition.key(), partition.encode()))
@@ -36,8 +36,8 @@ final class ScheduledTransactionCheckTest {
 
     @Test
     void queueEntryIsNotFoundBeforeItsScheduledTime() {
-        ItemRangeQuery before = ScheduledPartitionCheck.due(3, AT.minusMillis(1), 5);
-        ItemRangeQuery then = ScheduledPartitionCheck.due(3, AT, 5);
+        ItemRangeQuery before = PartitionMaintenanceTask.due(3, AT.minusMillis(1), 5);
+        ItemRangeQuery then = PartitionMaintenanceTask.due(3, AT, 5);
 
         assertThat(DUE.key().partitionKey()).isEqualTo(then.partition());
         assertThat(DUE.key().sortKey()).isBetween(then.from(), then.to());

@@ -19,7 +19,7 @@ import java.time.Instant;
  * @param topic the name of the topic. Maintenance needs the name to read the topic.
  * @param at when to check the partition; a multiple of {@link #STEP}
  */
-public record ScheduledPartitionCheck(TopicName topic, PartitionId partition, Instant at)
+public record PartitionMaintenanceTask(TopicName topic, PartitionId partition, Instant at)
         implements MaintenanceQueueEntry {
     /**
      * Number of shards of the maintenance queue. Each shard is one DynamoDB partition key. Each maintenance run queries
@@ -35,17 +35,17 @@ public record ScheduledPartitionCheck(TopicName topic, PartitionId partition, In
     private static final String TOPIC = "topic";
 
     /** Creates a queue entry whose due time is rounded up to a multiple of {@link #STEP}. */
-    public static ScheduledPartitionCheck notBefore(TopicName topic, PartitionId partition, Instant time) {
+    public static PartitionMaintenanceTask notBefore(TopicName topic, PartitionId partition, Instant time) {
         long toNextMs = STEP.toMillis() - 1;
         long roundedUpMs = Math.min(time.toEpochMilli(), Long.MAX_VALUE - toNextMs) + toNextMs;
         return notAfter(topic, partition, Instant.ofEpochMilli(roundedUpMs));
     }
 
     /** Creates a queue entry whose due time is rounded down to a multiple of {@link #STEP}. */
-    public static ScheduledPartitionCheck notAfter(TopicName topic, PartitionId partition, Instant time) {
+    public static PartitionMaintenanceTask notAfter(TopicName topic, PartitionId partition, Instant time) {
         long stepMs = STEP.toMillis();
         long steps = Math.max(0, Math.floorDiv(time.toEpochMilli(), stepMs));
-        return new ScheduledPartitionCheck(topic, partition, Instant.ofEpochMilli(steps * stepMs));
+        return new PartitionMaintenanceTask(topic, partition, Instant.ofEpochMilli(steps * stepMs));
     }
 
     @Override
@@ -77,13 +77,13 @@ public record ScheduledPartitionCheck(TopicName topic, PartitionId partition, In
         return new ItemBuilder().set(TOPIC, ItemValue.of(topic.value())).build();
     }
 
-    public static ScheduledPartitionCheck decode(ItemKey key, Item item) {
+    public static PartitionMaintenanceTask decode(ItemKey key, Item item) {
         AttributeReader attributes = ItemFormatVersion.read("due entry " + key.sortKey(), item);
         String[] parts = key.sortKey().split(SEPARATOR, -1);
         if (parts.length != 4) {
             throw new UnreadableItemException("due entry " + key.sortKey() + " lacks a time, topic or partition");
         }
-        return new ScheduledPartitionCheck(
+        return new PartitionMaintenanceTask(
                 new TopicName(attributes.text(TOPIC)),
                 new PartitionId(TopicId.parse(parts[2]), Integer.parseInt(parts[3])),
                 Instant.ofEpochMilli(Long.parseLong(parts[1])));

@@ -12,18 +12,18 @@ import java.time.Instant;
  *
  * @param at when to check the transactional id, with millisecond precision
  */
-public record ScheduledTransactionCheck(TransactionalId id, Instant at) implements MaintenanceQueueEntry {
+public record TransactionMaintenanceTask(TransactionalId id, Instant at) implements MaintenanceQueueEntry {
     private static final String INFIX = "#x#";
     private static final int INFIX_POSITION =
-            ScheduledPartitionCheck.PREFIX.length() + PartitionItemKeys.SORTABLE_LENGTH;
+            PartitionMaintenanceTask.PREFIX.length() + PartitionItemKeys.SORTABLE_LENGTH;
 
     @Override
     public ItemKey key() {
         // All processes must compute the same shard. String.hashCode() is the same in all Java versions.
-        int shard = Math.floorMod(id.value().hashCode(), ScheduledPartitionCheck.SHARDS);
+        int shard = Math.floorMod(id.value().hashCode(), PartitionMaintenanceTask.SHARDS);
         return new ItemKey(
-                ScheduledPartitionCheck.PARTITION_KEY_PREFIX + shard,
-                ScheduledPartitionCheck.PREFIX + PartitionItemKeys.sortable(at.toEpochMilli()) + INFIX + id.value());
+                PartitionMaintenanceTask.PARTITION_KEY_PREFIX + shard,
+                PartitionMaintenanceTask.PREFIX + PartitionItemKeys.sortable(at.toEpochMilli()) + INFIX + id.value());
     }
 
     @Override
@@ -35,13 +35,13 @@ public record ScheduledTransactionCheck(TransactionalId id, Instant at) implemen
         return key.sortKey().startsWith(INFIX, INFIX_POSITION);
     }
 
-    static ScheduledTransactionCheck decode(ItemKey key, Item item) {
+    static TransactionMaintenanceTask decode(ItemKey key, Item item) {
         ItemFormatVersion.read("due entry " + key.sortKey(), item);
         try {
-            return new ScheduledTransactionCheck(
+            return new TransactionMaintenanceTask(
                     new TransactionalId(key.sortKey().substring(INFIX_POSITION + INFIX.length())),
                     Instant.ofEpochMilli(Long.parseLong(
-                            key.sortKey().substring(ScheduledPartitionCheck.PREFIX.length(), INFIX_POSITION))));
+                            key.sortKey().substring(PartitionMaintenanceTask.PREFIX.length(), INFIX_POSITION))));
         } catch (IllegalArgumentException e) {
             throw new UnreadableItemException("due entry " + key.sortKey() + " lacks a time or transactional id");
         }

@@ -35,10 +35,10 @@ import org.slf4j.LoggerFactory;
  * <p>A deletion only marks the object as deleted. When a file is more than half unused, its live objects are copied to
  * the newest file. Then the old file is removed. A crash in between leaves duplicates, which {@link #open} deletes.
  */
-final class PackedObjectStore implements Closeable {
+final class SmallObjectDiskStore implements Closeable {
     private static final Pattern FILE_NAME = Pattern.compile("[0-9]{1,18}");
 
-    private static final Logger LOG = LoggerFactory.getLogger(PackedObjectStore.class);
+    private static final Logger LOG = LoggerFactory.getLogger(SmallObjectDiskStore.class);
 
     private final Path directory;
     private final FileOpener opener;
@@ -67,7 +67,7 @@ final class PackedObjectStore implements Closeable {
         static final CapacityLimits DEFAULT = new CapacityLimits(500_000, 500, 64 << 20);
     }
 
-    private PackedObjectStore(Path directory, FileOpener opener, CapacityLimits limits) {
+    private SmallObjectDiskStore(Path directory, FileOpener opener, CapacityLimits limits) {
         this.directory = directory;
         this.opener = opener;
         this.limits = limits;
@@ -78,9 +78,9 @@ final class PackedObjectStore implements Closeable {
      *
      * @throws IOException if a file cannot be read or is damaged
      */
-    static PackedObjectStore open(Path directory, FileOpener opener, CapacityLimits limits) throws IOException {
+    static SmallObjectDiskStore open(Path directory, FileOpener opener, CapacityLimits limits) throws IOException {
         DirectorySync.createDirectories(directory);
-        PackedObjectStore store = new PackedObjectStore(directory, opener, limits);
+        SmallObjectDiskStore store = new SmallObjectDiskStore(directory, opener, limits);
         try {
             store.readFiles();
             return store;

@@ -24,10 +24,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class PackedObjectStoreTest {
+class SmallObjectDiskStoreTest {
     /** Four objects fill a file. */
-    private static final PackedObjectStore.CapacityLimits LIMITS =
-            new PackedObjectStore.CapacityLimits(10_000, 1_000, 4_000);
+    private static final SmallObjectDiskStore.CapacityLimits LIMITS =
+            new SmallObjectDiskStore.CapacityLimits(10_000, 1_000, 4_000);
 
     private static final int OBJECT_BYTES = 1_000;
 
@@ -35,11 +35,11 @@ class PackedObjectStoreTest {
     Path directory;
 
     private final ChangeRecordingFileOpener files = new ChangeRecordingFileOpener();
-    private PackedObjectStore store;
+    private SmallObjectDiskStore store;
 
     @BeforeEach
     void open() throws IOException {
-        store = PackedObjectStore.open(directory, files, LIMITS);
+        store = SmallObjectDiskStore.open(directory, files, LIMITS);
     }
 
     @AfterEach

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-final class ScheduledPartitionCheckTest {
+final class PartitionMaintenanceTaskTest {
     private static final TopicName ORDERS = new TopicName("orders");
     private static final PartitionId PARTITION =
             new PartitionId(TopicId.parse("5d1bd9c0-5a3f-4b5e-9a5e-000000000001"), 3);
@@ -18,8 +18,8 @@ final class ScheduledPartitionCheckTest {
     @Test
     void encodingMatchesGoldenFile() {
         StoredItemExample golden = StoredItemExample.read("due-entry.txt");
-        ScheduledPartitionCheck entry =
-                new ScheduledPartitionCheck(ORDERS, PARTITION, Instant.ofEpochMilli(1_700_000_400_000L));
+        PartitionMaintenanceTask entry =
+                new PartitionMaintenanceTask(ORDERS, PARTITION, Instant.ofEpochMilli(1_700_000_400_000L));
 
         assertThat(new StoredItemExample(entry.key(), entry.encode())).isEqualTo(golden);
         assertThat(MaintenanceQueueEntry.decode(golden.key(), golden.item())).isEqualTo(entry);
@@ -39,11 +39,11 @@ final class ScheduledPartitionCheckTest {
     void maintenanceTimesAreRoundedToTenMinutes(long timeMs, long notBeforeMs, long notAfterMs) {
         Instant time = Instant.ofEpochMilli(timeMs);
 
-        assertThat(ScheduledPartitionCheck.notBefore(ORDERS, PARTITION, time)
+        assertThat(PartitionMaintenanceTask.notBefore(ORDERS, PARTITION, time)
                         .at()
                         .toEpochMilli())
                 .isEqualTo(notBeforeMs);
-        assertThat(ScheduledPartitionCheck.notAfter(ORDERS, PARTITION, time)
+        assertThat(PartitionMaintenanceTask.notAfter(ORDERS, PARTITION, time)
                         .at()
                         .toEpochMilli())
                 .isEqualTo(notAfterMs);
