@@ -140,7 +140,8 @@ public final class Tidemark {
     }
 
     /**
-     * Reserves the order of pipelined produce requests, without appending their batches yet.
+     * Queues produce requests that a client sent without waiting for responses, so that their batches stay in order.
+     * Appends nothing yet.
      *
      * @param requests the requests, in arrival order
      * @param source the sender, such as a connection. The order is kept per sender.

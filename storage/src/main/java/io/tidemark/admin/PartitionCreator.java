@@ -29,7 +29,7 @@ import java.util.Optional;
  *
  * <ol>
  *   <li>Write the new heads in partition order. Otherwise {@link TopicDeleter} cannot find them after a crash.
- *   <li>Create the cursors of subscriptions, so that they miss no record. See also {@link #restart}.
+ *   <li>Extend the topic's subscriptions to the new partitions, so that subscribers miss no record.
  *   <li>Commit by raising the topic's partition count.
  * </ol>
  */
@@ -83,8 +83,8 @@ final class PartitionCreator {
     }
 
     /**
-     * Makes one attempt to add the partitions. Returns false after a concurrent change of the topic, or if the attempt
-     * exceeds {@link TopicCreator#MAX_TIME}.
+     * Makes one attempt to add the partitions. Returns false if another request has changed the topic meanwhile, or if
+     * the attempt takes longer than {@link TopicCreator#MAX_TIME}.
      */
     private boolean grow(TopicItem current, Topic grown) {
         Instant begin = items.now(environment.clock());
@@ -102,9 +102,11 @@ final class PartitionCreator {
     }
 
     /**
-     * Creates the head of a new partition. If a crash has left a head behind, only raises its cutoff time.
+     * Creates the head of a new partition. An earlier attempt may have created the head already. Then this method only
+     * raises the head's {@code objectCutoffMs}.
      *
-     * @param objectCutoffMs the partition rejects older uploads, because the sweep may have deleted them
+     * @param objectCutoffMs the partition refuses to append objects created before this time, because the sweep may
+     *     have deleted them
      */
     private void putHead(PartitionId partition, long objectCutoffMs) {
         ItemKey key = PartitionHead.key(partition);
@@ -122,14 +124,16 @@ final class PartitionCreator {
     }
 
     /**
-     * Creates a cursor for each subscription of the topic in each new partition. The cursor begins at the first record.
+     * Extends the topic's subscriptions to the new partitions. A subscription stores its delivery position (cursor) per
+     * partition. The new cursors start at offset 0.
      */
     private void subscribe(Topic current, Topic grown) {
         for (Subscription subscription : subscriptions.list(Optional.of(current.id()))) {
             for (int i = current.partitionCount(); i < grown.partitionCount(); i++) {
                 subscriptions.createCursor(subscription, grown.partition(i), () -> 0);
                 if (!subscription.paused()) {
-                    // The cursor may be left over from an earlier attempt, and may still be paused.
+                    // An earlier attempt to add this partition may have run while the subscription was paused. Delivery
+                    // for this partition would then still be paused.
                     subscriptions.resume(subscription, grown.partition(i));
                 }
                 subscriptions.wake(grown.partition(i));
@@ -138,8 +142,10 @@ final class PartitionCreator {
     }
 
     /**
-     * Forces running CreatePartitions requests to start again. Call this after storing a subscription. Otherwise the
-     * subscription could miss the new partitions.
+     * Makes running CreatePartitions requests for this topic start again, by changing the revision of the topic item.
+     *
+     * <p>Call this after storing a new subscription. A running request may have listed the subscriptions before that.
+     * It would then add partitions that the new subscription does not cover.
      *
      * @return the current topic, or UNKNOWN_TOPIC_OR_PARTITION if it was deleted
      */

@@ -101,8 +101,11 @@ public final class TopicAdmin {
     }
 
     /**
-     * Forces concurrent {@link #grow} calls on this topic to retry. Call this method after storing a subscription.
-     * Otherwise {@code grow} could add partitions without creating the subscription's cursors for them.
+     * Forces concurrent requests that add partitions to this topic ({@link #grow}) to retry. Call this method after
+     * storing a subscription.
+     *
+     * <p>A subscription needs a cursor (its delivery position) in every partition. A request that started earlier may
+     * not know the subscription. Without the retry, it would add partitions that lack this cursor.
      *
      * @return the topic with its current number of partitions, or UNKNOWN_TOPIC_OR_PARTITION
      */

@@ -40,7 +40,12 @@ final class TopicCreator {
      */
     static final Duration MAX_TIME = Duration.ofMinutes(15);
 
-    /** Allowed clock skew between processes. Without it, a new partition could reject a fresh batch as too old. */
+    /**
+     * Allowed clock skew between the process that creates a partition and the processes that append to it.
+     *
+     * <p>A partition rejects batches in old objects, because the sweep may have deleted these objects. A new partition
+     * accepts objects that are up to this much older than the partition itself.
+     */
     static final Duration OBJECT_CUTOFF_MARGIN = Duration.ofMinutes(5);
 
     private static final Logger LOG = LoggerFactory.getLogger(TopicCreator.class);
@@ -98,8 +103,8 @@ final class TopicCreator {
      * Makes the new topic visible by writing its item. First finishes any pending deletion of a topic with the same
      * name.
      *
-     * <p>Before calling, write a {@link PendingTopicPurge} and then the partition heads. Otherwise a failure leaves
-     * orphan heads.
+     * <p>Before calling, write a {@link PendingTopicPurge} and then the partition heads. If the creation fails, that
+     * purge request tells maintenance to delete the heads. Without it, they would stay for ever.
      */
     private ResultOrError<Topic> commit(Topic topic) {
         for (int i = 0; i < MAX_TRIES && isInTime(topic); i++) {
@@ -154,8 +159,8 @@ final class TopicCreator {
     }
 
     /**
-     * Cancels the scheduled rollback, because the topic was created successfully. Best effort: maintenance never purges
-     * a live topic.
+     * Deletes the request that tells maintenance to clean up if the topic's creation crashes. Call this after the
+     * creation succeeded. A failure is harmless, because maintenance never purges a topic that is in use.
      */
     private void removePurgeEntry(PendingTopicPurge entry) {
         try {

@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Collects the problems and the counts for the report of an audit. Not thread-safe. */
+/**
+ * Collects the results of an audit, which checks stored data for damage. The results are the problems found, and
+ * statistics such as the number of batches. Not thread-safe.
+ */
 final class AuditReportBuilder {
     private final List<AuditFinding> listed = new ArrayList<>();
     private long more;

@@ -26,8 +26,8 @@ public enum AuditRule {
             "Reads of these offsets return KAFKA_STORAGE_ERROR. Restore the table to a time before the problem, or"
                     + " delete the records up to the end of the gap."),
     /**
-     * No page or segment exists that the head does not include. The newest page and segment are exempt, because they
-     * are written before the head is updated.
+     * The head stores up to which offsets the log is sealed and merged. No page or segment may exist beyond these
+     * offsets. The next page and the next segment are exempt, because they are written before the head is updated.
      */
     NO_UNEXPECTED_ITEM(
             "A page or segment exists that the head does not include. Readers ignore it, but a later seal or merge may"

@@ -8,8 +8,8 @@ import java.util.Set;
  * Says which data an audit checks, and how thoroughly.
  *
  * @param deep whether to read and check every batch, instead of only checking that its object exists
- * @param maxOrphanAge an orphan object is reported if both the object and the last sweep are older than this. Segment
- *     objects get one extra day.
+ * @param maxOrphanAge how long an unused object may wait for the sweep to delete it; one day more for a segment. The
+ *     audit reports an older unused object only if the last sweep is also older than this limit.
  * @param topics the topics to check; if empty, all stored data is checked
  */
 public record AuditScope(boolean deep, Duration maxOrphanAge, Set<TopicName> topics) {

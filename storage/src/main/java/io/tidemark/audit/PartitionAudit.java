@@ -112,20 +112,23 @@ record PartitionAudit(
         return Optional.of(Long.parseLong(sort.substring(sort.indexOf('#') + 1)));
     }
 
-    /** Reports a gap if the offset range {@code first..last} lacks {@code next}. Returns the next expected offset. */
-    private long checkNext(long next, long first, long last, String kind) {
-        if (first > next) {
+    /**
+     * Reports a gap in the log if a page or segment does not contain the expected offset. Returns the offset that the
+     * following page or segment must contain.
+     */
+    private long checkNext(long expected, long first, long last, String kind) {
+        if (first > expected) {
             findings.add(
                     AuditRule.LOG_HAS_NO_GAP,
                     partition.name(),
-                    "no item has offset " + next + "; the next " + kind + " starts at " + first);
-        } else if (last < next) {
+                    "no item has offset " + expected + "; the next " + kind + " starts at " + first);
+        } else if (last < expected) {
             findings.add(
                     AuditRule.LOG_HAS_NO_GAP,
                     partition.name(),
-                    "the " + kind + " from " + first + " ends at " + last + ", but must contain offset " + next);
+                    "the " + kind + " from " + first + " ends at " + last + ", but must contain offset " + expected);
         }
-        return Math.max(next, last + 1);
+        return Math.max(expected, last + 1);
     }
 
     private void checkEnd(long next, long end, String kind) {
@@ -137,7 +140,10 @@ record PartitionAudit(
         }
     }
 
-    /** Reports uncommitted segments, except the one that an unfinished merge may have written. */
+    /**
+     * Reports stored segments that the head does not include yet. A merge writes its segment before it updates the
+     * head. So one such segment is allowed, if it begins at the first unmerged offset and ends before the tail.
+     */
     private void checkSegmentsAhead() {
         long merged = partition.offsets().merged();
         new ItemIterator(items, LogSegment.between(partition.id(), merged, Long.MAX_VALUE, ITEMS_PER_QUERY))
@@ -147,7 +153,10 @@ record PartitionAudit(
                         .ifPresent(segment -> unexpected("segment", segment.beginOffset())));
     }
 
-    /** Reports uncommitted pages, except the one that an unfinished seal may have written. */
+    /**
+     * Reports stored pages that the head does not include yet. Sealing writes its page before it updates the head. So
+     * one such page is allowed, if it begins with the same batches as the tail.
+     */
     private void checkPagesAhead() {
         long sealed = partition.offsets().sealed();
         new ItemIterator(items, BatchReferencePage.between(partition.id(), sealed, Long.MAX_VALUE, ITEMS_PER_QUERY))
@@ -170,7 +179,10 @@ record PartitionAudit(
         findings.add(AuditRule.NO_UNEXPECTED_ITEM, partition.name(), "the " + kind + " at offset " + offset);
     }
 
-    /** Checks that the {@link CompactionCursor} can be decoded. A corrupt cursor blocks compaction of the partition. */
+    /**
+     * Checks that the item in which compaction saves its progress can be decoded. If the item is corrupt, the partition
+     * cannot be compacted.
+     */
     private void checkCompactionCursor() {
         ItemKey key = CompactionCursor.key(partition.id());
         items.get(key).ifPresent(item -> findings.decode(where(key), () -> CompactionCursor.decode(key, item)));

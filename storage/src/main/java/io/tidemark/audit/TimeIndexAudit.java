@@ -12,8 +12,8 @@ import java.util.List;
 /**
  * Finds wrong entries in the time index of a partition. Not thread-safe.
  *
- * <p>Example: an entry has {@code fromOffset} 10, {@code offset} 20 and {@code previousMaxMs} 500. The entry is wrong
- * if a batch at offsets 10 to 19 has a timestamp above 500.
+ * <p>An entry lets a time lookup skip data. For example, it says: "offsets 10 to 19 have no timestamp above 500". This
+ * entry is wrong if a batch at these offsets has the timestamp 501.
  */
 final class TimeIndexAudit {
     /**
@@ -24,7 +24,10 @@ final class TimeIndexAudit {
     private static final int ITEMS_PER_QUERY = 500;
 
     private final List<TimeIndexEntry> byOffset;
-    /** Suffix minimums of {@code previousMaxMs} in {@link #byOffset}, so that {@link #check} can stop early. */
+    /**
+     * Element i is the smallest {@code previousMaxMs} of the entries from position i on. If no timestamp of a batch
+     * exceeds it, that batch cannot prove these entries wrong. So {@link #check} stops there.
+     */
     private final long[] lowestPreviousMax;
 
     private final PartitionUnderAudit partition;
@@ -44,8 +47,8 @@ final class TimeIndexAudit {
     }
 
     /**
-     * Loads the time-index entries that lookups currently use. Ignores entries with another index version, because
-     * lookups ignore them too.
+     * Loads the entries of the partition's time index. A rebuilt index gets a new version. Like time lookups, this
+     * method reads only the version that the head names.
      */
     static TimeIndexAudit load(ItemStore items, PartitionUnderAudit partition, AuditReportBuilder findings) {
         PartitionHead.SealedMax sealedMax = partition.head().sealedMax();

@@ -60,7 +60,10 @@ public final class ServerRegistry {
         throw new IllegalStateException("cannot get a node id: every attempt conflicted with another server");
     }
 
-    /** Stores a heartbeat of the server. Returns false if another process has started at the same address. */
+    /**
+     * Stores a heartbeat, which tells the other servers that this server is alive. Returns false if its registration is
+     * gone, for example because another process has started at the same address.
+     */
     public boolean heartbeat(ServerRegistrationItem server) {
         return items.update(ServerRegistrationItem.key(server.nodeId()), server.heartbeat())
                 instanceof ConditionalWriteResult.Applied;

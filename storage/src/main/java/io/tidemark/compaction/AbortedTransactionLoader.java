@@ -22,7 +22,12 @@ final class AbortedTransactionLoader {
     private final boolean isEmpty;
     private final long end;
 
-    /** Loads the aborted transactions that have uncompacted records below the offset {@code end}. */
+    /**
+     * Loads the aborted transactions, so that compaction can remove their records. Loading begins at the first offset
+     * that is not compacted yet.
+     *
+     * @param end the offset at which compaction plans to stop, exclusive
+     */
     AbortedTransactionLoader(ItemStore items, CompactionInput task, long end) {
         this.items = items;
         this.partition = task.partition();
@@ -42,7 +47,8 @@ final class AbortedTransactionLoader {
             ItemQueryResult.ItemWithKey entry = entries.next();
             AbortedTransaction aborted = AbortedTransaction.decode(entry.key(), entry.item());
             loaded.add(aborted);
-            // All aborted transactions that start below this offset are now loaded.
+            // Transactions that were aborted after this one start at its stableOffset or higher. So we have now loaded
+            // all aborted transactions that start below that offset.
             long stableOffset = aborted.stableOffset();
             boolean isFull = loaded.size() >= MAX_LOADED && stableOffset > from;
             if (stableOffset >= to || isFull) {
@@ -52,7 +58,10 @@ final class AbortedTransactionLoader {
         return to;
     }
 
-    /** Returns the offset up to which all aborted transactions are loaded. Compaction must stop there. */
+    /**
+     * Returns the offset up to which all aborted transactions are loaded. Compaction must stop there, because beyond it
+     * aborted records could be mistaken for committed ones.
+     */
     long end() {
         return end;
     }
@@ -67,8 +76,10 @@ final class AbortedTransactionLoader {
     }
 
     /**
-     * Deletes each {@link AbortedTransaction} item whose abort marker was removed by compaction. Checks only markers
-     * from {@code firstOffset} to {@code lastOffset}.
+     * Deletes the items of aborted transactions that are no longer in the log. Each aborted transaction has an item, so
+     * that readers can skip its records. The item is not needed after compaction has removed the abort marker.
+     *
+     * <p>Checks only transactions whose marker had an offset from {@code firstOffset} to {@code lastOffset}.
      */
     void deleteWithoutMarker(OutdatedRecordRemover filter, long firstOffset, long lastOffset) {
         if (isEmpty) {

@@ -25,7 +25,8 @@ public record CompactionInput(Topic topic, PartitionId partition, PartitionHead 
     }
 
     /**
-     * Returns the offset at which compaction must stop. Only segment data below the last stable offset is compacted.
+     * Returns the offset at which compaction must stop. That is where segments end, or the last stable offset if
+     * lower. Batches that are still in pages or in the tail are not compacted.
      */
     long compactableTo() {
         return Math.min(head.offsets().merged(), head.lastStableOffset());

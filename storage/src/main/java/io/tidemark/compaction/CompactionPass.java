@@ -84,8 +84,8 @@ final class CompactionPass {
     }
 
     /**
-     * Reads the record keys of uncompacted segments, until {@code keys} is full or the deadline passes. Checks the
-     * deadline only after a segment, so that every compaction makes progress.
+     * Collects the record keys of the segments that are not compacted yet. Stops when the key table is full or the
+     * deadline passes. Checks the deadline only after a segment, so that every compaction makes progress.
      */
     private void readKeys(KeyOffsetTableBuilder keys, long from, AbortedTransactionLoader aborted, Instant until) {
         CompactionTransactionTracker transactions = aborted.newTracker(Set.of());
@@ -159,8 +159,9 @@ final class CompactionPass {
     }
 
     /**
-     * Returns the exception for a missing segment object. A concurrent change of the segment only stops this
-     * compaction. If the segment is unchanged, its data is lost, which is a store error.
+     * Returns the exception to throw when the object of a segment is missing. If another process has replaced or
+     * deleted the segment, the exception only stops this compaction. If the segment still refers to the object, data is
+     * lost, and the exception reports a store error.
      */
     private RuntimeException overtakenOrDamaged(LogSegment segment, StalePartitionHeadException missing) {
         boolean isUnchanged = items.get(key(segment))

@@ -19,8 +19,9 @@ record CompactionStartPoint(long mapTo, long next, Set<Long> openProducers, bool
     /**
      * Returns where to resume an unfinished compaction, or else where to start a new one.
      *
-     * <p>Never raise {@link #mapTo} when resuming. Otherwise outdated records would survive in the segments that are
-     * already rewritten.
+     * <p>Compaction first collects the record keys below the offset {@link #mapTo}. Then it rewrites segments without
+     * the older records of these keys. Never raise that offset when resuming. The segments that are already rewritten
+     * would keep the outdated records of the additional keys.
      *
      * @param cursor the saved progress; ignored if stale
      */
@@ -39,8 +40,9 @@ record CompactionStartPoint(long mapTo, long next, Set<Long> openProducers, bool
     }
 
     /**
-     * Returns when compaction must stop scanning keys, to leave time for rewriting segments. A resumed compaction may
-     * scan for longer, because it must scan all its earlier keys again.
+     * Returns the deadline for the first phase of compaction, which collects the record keys. This phase gets half of
+     * the remaining time; the rest is for rewriting segments. A resumed compaction gets three quarters, because it must
+     * collect all keys of the interrupted run again.
      */
     Instant mapUntil(Instant now, Instant end) {
         Duration quarter = Duration.between(now, end).dividedBy(4);

@@ -45,8 +45,8 @@ final class CompactionTransactionTracker {
     }
 
     /**
-     * Remembers to keep the marker of this batch's transaction. Call this for every data batch, whether kept or
-     * removed.
+     * Notes that this batch's transaction still has data, so this compaction must keep its commit or abort marker. Call
+     * this for every data batch, even for one that this compaction removes.
      */
     void addBatch(StoredBatch batch) {
         if (batch.isTransactional()) {

@@ -18,8 +18,8 @@ final class KeyOffsetTableBuilder {
     private boolean isFull;
 
     /**
-     * Creates an empty key-to-offset map for the offsets {@code from} to {@code end - 1}. If the keys outgrow
-     * {@code maxSizeBytes}, the range ends earlier; see {@link #end()}.
+     * Creates an empty map for the record keys at the offsets {@code from} to {@code end - 1}. If the map reaches
+     * {@code maxSizeBytes}, it covers fewer offsets; {@link #end()} then returns where it stopped.
      */
     KeyOffsetTableBuilder(long from, long end, int maxSizeBytes) {
         this.newestOffsets = new KeyOffsetTable(end - from, maxSizeBytes);

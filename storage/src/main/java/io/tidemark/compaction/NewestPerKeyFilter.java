@@ -10,11 +10,12 @@ import java.util.Optional;
 /**
  * Decides which records of a batch survive compaction, like Kafka's {@code Cleaner.shouldRetainRecord}. Does no I/O.
  *
- * <p>Keeps the newest record of each key. Keeps a tombstone only until its batch's delete horizon (KIP-534).
+ * <p>Compaction first scans a range of the log to find the newest record of each key. This filter then drops the older
+ * records. It keeps a tombstone until the expiry time in its batch, the delete horizon (KIP-534).
  *
- * @param keys the newest offset of each key
- * @param mappedTo the first offset that was not scanned for keys. Records from there on are always kept.
- * @param isMapped whether the whole batch was scanned for keys; only then can it get a delete horizon
+ * @param keys the newest offset of each key that the scan found
+ * @param mappedTo the exclusive end offset of the scan. Records from there on are always kept.
+ * @param isMapped whether the batch ends before {@code mappedTo}; only then can it get a delete horizon
  * @param horizonHasPassed whether the batch's tombstones have expired
  */
 record NewestPerKeyFilter(KeyOffsetTable keys, long mappedTo, boolean isMapped, boolean horizonHasPassed)

@@ -38,7 +38,10 @@ final class SegmentRewriter implements AutoCloseable {
         this.object = object;
     }
 
-    /** Rewrites the segment without its outdated records. Returns the new segment, or empty if nothing changed. */
+    /**
+     * Rewrites the segment without the records that the filter removes. Returns the new segment, or empty if nothing
+     * changed.
+     */
     Optional<LogSegment> run(OutdatedRecordRemover filter) {
         List<List<BatchByteRange>> pieces = BatchLoader.chunks(partition, List.of(segment), segment.beginOffset());
         boolean changed = false;
@@ -46,7 +49,8 @@ final class SegmentRewriter implements AutoCloseable {
             List<StoredBatch> read = batches.load(pieces.get(i));
             List<StoredBatch> kept =
                     read.stream().flatMap(batch -> filter.apply(batch).stream()).toList();
-            // equals() works here, because the filter returns the same instance for an unchanged batch
+            // Batches are compared by identity. That is enough: the filter returns an unchanged batch itself, not a
+            // copy.
             boolean pieceChanged = !read.equals(kept);
             if (pieceChanged && !changed) {
                 changed = true;

@@ -26,8 +26,8 @@ public final class SegmentWriter implements AutoCloseable {
     /**
      * Starts to write the object of a new segment.
      *
-     * @param beginOffset first offset that the segment covers. Its first batch may begin later, if the data before it
-     *     was deleted.
+     * @param beginOffset start of the segment's offset range. It is below {@code firstBaseOffset} if the first batches
+     *     of that range were deleted.
      * @param firstBaseOffset base offset of the first batch; the object's key contains this offset
      */
     public SegmentWriter(

@@ -26,8 +26,8 @@ public final class ConcurrentWriteBatcher<Q, R> {
     private final Consumer<CompletableFuture<?>> waiter;
     private final Function<List<Q>, List<Supplier<R>>> commit;
 
-    // The next two fields are guarded by synchronized (queue). A request is queued only if limits.parallel() commits
-    // are already running.
+    // The waiting requests, and the number of running commits. Both are guarded by synchronized (queue). A request
+    // waits here only if the maximum number of commits is already running.
     private final Queue<Waiting<Q, R>> queue = new ArrayDeque<>();
     private int running;
 
@@ -126,7 +126,7 @@ public final class ConcurrentWriteBatcher<Q, R> {
         return group;
     }
 
-    /** Tells the first waiting thread to commit the next group. */
+    /** Wakes the first waiting thread, if any, after a commit has ended. That thread commits the queued requests. */
     private void startNext() {
         Optional<Waiting<Q, R>> next;
         synchronized (queue) {

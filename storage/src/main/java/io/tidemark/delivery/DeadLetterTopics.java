@@ -102,8 +102,8 @@ final class DeadLetterTopics {
     }
 
     /**
-     * Converts a dead letter back to the record that was first sent to the function, with its original topic,
-     * partition, offset and headers.
+     * Converts a record from a dead-letter topic back to the record that the subscriber could not handle. Restores its
+     * original topic, partition, offset and headers.
      */
     static DeliveredRecord restored(DeliveredRecord letter) {
         StoredRecord record = letter.record();

@@ -12,11 +12,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Retry policy for invocations of a subscription's function. Does no I/O.
+ * Decides what happens when a subscription's function fails to process records. Does no I/O.
  *
- * <p>Each failure halves the batch (8, 4, 2, 1 records) to isolate the bad record. That record is retried with backoff,
- * and finally becomes a dead letter. Delivery blocks at the record instead if dead letters are disabled, or after
- * {@link #MAX_DEAD_IN_A_ROW} consecutive dead letters.
+ * <p>To find the bad record, each retry sends half as many records (8, 4, 2, 1). That record is retried with backoff,
+ * and finally goes to the dead-letter topic.
+ *
+ * <p>If there is no dead-letter topic, delivery waits at the bad record and keeps retrying it. The same happens after
+ * {@link #MAX_DEAD_IN_A_ROW} records in a row went to the dead-letter topic.
  */
 record DeliveryRetryPolicy(Subscription subscription) {
     /**
@@ -83,7 +85,10 @@ record DeliveryRetryPolicy(Subscription subscription) {
         return cursor.at(next).with(State.ACTIVE, new Attempts(batchSize, 0, 0, Instant.EPOCH, 0, ""));
     }
 
-    /** Returns the cursor to store if the subscriber was unavailable. The same records are retried after a backoff. */
+    /**
+     * Schedules a retry of the same records, because the subscription's function was unavailable. Returns the cursor
+     * (the delivery progress to store) with the time of this retry.
+     */
     SubscriptionCursor afterRefusal(SubscriptionCursor cursor, Answer.Unavailable answer, Instant now) {
         Attempts before = cursor.attempts();
         int refusals = before.refusals() + 1;
@@ -148,7 +153,10 @@ record DeliveryRetryPolicy(Subscription subscription) {
         return RETRY_DELAYS.get(Math.min(failures, RETRY_DELAYS.size()) - 1);
     }
 
-    /** Shortens an error message, so that the cursor stays small and cheap to write. */
+    /**
+     * Shortens an error message. The message is stored with the subscription's progress, and a small item is cheaper to
+     * write.
+     */
     static String shortened(String error) {
         return error.length() <= MAX_ERROR_LENGTH ? error : error.substring(0, MAX_ERROR_LENGTH) + "…";
     }

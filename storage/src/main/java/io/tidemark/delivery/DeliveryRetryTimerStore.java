@@ -26,15 +26,16 @@ final class DeliveryRetryTimerStore {
     }
 
     /**
-     * Stores a timer that starts the delivery in case Lambda drops its asynchronous invocation. Lambda drops queued
-     * invocations after one minute, so the timer fires in one to two minutes.
+     * Stores a timer that retries a delivery in case it never starts. A delivery starts with an asynchronous
+     * invocation, which Lambda drops after one minute in its queue. So the timer fires in one to two minutes.
      */
     void putForStart(SubscribedPartition partition, Instant now) {
         put(DeliveryRetryTimer.notBefore(now.plus(DeliveryRetryTimer.STEP), partition), now);
     }
 
     /**
-     * Stores the timer. Skips the write if this process has just stored the same timer, unless that timer has expired.
+     * Stores the timer. Skips the write if this process has just stored the same timer and it is not due yet. A timer
+     * that is due may already have been deleted.
      */
     void put(DeliveryRetryTimer retryTimer, Instant now) {
         boolean isThere =

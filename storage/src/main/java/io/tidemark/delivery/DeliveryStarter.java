@@ -123,7 +123,10 @@ final class DeliveryStarter {
         return cursor.state() != State.PAUSED && cursor.next() < cursor.end(head);
     }
 
-    /** Returns when the next delivery may start: after the lease has expired and the retry backoff has ended. */
+    /**
+     * Returns when the next delivery may start. A running delivery holds a lease, which must expire first. After a
+     * failed delivery, the retry backoff must end too.
+     */
     private static Instant busyUntil(SubscriptionCursor cursor) {
         Instant leaseEnd = leaseEnd(cursor);
         Instant notBefore = cursor.attempts().notBefore();

@@ -35,14 +35,14 @@ import org.slf4j.LoggerFactory;
  */
 final class PartitionDeliveryWorker {
     /**
-     * Duration of a lease. It exceeds the timeout of the subscribed function, so the lease cannot expire during an
-     * invocation.
+     * Duration of a lease, which gives one worker the exclusive right to deliver a partition's records to a subscriber.
+     * It exceeds the timeout of the subscribed function, so the lease cannot expire during an invocation.
      */
     static final Duration LEASE = SubscriberInvoker.CALL_LIMIT.plusSeconds(30);
 
     /**
-     * Longest backoff that is spent sleeping while holding the lease. For a longer backoff, delivery stops and
-     * schedules the retry with a {@link DeliveryRetryTimer}.
+     * Longest time that the worker sleeps before it retries a failed delivery. For a longer backoff, it stops, and
+     * stores a {@link DeliveryRetryTimer} that restarts delivery later.
      */
     private static final Duration MAX_PAUSE = Duration.ofSeconds(5);
 
@@ -56,7 +56,6 @@ final class PartitionDeliveryWorker {
     private final Reader reader;
     private final RuntimeEnvironment environment;
 
-    /** Finds partitions and reads their records. */
     record Reader(TopicPartitionLookup partitions, PartitionFetcher fetch) {}
 
     PartitionDeliveryWorker(
@@ -78,8 +77,9 @@ final class PartitionDeliveryWorker {
      * @param deadline no invocation of the subscribed function starts after this time
      */
     void run(SubscribedPartition id, SubscriberInvoker invoker, WriteStartDeadline deadline) {
-        // Read the cursor before the subscription (they are created in the opposite order). Otherwise we could miss a
-        // subscription that is being created, and delete its cursor as an orphan.
+        // Read the cursor first. A subscription is stored before its cursors, so a cursor without a subscription is
+        // then an orphan. If we read the subscription first, both could be created between our two reads. We would then
+        // delete a valid cursor.
         Optional<SubscriptionCursor> cursor = subscriptions.cursor(id);
         if (cursor.isEmpty()) {
             return;
@@ -92,7 +92,8 @@ final class PartitionDeliveryWorker {
             return;
         }
         if (subscription.get().paused()) {
-            // Pause this cursor too. The pause request may have missed a newly added partition.
+            // Pausing a subscription also pauses its cursor in each partition, but can miss a newly added partition. So
+            // pause this partition's cursor here.
             SubscriptionCursor paused =
                     cursor.get().with(State.PAUSED, cursor.get().attempts());
             subscriptions.replace(id, cursor, paused);
@@ -195,7 +196,6 @@ final class PartitionDeliveryWorker {
                     : releaseLease(cursor);
         }
 
-        /** Returns whether the fetched batches contain this offset. */
         private static boolean contains(FetchedBatches fetched, long offset) {
             return !fetched.batches().isEmpty()
                     && fetched.batches().get(0).baseOffset() <= offset
@@ -258,8 +258,9 @@ final class PartitionDeliveryWorker {
         }
 
         /**
-         * Stores the new cursor. Releases the lease if no records are left, or if the backoff exceeds
-         * {@link #MAX_PAUSE}. After such a backoff, a {@link DeliveryRetryTimer} restarts delivery.
+         * Stores the delivery progress. Releases the lease on the partition if all records are delivered. Also releases
+         * it if the next retry is more than {@link #MAX_PAUSE} away. In that case, stores a timer that restarts
+         * delivery later.
          */
         private Optional<SubscriptionCursor> save(
                 SubscriptionCursor expected, SubscriptionCursor next, boolean hasMore) {
@@ -272,8 +273,9 @@ final class PartitionDeliveryWorker {
         }
 
         /**
-         * Releases the lease. Returns empty, unless another process has changed the cursor. In that case, returns the
-         * new cursor, so that delivery continues from there.
+         * Releases the lease on the partition, if this run holds it.
+         *
+         * @return empty if delivery must stop; the new cursor to continue from, if another process has changed it
          */
         private Optional<SubscriptionCursor> releaseLease(SubscriptionCursor cursor) {
             boolean hasLease =

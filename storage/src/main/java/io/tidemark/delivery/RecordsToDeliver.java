@@ -16,7 +16,8 @@ import java.util.Optional;
  *
  * @param records the committed records to send; may be empty
  * @param end the offset at which the next delivery starts
- * @param stable the last stable offset, capped at {@link SubscriptionCursor#until}. Delivery stops before it.
+ * @param stable only records below this offset may be delivered. It is the last stable offset, or the offset at which
+ *     the subscription ends, if that is lower.
  * @param isTooLarge true if the only record is too large to send to the function
  */
 record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, boolean isTooLarge) {
@@ -27,7 +28,10 @@ record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, bo
         records = List.copyOf(records);
     }
 
-    /** Selects the records for the next invocation, up to the subscription's batch size and the payload limit. */
+    /**
+     * Selects the fetched records that the subscriber function gets in its next invocation. Stops at the subscription's
+     * batch size, or when the function's payload is full.
+     */
     static RecordsToDeliver of(
             Subscription subscription, TopicPartition partition, SubscriptionCursor cursor, FetchedBatches fetched) {
         long stable = Math.min(fetched.lastStableOffset(), cursor.until().orElse(Long.MAX_VALUE));

@@ -23,7 +23,10 @@ import java.util.stream.IntStream;
  * subscription. Thread-safe.
  */
 final class SubscriptionCreator {
-    /** Reserved name of the subscription that redelivers dead-letter records. */
+    /**
+     * Reserved subscription name. Records that a subscriber could not handle go to a dead-letter topic. To deliver them
+     * again, Tidemark subscribes to that topic under this name.
+     */
     static final SubscriptionName REDRIVE = new SubscriptionName("redrive");
 
     static final int MAX_BATCH_SIZE = 10_000;

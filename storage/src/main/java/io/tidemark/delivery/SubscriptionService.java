@@ -228,7 +228,9 @@ public final class SubscriptionService {
                         })));
     }
 
-    /** Returns a copy of the cursor with its failure counts reset. The copy is active unless the cursor is paused. */
+    /**
+     * Returns a copy of the cursor that has no failed attempts, so delivery can continue. A paused cursor stays paused.
+     */
     private static SubscriptionCursor cleared(SubscriptionCursor cursor) {
         return cursor.with(cursor.state() == State.PAUSED ? State.PAUSED : State.ACTIVE, Attempts.NONE);
     }
@@ -284,15 +286,16 @@ public final class SubscriptionService {
     }
 
     /**
-     * Starts delivery for the changed partitions, if a subscription has undelivered records there.
+     * Starts to deliver new records to subscriber functions. Skips partitions that have no undelivered records.
      *
+     * @param changed the partitions that may have new records
      * @param start starts {@link #deliver} for a partition, and returns without waiting for it
      */
     public void wake(List<PartitionId> changed, Consumer<SubscribedPartition> start) {
         starter.wake(changed, start);
     }
 
-    /** Starts delivery for all partitions with undelivered records. Call this at startup to catch up. */
+    /** Starts to deliver the undelivered records of all subscriptions. Call this at startup to catch up. */
     public void wakeAll(Consumer<SubscribedPartition> start) {
         List<PartitionId> partitions = store.list(Optional.empty()).stream()
                 .flatMap(subscription -> topics.find(subscription.topicId())

@@ -23,7 +23,10 @@ public record SubscriptionStatus(Subscription subscription, List<Progress> parti
         partitions = List.copyOf(partitions);
     }
 
-    /** Returns PAUSED if a user has paused the subscription, and WAITING if a partition is blocked by failures. */
+    /**
+     * Returns the state of the whole subscription. It is PAUSED if a user has paused it. Otherwise it is WAITING if
+     * failed deliveries block any partition, and ACTIVE if not.
+     */
     public State state() {
         if (subscription.paused()) {
             return State.PAUSED;

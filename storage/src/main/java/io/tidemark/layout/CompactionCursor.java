@@ -16,14 +16,15 @@ import java.util.TreeSet;
  * Checkpoint of an unfinished compaction, from which the next maintenance run continues. The item has the sort key
  * {@code C}.
  *
- * <p>Below {@code next}, compaction has already removed aborted records, and records overwritten between
- * {@code cleaned} and {@code mappedTo}. Later appends get higher offsets, so they cannot invalidate the checkpoint.
+ * <p>A compaction first scans a range of offsets to find the newest record of each key. Then it goes through the
+ * segments, and removes aborted records and older records with these keys. Later appends get higher offsets, so they
+ * cannot invalidate the checkpoint.
  *
- * <p>The cursor is stale if the head has a different {@code cleaned} offset. A stale or lost cursor is harmless:
- * compaction starts again.
+ * <p>The head also stores up to which offset the log is compacted. If that offset differs from {@code cleaned}, this
+ * cursor is stale. A stale or lost cursor is harmless: compaction starts again.
  *
- * @param cleaned the first offset that was not compacted when this compaction started
- * @param mappedTo the exclusive end of the offset range whose keys were read
+ * @param cleaned the start of the scanned range: the first offset that was not compacted when this compaction started
+ * @param mappedTo the exclusive end of the scanned range
  * @param next the offset at which the compaction continues. All segments below it are already compacted.
  * @param producers the ids of the producers with an open transaction at offset {@code next}; at most 1,000
  */

@@ -50,7 +50,7 @@ public record DeliveryRetryTimer(Instant at, SubscribedPartition partition) {
                         partition.subscription().value()));
     }
 
-    /** Returns an item with only the layout version. The time and the partition are stored in the key. */
+    /** Returns the timer's item, which holds only a format version. The time and the partition are in its key. */
     public Item encode() {
         return new ItemBuilder().build();
     }

@@ -76,7 +76,8 @@ public record ObjectId(Bytes bytes) {
 
     /** Parses the object id from a small object's key. Returns empty for any other key. */
     static Optional<ObjectId> ofSmallKey(String key) {
-        // The first ULID character shows whether the object is small. Check it before the slow parsing of the key.
+        // The first character of the id shows whether the object is small (stored in DynamoDB). Check it first, because
+        // parsing the whole key is slow.
         boolean isSmall = key.length() >= ULID_CHARS && key.charAt(key.length() - ULID_CHARS) >= FIRST_SMALL_DIGIT;
         return isSmall ? ofKey(key) : Optional.empty();
     }

@@ -38,7 +38,10 @@ public record OffloadedProducerItem(long producerId, ProducerState state, Instan
                 limit);
     }
 
-    /** Returns conditions that are true only while the stored item has exactly these values. */
+    /**
+     * Returns conditions that fail if the item has changed since it was read. Maintenance uses them to delete an
+     * expired item, so that it never deletes a newer state of the producer.
+     */
     public List<ItemCondition> unchangedConditions() {
         return List.of(
                 ItemFormatVersion.currentCondition(),

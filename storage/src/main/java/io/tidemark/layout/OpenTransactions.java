@@ -11,8 +11,9 @@ import java.util.Optional;
  * The open transactions of a partition, as stored in its head.
  *
  * @param open the first offset of each open transaction
- * @param aborting the marker offset of each unfinished abort. A transaction stays in both maps until its
- *     {@link AbortedTransaction} item is written.
+ * @param aborting the offset of the abort marker, for each transaction whose abort is half done. An abort first appends
+ *     the marker. Then it stores an {@link AbortedTransaction} item, which tells readers to skip the records. Until
+ *     then, the transaction stays in both maps.
  */
 public record OpenTransactions(Map<ProducerTransaction, Long> open, Map<ProducerTransaction, Long> aborting) {
     public static final OpenTransactions NONE = new OpenTransactions(Map.of(), Map.of());
@@ -29,7 +30,10 @@ public record OpenTransactions(Map<ProducerTransaction, Long> open, Map<Producer
         return Optional.ofNullable(open.get(transaction));
     }
 
-    /** Returns the offset of the transaction's abort marker; empty unless the transaction is in {@link #aborting}. */
+    /**
+     * Returns the offset of the transaction's abort marker. Returns empty before the marker is appended, and after the
+     * finished abort has removed the transaction from the head.
+     */
     public Optional<Long> abortMarker(ProducerTransaction transaction) {
         return Optional.ofNullable(aborting.get(transaction));
     }

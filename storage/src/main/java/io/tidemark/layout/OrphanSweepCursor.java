@@ -46,7 +46,11 @@ public record OrphanSweepCursor(Instant begunAt, int fromPrefix, int toPrefix, S
         return fromPrefix == 0 && after.isEmpty() && !done;
     }
 
-    /** Returns a copy whose range of key prefixes ends earlier, so that the sweep needs less memory. */
+    /**
+     * Returns a copy that makes the sweep check fewer objects at once, to save memory.
+     *
+     * @param prefixNumber number of the first key prefix whose objects are left for later
+     */
     public OrphanSweepCursor narrowedTo(int prefixNumber) {
         return new OrphanSweepCursor(begunAt, fromPrefix, prefixNumber, after, done);
     }
@@ -55,7 +59,11 @@ public record OrphanSweepCursor(Instant begunAt, int fromPrefix, int toPrefix, S
         return new OrphanSweepCursor(begunAt, fromPrefix, toPrefix, key, done);
     }
 
-    /** Returns a cursor that continues at {@link #toPrefix}. After the last prefix, the cursor is {@link #done}. */
+    /**
+     * Returns the cursor for the key prefixes that the sweep has not checked yet. The sweep checks one range of
+     * prefixes at a time, and calls this after each range. If no prefixes remain, the returned cursor marks the sweep
+     * as finished.
+     */
     public OrphanSweepCursor afterGroup() {
         return toPrefix == ObjectId.PREFIX_COUNT
                 ? new OrphanSweepCursor(begunAt, fromPrefix, toPrefix, after, true)

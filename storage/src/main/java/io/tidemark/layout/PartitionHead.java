@@ -46,14 +46,14 @@ public record PartitionHead(
     public static final AttributePath SIZE = AttributePath.of("bytes");
 
     /**
-     * Flag attribute, set to {@link #SUBSCRIBED} when the partition gets its first subscription. The DynamoDB Streams
-     * filter ignores heads without this flag.
+     * Attribute that is set when the partition gets its first subscription. DynamoDB Streams events of a head start the
+     * delivery to subscribers only if the head has this attribute.
      */
     public static final AttributePath SUBSCRIBED_FLAG = AttributePath.of("push");
 
     /**
-     * Attribute with a random number, used to start a delivery without an append. Writing a new number causes a
-     * DynamoDB Streams event, which starts the delivery.
+     * Attribute that starts a delivery of records to subscribers, although nothing was appended. Writing a new random
+     * number to it causes a DynamoDB Streams event, which starts the delivery.
      */
     public static final AttributePath DELIVERY_TRIGGER = AttributePath.of("woken");
 
@@ -85,17 +85,18 @@ public record PartitionHead(
      * Fencing values, which make stale appends fail. An append checks them in its conditional update of the head. The
      * numbers never decrease.
      *
-     * @param objectCutoffMs batch objects older than this time are rejected, because maintenance may have deleted them
-     *     as orphans
+     * @param objectCutoffMs an append fails if the object with its batch was created before this time. The sweep may
+     *     already have deleted such an object as unused.
      * @param fencingCounter incremented to make all in-flight appends fail, such as one that timed out but may still
      *     arrive
-     * @param offloadedBelow lets an append detect that producer state has moved from the head to an
-     *     {@link OffloadedProducerItem}. Each moved state has its last batch below this offset; 0 if none was moved.
-     * @param leaderToken token of the leader, the only server that may append. Each new leader writes a unique token.
-     *     Empty for client topics, which have no leader.
+     * @param offloadedBelow the state of an idle producer moves from the head to its own {@link OffloadedProducerItem}.
+     *     All moved producers wrote their last batch below this offset; 0 if none was moved. An append watches this
+     *     value to notice such a move.
+     * @param leaderToken only one server, the leader, may append to a partition of {@code __consumer_offsets}. Each new
+     *     leader writes a unique token here, so that appends of the old leader fail. Empty for ordinary topics.
      */
     public record Fencing(long objectCutoffMs, long fencingCounter, long offloadedBelow, Optional<String> leaderToken) {
-        /** Creates the fencing values of a partition that has no leader. */
+        /** Creates the values for a partition of an ordinary topic, to which every server may append. */
         public Fencing(long objectCutoffMs, long fencingCounter, long offloadedBelow) {
             this(objectCutoffMs, fencingCounter, offloadedBelow, Optional.empty());
         }
@@ -109,7 +110,7 @@ public record PartitionHead(
     /**
      * Returns the head of a new, empty partition.
      *
-     * @param objectCutoffMs cutoff time for batch objects; see {@link Fencing#objectCutoffMs}
+     * @param objectCutoffMs the partition rejects appends of batches whose object was created before this time
      */
     public static PartitionHead empty(long objectCutoffMs) {
         return new PartitionHead(
@@ -183,7 +184,8 @@ public record PartitionHead(
     /**
      * Returns the last stable offset (KIP-98). It never decreases, and is never below the log start.
      *
-     * <p>It moves past an aborted transaction only after the {@link AbortedTransaction} item is stored.
+     * <p>Readers need an {@link AbortedTransaction} item to skip aborted records. So this offset moves past an aborted
+     * transaction only after that item is stored.
      */
     public long lastStableOffset() {
         return transactions

@@ -53,7 +53,10 @@ public record PendingTopicPurge(TopicId topic, TopicName name, int partitionCoun
         }
     }
 
-    /** Returns a copy marked {@link Cause#PURGED}, to be stored once the topic's items are deleted. */
+    /**
+     * Returns a copy that says that the topic's items were deleted at this time. Store it only after deleting them.
+     * Maintenance repeats the cleanup later, in case a delayed write has added another item.
+     */
     public PendingTopicPurge purgedAt(Instant time) {
         return new PendingTopicPurge(topic, name, partitionCount, Cause.PURGED, time);
     }

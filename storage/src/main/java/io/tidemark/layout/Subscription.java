@@ -14,8 +14,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A subscription: a function that gets the records of a topic. The item has the partition key {@code V} and the sort
- * key {@code <topic id>#<name>}. Each partition also has a {@link SubscriptionCursor}.
+ * A subscription: a function that gets the records of a topic. Its item has the partition key {@code V} and the sort
+ * key {@code <topic id>#<name>}. For each partition, a cursor ({@link SubscriptionCursor}) stores how far delivery has
+ * come.
  *
  * @param deadLetters the topic for records that the function cannot handle; empty if delivery must wait at such a
  *     record

@@ -101,7 +101,8 @@ public record SubscriptionCursor(
     /**
      * Returns the cursor of a new subscription, positioned at the offset {@code next}.
      *
-     * <p>The cursor of a dead-letter redrive delivers nothing until {@link #until} is raised.
+     * <p>A subscription that redelivers dead letters must stop at an end offset ({@link #until}). Its new cursor ends
+     * where it starts, so it delivers nothing until that end offset is raised.
      */
     public static SubscriptionCursor first(Subscription subscription, long next) {
         return new SubscriptionCursor(
@@ -131,7 +132,10 @@ public record SubscriptionCursor(
         return new SubscriptionName(key.sortKey().substring(PREFIX.length()));
     }
 
-    /** Returns the exclusive end offset for delivery: the last stable offset, or {@link #until} if that is lower. */
+    /**
+     * Returns the offset before which delivery must stop for now. This is the last stable offset, unless the cursor has
+     * its own, lower end offset ({@link #until}).
+     */
     public long end(PartitionHead head) {
         return Math.min(head.lastStableOffset(), until.orElse(Long.MAX_VALUE));
     }

@@ -46,7 +46,11 @@ public record TimeIndexEntry(long timestampMs, long offset, long previousMaxMs, 
                 1);
     }
 
-    /** Returns the query for all entries of one index version. */
+    /**
+     * Returns the query for all entries of a partition's time index.
+     *
+     * @param indexVersion which index to read. When maintenance rebuilds the index, the new one gets a new version.
+     */
     public static ItemRangeQuery all(PartitionId partition, long indexVersion, int limit) {
         return ItemRangeQuery.ascending(
                 PartitionItemKeys.partitionKey(partition),
@@ -76,7 +80,7 @@ public record TimeIndexEntry(long timestampMs, long offset, long previousMaxMs, 
                 ItemRangeQuery.ascending(key, version + AFTER_SEPARATOR, PREFIX + AFTER_DIGITS, limit));
     }
 
-    /** Returns the index version in the key of an entry. */
+    /** Returns which version of the time index an entry belongs to. Each rebuild of the index has its own version. */
     public static long version(ItemKey key) {
         return Long.parseLong(
                 key.sortKey().substring(PREFIX.length(), key.sortKey().indexOf(SEPARATOR)));

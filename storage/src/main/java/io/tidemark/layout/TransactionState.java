@@ -21,7 +21,8 @@ public sealed interface TransactionState {
     /**
      * The producer has a new epoch, and has not begun a transaction with it yet.
      *
-     * @param before the epoch sent in InitProducerId, if any. Makes retries of that request idempotent (KIP-360).
+     * @param before the old epoch that the producer sent in InitProducerId, if any. It is kept to recognize a retry of
+     *     that request (KIP-360).
      */
     record Empty(Optional<ProducerEpoch> before) implements TransactionState {
         static final String TEXT = "Empty";

@@ -34,7 +34,7 @@ final class TransactionStateCodec {
 
     private TransactionStateCodec() {}
 
-    /** Adds the attributes of the state to the item. */
+    /** Writes the state of a transaction, such as Ongoing with its partitions, into the item's attributes. */
     static void encode(TransactionState state, ItemBuilder item) {
         item.set(STATE, ItemValue.of(state.text()));
         if (state instanceof Empty empty) {

@@ -99,7 +99,8 @@ record FetchBatchCollector(FetchRequest request, PartitionSnapshot snapshot) {
             }
             if (chosen.isEmpty()) {
                 chosen.add(range);
-                // A first block does not count toward the size limit: most of it may precede the fetch offset.
+                // If the read starts in a block of a segment, most of that block may be before the fetch offset. So
+                // that block does not count toward the size limit.
                 left -= range.isBlock() ? 0 : range.sizeBytes();
             } else if (range.isBlock() || range.sizeBytes() <= left) {
                 chosen.add(range.cutTo(left));

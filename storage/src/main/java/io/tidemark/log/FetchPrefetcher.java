@@ -139,7 +139,10 @@ public final class FetchPrefetcher {
                 FetchResult.FailedFetch::new);
     }
 
-    /** Returns the prefetched response with the current offsets. Returns empty if the caller must read the batches. */
+    /**
+     * Returns the prefetched response, updated with the partition's current offsets, such as the high watermark.
+     * Returns empty if the response cannot be used; the caller must then do a normal fetch.
+     */
     private Optional<FetchResult> answer(FetchRequest request, Prefetch prefetch) {
         // Cancel a prefetch that has not started. Waiting for it could deadlock if all executor threads wait here.
         if (!prefetch.claimed().getAndSet(true)) {

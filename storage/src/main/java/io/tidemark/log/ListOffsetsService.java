@@ -144,10 +144,11 @@ public final class ListOffsetsService {
         }
 
         /**
-         * Returns {@code found}, or throws to force a retry if the search raced with compaction.
-         * {@link PartitionSnapshot#requireNoneCompactedAbove} describes the race.
+         * Returns the search result, unless a concurrent compaction may have made it wrong. In that case, throws so
+         * that the search is retried. Compaction can delete a matching record because of a newer record that this
+         * search cannot see.
          *
-         * <p>Check all topics, because the cached {@code cleanup.policy} may be stale.
+         * <p>Topics without compaction are checked too, because the cached {@code cleanup.policy} may be stale.
          */
         private Optional<OffsetAndTimestamp> checked(Optional<OffsetAndTimestamp> found, long timestampMs) {
             boolean isCertain = found.filter(match -> match.timestampMs() >= timestampMs && match.offset() < end())

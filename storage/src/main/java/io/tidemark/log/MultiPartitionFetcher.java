@@ -53,13 +53,16 @@ public final class MultiPartitionFetcher {
         return answers;
     }
 
-    /** Returns how many requests to run next in parallel, with a budget of {@code left} bytes; at least 1. */
-    private static int countFitting(List<FetchRequest> requests, long left) {
+    /**
+     * Returns how many of the next partitions to fetch in parallel. Together, their size limits must fit into the space
+     * that remains in the response. Always returns at least 1.
+     */
+    private static int countFitting(List<FetchRequest> requests, long remainingBytes) {
         int count = 1;
         long size = requests.get(0).maxSizeBytes();
         while (count < requests.size() && count < ListOffsetsService.MAX_AT_ONCE) {
             size += requests.get(count).maxSizeBytes();
-            if (size > left) {
+            if (size > remainingBytes) {
                 return count;
             }
             count++;

@@ -5,7 +5,7 @@ import io.tidemark.layout.PartitionHead;
 /**
  * The offsets and the size of a partition.
  *
- * @param sizeBytes estimated size of all batches; never below the real size, see {@link PartitionHead}
+ * @param sizeBytes total size of all batches. It can be too high, because compaction does not reduce this value.
  */
 public record PartitionStatus(PartitionOffsets offsets, long sizeBytes) {
 

@@ -85,8 +85,8 @@ public final class PartitionStatusReader {
     }
 
     /**
-     * Returns the partition's idempotent producers, ordered by id. Omits idle producers that were moved out of the
-     * head.
+     * Returns the idempotent producers in the partition's head, ordered by id. Idle producers can be missing, because
+     * their state moves from the head to separate items.
      */
     public ResultOrError<List<ActiveProducer>> producers(TopicPartition partition) {
         return PartitionErrorConverter.guard(

@@ -14,8 +14,8 @@ final class MaintenanceTimeLimits {
     private static final Duration MAX_BUDGET = MaintenanceRunner.MAX_RUN_TIME.minusMinutes(1);
 
     /**
-     * Scheduled maintenance reserves 1/5 of its time for {@link TopicAndObjectCleanup}. Otherwise, a backlog of
-     * partitions could starve the cleanup.
+     * Scheduled maintenance reserves 1/5 of its time to remove deleted topics and unused objects. Otherwise, work on
+     * partitions could use up all the time of every run.
      */
     private static final int RESERVED_PART = 5;
 
@@ -42,7 +42,10 @@ final class MaintenanceTimeLimits {
         return partitionsEnd;
     }
 
-    /** Returns the deadline for writes to partitions. A later write could be based on stale data. */
+    /**
+     * Returns the time after which this maintenance run must not write to partitions. By then, the data that the run
+     * has read may be stale.
+     */
     WriteStartDeadline writeDeadline() {
         return new WriteStartDeadline(start.plus(MaintenanceRunner.MAX_RUN_TIME));
     }

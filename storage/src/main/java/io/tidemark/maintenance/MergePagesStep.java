@@ -136,7 +136,8 @@ final class MergePagesStep implements MaintenanceStep {
     }
 
     /**
-     * Returns the segment that an unfinished merge has already written for the same pages, so that it can be reused.
+     * Returns the segment that an earlier merge has stored but not committed, for example because it crashed. This
+     * merge can commit that segment instead of writing a new one.
      */
     private Optional<LogSegment> readUncommitted(MaintenanceStepInput job) {
         ItemKey key = LogSegment.key(job.partition(), job.head().offsets().merged());

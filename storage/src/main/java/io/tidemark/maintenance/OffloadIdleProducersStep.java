@@ -19,8 +19,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Maintenance step that offloads idle producers from the partition head. Each producer's state moves to an
- * {@link OffloadedProducerItem}, which is deleted after a day. Thread-safe.
+ * Maintenance step that keeps the partition head small by moving idle producers out of it. Each producer's state moves
+ * to its own item ({@link OffloadedProducerItem}), which is deleted after a day. Thread-safe.
  */
 final class OffloadIdleProducersStep implements MaintenanceStep {
     /**
@@ -88,7 +88,10 @@ final class OffloadIdleProducersStep implements MaintenanceStep {
         return read;
     }
 
-    /** Deletes expired {@link OffloadedProducerItem}s until the deadline. Returns the next expiration time. */
+    /**
+     * Scans the producer states that were moved out of the head, and deletes the expired ones. Stops when maintenance
+     * runs out of time. Returns the earliest expiration time of the unexpired states that it saw.
+     */
     private Optional<Instant> readAndDelete(MaintenanceStepInput job) {
         Optional<Instant> next = Optional.empty();
         List<OffloadedProducerItem> expired = new ArrayList<>();

@@ -23,7 +23,10 @@ final class PartitionMaintenanceRunner {
     /** Maximum number of times that one maintenance run repeats the same step for the same partition. */
     private static final int MAX_ROUNDS = 1_000;
 
-    /** {@link RebuildTimeIndexStep} must run before these steps, because they delete data that it needs. */
+    /**
+     * Steps that are skipped until {@link RebuildTimeIndexStep} has finished. They delete segments or pages that it
+     * must read first.
+     */
     private static final Set<MaintenanceStepName> AFTER_INDEX =
             Set.of(MaintenanceStepName.REMOVE, MaintenanceStepName.MERGE);
 

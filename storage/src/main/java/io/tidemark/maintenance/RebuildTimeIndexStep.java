@@ -26,11 +26,12 @@ import org.slf4j.LoggerFactory;
 /**
  * Maintenance step that rebuilds a partition's time index, and switches to the new version atomically. Thread-safe.
  *
- * <p>Runs if there is no index, or before the record with the largest timestamp is deleted. The index lists only pages
- * that set a new maximum timestamp. So one record from the year 2100 keeps all later pages out. Without a rebuild,
- * lookups would be slow after its deletion.
+ * <p>The index tells a lookup by timestamp where to start. It lists only pages that set a new maximum timestamp. For
+ * example, after a record dated 2100, pages with normal timestamps get no entry. Once that record is deleted, lookups
+ * in these pages would be slow.
  *
- * <p>Compaction does not trigger a rebuild, because detecting the need would take a full scan.
+ * <p>So this step runs before the record with the largest timestamp is deleted. It also runs if there is no index. It
+ * does not run when compaction removes that record, because detecting this would take a full scan.
  */
 final class RebuildTimeIndexStep implements MaintenanceStep {
     /** Maximum number of attempts to switch to the new time index. A concurrent seal makes an attempt fail. */
@@ -128,8 +129,8 @@ final class RebuildTimeIndexStep implements MaintenanceStep {
     }
 
     /**
-     * Returns the largest timestamp of the segments or pages below the log start. Ignores data that the time index no
-     * longer covers.
+     * Returns the largest timestamp of the segments or pages below the log start. Ignores those that an earlier rebuild
+     * has already left out of the time index.
      */
     private long maxTimestamp(
             ItemRangeQuery range, BiFunction<ItemKey, Item, SegmentOrPage> decoder, PartitionHead head) {

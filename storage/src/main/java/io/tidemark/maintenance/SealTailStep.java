@@ -12,7 +12,7 @@ import java.time.Instant;
  * only pages are merged into segments. Thread-safe.
  */
 final class SealTailStep implements MaintenanceStep {
-    /** The batch references are moved into a page when the oldest one reaches this age. */
+    /** The tail is sealed into a page when its oldest batch reaches this age. */
     static final Duration MAX_AGE = Duration.ofMinutes(10);
 
     private final TailSealer sealer;

@@ -37,8 +37,9 @@ final class TopicAndObjectCleanup {
     private volatile Instant nextCheck = Instant.MIN;
 
     /**
-     * Remaining extra sweeps after a topic deletion or a merge (single-process mode only). Several are needed, because
-     * a sweep skips recent objects.
+     * Number of upcoming maintenance runs that sweep even if no sweep is due. This frees space soon after a topic
+     * deletion or a merge. One sweep is not enough, because it skips recently written objects. Always 0 if other
+     * processes may use the same stores.
      */
     private volatile int sweepsLeft;
 

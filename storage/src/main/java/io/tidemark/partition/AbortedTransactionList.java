@@ -19,9 +19,9 @@ import java.util.stream.Collectors;
  * <p>Load the partition head first, then this list, then the segments and pages. Otherwise, aborted records could be
  * returned as committed.
  *
- * <p>If maintenance deletes an {@link AbortedTransaction} during a read, the read fails and is retried. For abort
- * markers in the tail, {@link #checkTail} detects the deletion. For all other markers, maintenance deletes their
- * segment or page first, so the reader cannot load it.
+ * <p>Maintenance can delete the item of an aborted transaction during a read, so this list can miss the transaction.
+ * Such a read must fail and be retried. If the abort marker is in the tail, {@link #checkTail} notices the missing
+ * item. Otherwise, maintenance has already deleted the marker's segment or page, so the reader fails to load it.
  *
  * @param transactions the aborted transactions that end at or above the reader's offset and begin below {@code end}, in
  *     the order of their markers
@@ -43,7 +43,8 @@ public record AbortedTransactionList(List<AbortedTransaction> transactions, long
             stored.nextPage().forEach(entry -> found.add(AbortedTransaction.decode(entry.key(), entry.item())));
             if (stored.hasNextPage() && !found.isEmpty()) {
                 AbortedTransaction last = found.get(found.size() - 1);
-                // The list is complete up to last.stableOffset(). End the fetch there to save queries.
+                // The aborted transactions that are not loaded yet all begin at or after last.stableOffset(). If the
+                // reader stops at that offset, it does not need them, which saves queries.
                 if (last.stableOffset() > offset) {
                     checkTail(head, found, offset, last.markerOffset());
                     return new AbortedTransactionList(found, Math.min(lastStable, last.stableOffset()));
@@ -55,9 +56,11 @@ public record AbortedTransactionList(List<AbortedTransaction> transactions, long
     }
 
     /**
-     * Checks that {@code found} has a transaction for each abort marker in the tail, within the given offsets.
+     * Detects whether maintenance deleted an aborted transaction's item after the head was read. Each abort marker in
+     * the tail, within the given offsets, must have its transaction in {@code found}.
      *
-     * <p>Ignores unfinished aborts, because the reader stops before their records.
+     * <p>An abort that is still in progress may have no item yet. This is safe, because the reader stops before the
+     * records of that transaction.
      *
      * @throws StalePartitionHeadException if an aborted transaction is missing
      */

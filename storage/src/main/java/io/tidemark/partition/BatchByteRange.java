@@ -41,7 +41,7 @@ public record BatchByteRange(BatchSource source, int sizeBytes, long baseOffset,
         /** Consecutive batches of a segment, stored with their real base offsets. */
         BLOCK,
 
-        /** A truncated {@link #BLOCK}, which may end in the middle of a batch. */
+        /** The first part of a block, cut off at the size limit of a fetch. It may end in the middle of a batch. */
         CUT_BLOCK
     }
 
@@ -92,7 +92,7 @@ public record BatchByteRange(BatchSource source, int sizeBytes, long baseOffset,
         return ranges;
     }
 
-    /** Returns whether this is a {@link ContentKind#BLOCK} or a {@link ContentKind#CUT_BLOCK}. */
+    /** Returns whether this range is a block of a segment, or the first part of such a block. */
     public boolean isBlock() {
         return source instanceof BatchSource.Stored stored && stored.content() != ContentKind.BATCH;
     }

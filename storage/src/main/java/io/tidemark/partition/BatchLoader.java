@@ -30,7 +30,12 @@ public final class BatchLoader {
         this.objects = objects;
     }
 
-    /** Splits the data from offset {@code from} on into chunks that are small enough to {@link #load} at once. */
+    /**
+     * Returns the byte ranges of the batches in these segments and pages, grouped into chunks. Each chunk is small
+     * enough to {@link #load} into memory at once.
+     *
+     * @param from ranges that end below this log offset are left out
+     */
     public static List<List<BatchByteRange>> chunks(
             PartitionId partition, List<? extends SegmentOrPage> parts, long from) {
         List<List<BatchByteRange>> chunks = new ArrayList<>();
@@ -126,8 +131,8 @@ public final class BatchLoader {
     }
 
     /**
-     * Parses consecutive batches of a segment, and adds them to {@code batches}. After a partial read, ignores a
-     * truncated last batch.
+     * Parses one block of a segment, and adds its batches to {@code batches}. If only a part of the block was
+     * requested, the bytes may end inside a batch. That incomplete batch is ignored.
      */
     private static void addBatches(List<StoredBatch> batches, BatchByteRange range, Bytes block) {
         boolean isCut = ((BatchSource.Stored) range.source()).content() == BatchByteRange.ContentKind.CUT_BLOCK;

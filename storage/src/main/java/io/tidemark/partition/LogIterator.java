@@ -35,10 +35,10 @@ public final class LogIterator<T extends SegmentOrPage> implements Iterator<T> {
     private final Iterator<BatchReferenceWithOffset> tail;
     private Iterator<ItemQueryResult.ItemWithKey> entries = Collections.emptyIterator();
 
-    /** The current store query covers only offsets below this one. */
+    /** Segments and pages are read with a series of queries. At this offset, the iterator needs a new query. */
     private long entriesEnd;
 
-    /** How many more items the current store query may return. */
+    /** How many more segments or pages the iterator may read before it needs a new query. */
     private int entriesLeft;
 
     private long next;
@@ -137,7 +137,8 @@ public final class LogIterator<T extends SegmentOrPage> implements Iterator<T> {
     }
 
     private ItemRangeQuery pages() {
-        // the first page begins at bounds.merged(), so no query is needed to find its start offset
+        // The start offset may be in the middle of a page, and then an extra query must find that page. But where the
+        // segments end (bounds.merged()), we know that a page begins.
         boolean isPageBegin = next == bounds.merged();
         if (isFirst() && !(expectedBytes > 0 && isPageBegin)) {
             return BatchReferencePage.atOrBelow(partition, next);

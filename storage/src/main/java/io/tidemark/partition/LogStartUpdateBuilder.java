@@ -14,8 +14,9 @@ public final class LogStartUpdateBuilder {
     /**
      * Builds an update that raises the log start. The update fails if the log start was changed concurrently.
      *
-     * <p>If all segments and pages are deleted, the update resets the head's maximum timestamp. Otherwise the time
-     * index would omit new pages with timestamps below the old maximum.
+     * <p>The head stores the maximum timestamp of all pages and segments. A new page gets a time-index entry only if it
+     * exceeds this maximum. So the update resets the maximum if it deletes the records of all pages and segments.
+     * Otherwise a deleted record could keep new pages out of the time index.
      *
      * @param head the head as it was last read
      * @param low the new log start offset: above the current log start, and at most the high watermark

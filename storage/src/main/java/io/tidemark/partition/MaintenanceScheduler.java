@@ -14,11 +14,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adds partitions to the maintenance queue. To save requests, a process does not write the same queue entry twice.
- * Maintenance restores lost entries once a day. Thread-safe.
+ * Adds partitions to the maintenance queue, which tells scheduled maintenance when to work on which partition.
+ * Thread-safe.
+ *
+ * <p>To save requests, skips a queue entry that this process has just written. If a write fails, a daily check adds the
+ * missing entry.
  */
 final class MaintenanceScheduler {
-    /** Delay between an append and maintenance. Long enough that {@link TailSealer} will seal the tail. */
+    /** Delay between an append and maintenance. Maintenance seals a short tail only after it has reached this age. */
     private static final Duration DELAY = Duration.ofMinutes(10);
 
     private static final int MAX_REMEMBERED = 1_000;

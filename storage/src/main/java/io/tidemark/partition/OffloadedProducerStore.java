@@ -28,20 +28,26 @@ import java.util.concurrent.Executor;
  * Moves ("offloads") the state of each idle producer from the {@link PartitionHead} to an
  * {@link OffloadedProducerItem}. Otherwise the head would grow with every client restart. Thread-safe.
  *
- * <p>The producer's next append reads that item. The append checks {@link PartitionHead.Fencing#offloadedBelow},
- * because a concurrent offload can make the read stale.
+ * <p>The producer's next append reads that item. Before this append commits, another process may offload a newer state
+ * of the producer. The append detects this race by checking {@link PartitionHead.Fencing#offloadedBelow} in the head.
  */
 public final class OffloadedProducerStore {
     /** Idle producers are moved out of the head when it holds more than this many producers. */
     public static final int OFFLOAD_IDLE_ABOVE = 8;
 
-    /** Maximum number of producers in the head. Above it, even active producers are offloaded (LRU). */
+    /**
+     * If the head holds more producers than this, even active ones are moved into separate items. The least recently
+     * used producer is moved first.
+     */
     static final int OFFLOAD_ANY_ABOVE = 64;
 
     /** A producer is idle if it has not appended for more than this time. */
     public static final Duration IDLE_TIME = Duration.ofMinutes(2);
 
-    /** Maximum number of producers offloaded per head update. DynamoDB limits the size of an update expression. */
+    /**
+     * Maximum number of producers that one update removes from the head. DynamoDB limits the size of an update
+     * expression.
+     */
     static final int MAX_AT_ONCE = 25;
 
     private static final ConditionalWriteResult<PartitionHead> NOTHING =
@@ -56,7 +62,11 @@ public final class OffloadedProducerStore {
         this(heads, executor, OFFLOAD_ANY_ABOVE);
     }
 
-    /** Creates a store that uses {@code offloadAnyAbove} instead of the default {@link #OFFLOAD_ANY_ABOVE}. */
+    /**
+     * Creates a store with a custom limit for the number of producers in the head.
+     *
+     * @param offloadAnyAbove if the head holds more producers than this, even active ones are moved into separate items
+     */
     public OffloadedProducerStore(PartitionHeadStore heads, Executor executor, int offloadAnyAbove) {
         this.offloadAnyAbove = offloadAnyAbove;
         this.heads = heads;
@@ -65,7 +75,8 @@ public final class OffloadedProducerStore {
     }
 
     /**
-     * Repeats {@link #offloadSome} until no producer is left to offload, or until a head update has a conflict.
+     * Keeps the head small by moving producer state into separate items. Stops when no more producers need to be moved,
+     * or when a head update has a conflict.
      *
      * @return the head after the last update
      */
@@ -79,9 +90,9 @@ public final class OffloadedProducerStore {
     }
 
     /**
-     * Offloads at most {@link #MAX_AT_ONCE} producers from the head, in one update.
+     * Moves the state of up to {@link #MAX_AT_ONCE} producers from the head into separate items.
      *
-     * @return the result of the update; empty if there is no producer to offload
+     * @return the result of the head update that removes them; empty if no producer needs to be moved
      */
     public Optional<ConditionalWriteResult<PartitionHead>> offloadSome(
             PartitionId partition, PartitionHead head, Instant now) {
@@ -93,7 +104,10 @@ public final class OffloadedProducerStore {
         return Optional.of(heads.update(partition, removal(head, idle)));
     }
 
-    /** Returns the state of a producer that was offloaded from the partition head, or empty if none is stored. */
+    /**
+     * Reads a producer's state that was moved from the head into a separate item. Returns empty if there is no such
+     * item.
+     */
     public Optional<ProducerState> read(PartitionId partition, long producerId) {
         ItemKey key = OffloadedProducerItem.key(partition, producerId);
         return items.get(key)
@@ -106,7 +120,7 @@ public final class OffloadedProducerStore {
                 > OFFLOAD_IDLE_ABOVE + head.transactions().open().size();
     }
 
-    /** Returns the producers to offload next. A producer with an open transaction is never offloaded. */
+    /** Returns the next producers to move out of the head. A producer with an open transaction always stays. */
     private List<OffloadedProducerItem> idle(PartitionHead head, Instant now) {
         List<Map.Entry<Long, ProducerState>> longestIdleFirst = head.producers().entrySet().stream()
                 .filter(producer ->
@@ -133,8 +147,8 @@ public final class OffloadedProducerStore {
     }
 
     /**
-     * Ranks a producer by idle time; the highest rank leaves the head first. Producers for idempotency keys rank
-     * highest, because they append only once.
+     * Returns the priority for moving a producer out of the head: normally its idle time in minutes. A request with an
+     * {@code Idempotency-Key} has its own producer, which appends only once. Such a producer gets the highest priority.
      */
     private static int rank(long producerId, ProducerState state, Instant now) {
         return IdempotencyKey.isProducerId(producerId) ? Integer.MAX_VALUE : state.idleMinutes(now);

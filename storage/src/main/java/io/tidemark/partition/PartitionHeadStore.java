@@ -37,10 +37,16 @@ public final class PartitionHeadStore {
     /**
      * A partition head in the cache.
      *
-     * @param requestedAt when the head was requested from the store, see {@link PartitionHeadStore#nextLogicalTime}
+     * @param requestedAt value of the counter {@link PartitionHeadStore#nextLogicalTime} when the head was requested
+     *     from the store. A higher value means a later request.
      */
     public record CachedHead(PartitionHead head, long requestedAt) {
-        /** Returns true if this head was requested after {@code logicalTime}. It then includes all earlier writes. */
+        /**
+         * Returns whether this head was requested from the store after the given moment. If so, it includes all writes
+         * that had completed by that moment.
+         *
+         * @param logicalTime the moment, as a value of the counter {@link PartitionHeadStore#nextLogicalTime}
+         */
         public boolean isNewerThan(long logicalTime) {
             return requestedAt > logicalTime;
         }
@@ -51,12 +57,19 @@ public final class PartitionHeadStore {
         return items;
     }
 
-    /** Increments and returns the logical clock, a counter that orders events in this process. */
+    /**
+     * Returns the next value of a counter that orders events in this process. Each read or update of a head takes a
+     * value too. So a caller can take a value now, and later check whether a cached head was requested after that.
+     */
     public long nextLogicalTime() {
         return logicalClock.incrementAndGet();
     }
 
-    /** Returns the highest {@link PartitionHead#objectCutoffMs} that this process has seen in any head. */
+    /**
+     * Returns the highest {@link PartitionHead#objectCutoffMs} that this process has seen in any head. A partition
+     * rejects objects created before that time, because the sweep may have deleted them. So new objects get a later
+     * creation time, even if this process's clock is behind.
+     */
     public long highestObjectCutoffMs() {
         return highestObjectCutoffMs.get();
     }

@@ -58,8 +58,10 @@ public final class PartitionSnapshot {
     }
 
     /**
-     * Returns the aborted transactions for a READ_COMMITTED read that starts at {@code offset}. Call this before
-     * {@link #batchRangesFrom}. Otherwise aborted records could look committed; see {@link AbortedTransactionList}.
+     * Returns the aborted transactions for a READ_COMMITTED read that starts at {@code offset}.
+     *
+     * <p>Call this before {@link #batchRangesFrom}. Otherwise maintenance could delete the item that records an abort
+     * between the two calls. The aborted records would then look committed.
      */
     public AbortedTransactionList abortedFrom(long offset) {
         return AbortedTransactionList.read(items, partition, head, offset);
@@ -82,7 +84,10 @@ public final class PartitionSnapshot {
         }
     }
 
-    /** Iterates lazily over the {@link BatchByteRange}s, starting with the one that contains {@code offset}. */
+    /**
+     * Iterates lazily over the locations of the stored batches, starting with the one that contains {@code offset}. Use
+     * {@link #load} to read the batches themselves.
+     */
     public Iterator<BatchByteRange> batchRangesFrom(long offset) {
         return ranges(LogIterator.of(items, partition, head, offset), offset);
     }

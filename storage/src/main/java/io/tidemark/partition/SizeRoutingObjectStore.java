@@ -170,7 +170,8 @@ public final class SizeRoutingObjectStore implements ObjectStore {
     @Override
     public List<StoredObject> list(String prefix, String after, int limit) {
         List<StoredObject> found = new ArrayList<>(objects.list(prefix, after, limit));
-        // If the result is already full, list small objects only up to the last key found.
+        // Add the small objects from the item store. If the list has already reached the limit, a key
+        // after the last one cannot be in the result. So stop listing there.
         String last = found.size() == limit ? found.get(limit - 1).key() : prefix + HIGHEST;
         found.addAll(listSmall(prefix, after, last, limit));
         found.sort(Comparator.comparing(StoredObject::key));

@@ -20,7 +20,10 @@ import org.slf4j.LoggerFactory;
  * of the head, to keep the head small. Thread-safe.
  */
 public final class TailWriter {
-    /** Tail length that triggers sealing. A lower value would cause more conflicts between concurrent appends. */
+    /**
+     * An append moves the tail into a page once the tail has this many entries. With a lower value, concurrent appends
+     * would do this more often, and their updates of the head would conflict more.
+     */
     static final int SEAL_LENGTH = 16;
 
     private static final Logger LOG = LoggerFactory.getLogger(TailWriter.class);
@@ -33,10 +36,10 @@ public final class TailWriter {
     private final AtomicInteger longestTail = new AtomicInteger();
     private final boolean sealsInBackground;
 
-    /** The background tasks that are running {@link #seal}, at most one per partition. */
+    /** The background tasks that are moving a tail into a page, at most one per partition. */
     private final Map<PartitionId, CompletableFuture<Boolean>> backgroundSeals = new ConcurrentHashMap<>();
 
-    /** Creates a writer that runs {@link #seal} synchronously, on the appending thread. */
+    /** Creates a writer that uses no background task for sealing: the appending thread seals a long tail itself. */
     public TailWriter(PartitionHeadStore heads, RuntimeEnvironment environment) {
         this(heads, environment, false);
     }
@@ -83,7 +86,7 @@ public final class TailWriter {
         }
     }
 
-    /** Runs {@link #seal} in the background. No-op if a background task already runs for this partition. */
+    /** Moves the tail into a page in the background, unless such a task already runs for this partition. */
     private void startBackgroundSeal(PartitionId partition, PartitionHead head) {
         CompletableFuture<Boolean> ended = new CompletableFuture<>();
         if (backgroundSeals.putIfAbsent(partition, ended) != null) {
@@ -104,7 +107,10 @@ public final class TailWriter {
         });
     }
 
-    /** Waits for the partition's background {@link #seal} task to finish. Returns false if none is running. */
+    /**
+     * Waits for the background task that is moving this partition's tail into a page. An append calls this when the
+     * tail is full. Returns false if no such task is running.
+     */
     public boolean awaitBackgroundSeal(PartitionId partition) {
         Optional<CompletableFuture<Boolean>> running = Optional.ofNullable(backgroundSeals.get(partition));
         running.ifPresent(environment.sleeper()::await);
@@ -112,8 +118,8 @@ public final class TailWriter {
     }
 
     /**
-     * Schedules maintenance if the tail was empty before the append. Later appends to the same tail do not schedule
-     * maintenance again.
+     * Schedules maintenance if an append has added the first entries to an empty tail. Later appends to the same tail
+     * skip this, because the first append has already done it.
      */
     public void scheduleIfBegun(TopicName topic, PartitionId partition, PartitionHead head, int added) {
         longestTail.accumulateAndGet(head.tail().size(), Math::max);
@@ -125,8 +131,8 @@ public final class TailWriter {
     /**
      * Adds this partition to the maintenance queue.
      *
-     * <p>Also call this before raising the log start offset. Otherwise an idle partition keeps its deleted data for a
-     * long time.
+     * <p>Also call this before raising the log start offset. Only maintenance frees the storage of the deleted records,
+     * and an idle partition has no appends that would schedule it.
      */
     public void scheduleMaintenance(TopicName topic, PartitionId partition) {
         scheduler.schedule(topic, partition);
@@ -136,7 +142,8 @@ public final class TailWriter {
      * Moves the tail into a page, unless another process did so first. Then moves the state of idle producers out of
      * the head.
      *
-     * <p>Failures are only logged, because the batches are already committed. A later append or maintenance retries.
+     * <p>Failures are only logged, because the batches in the tail are already committed. A later append or maintenance
+     * retries.
      */
     public void seal(PartitionId partition, PartitionHead head) {
         try {

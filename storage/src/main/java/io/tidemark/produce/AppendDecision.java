@@ -26,8 +26,9 @@ sealed interface AppendDecision {
     /**
      * Retriable error for a batch that reuses a sequence number of an earlier transaction.
      *
-     * <p>The batch could be a delayed duplicate. A client retries only a batch that it still waits for, so Tidemark
-     * accepts the retry.
+     * <p>Such a batch is either new (KafkaJS can reuse numbers) or a delayed duplicate. To find out which, Tidemark
+     * first rejects it with this error. A client retries only a batch that it still waits for. So if the batch arrives
+     * again, Tidemark appends it as new.
      */
     KafkaErrorDetails USED_SEQUENCE = new KafkaErrorDetails(
             KafkaError.NOT_LEADER_OR_FOLLOWER,
@@ -84,8 +85,8 @@ sealed interface AppendDecision {
         /** Read the head again, because the cached one may be stale. */
         NEWER_HEAD,
         /**
-         * Read the producer's {@link io.tidemark.layout.OffloadedProducerItem}, because the head does not contain the
-         * producer.
+         * Look for the producer's state in a separate item, because it is not in the head. The state of an idle
+         * producer moves to such an item ({@link io.tidemark.layout.OffloadedProducerItem}).
          */
         OFFLOADED_STATE,
         /** Add this partition to the producer's transaction, or verify that it was added. */
@@ -161,7 +162,8 @@ sealed interface AppendDecision {
     }
 
     /**
-     * Detects a batch that reuses a sequence number of an earlier transaction, as some older clients do.
+     * Detects a batch that reuses a sequence number of an earlier transaction. KafkaJS sends such a batch after a lost
+     * response.
      *
      * @return the sequence numbers to store if the batch is accepted; empty if there is no reuse
      */

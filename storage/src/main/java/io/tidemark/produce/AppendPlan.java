@@ -130,8 +130,9 @@ final class AppendPlan {
                 .setFrom(PartitionHead.producerOffset(id), PartitionHead.HIGH, newest.offsetsBefore()));
         long high = seen.head().offsets().high();
         if (mayBeOffloaded) {
-            // Fail if a producer that looks new may have been moved out of the head meanwhile. Otherwise the sequence
-            // numbers in its OffloadedProducerItem would be ignored.
+            // A producer that is missing from the head was treated as new. But maintenance moves the state of idle
+            // producers from the head into separate items. Fail if that may have happened to this producer since the
+            // head was read. Otherwise its stored sequence numbers would be ignored.
             update.when(ItemCondition.atMost(PartitionHead.OFFLOADED_BELOW, high));
         }
         if (needsExactOffsets) {
@@ -139,7 +140,8 @@ final class AppendPlan {
             // the producer's state.
             update.when(ItemCondition.atMost(PartitionHead.HIGH, high));
         }
-        // Fence a server that has lost leadership. All batches in the plan carry the same leader token.
+        // Only the leader may append to a partition of an internal topic. So fail if the head now names another leader.
+        // All batches in the plan come from the same leader, so checking the first is enough.
         batches.get(0)
                 .leaderToken()
                 .ifPresent(leaderToken ->

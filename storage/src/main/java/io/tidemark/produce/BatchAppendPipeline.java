@@ -66,7 +66,10 @@ final class BatchAppendPipeline {
     private final TransactionPartitionAdder partitionAdder;
     private final RuntimeEnvironment environment;
 
-    /** Batches rejected with {@link AppendDecision#USED_SEQUENCE}, kept to recognize the client's retry. */
+    /**
+     * Batches that were rejected because they reuse a sequence number of an earlier transaction. Such a batch could be
+     * a delayed duplicate. A client retries only a batch that it still waits for, so the retry is accepted.
+     */
     private final LruCache<UsedSequence, Boolean> usedSequences = new LruCache<>(MAX_USED_SEQUENCES);
 
     private record UsedSequence(PartitionId partition, Optional<ProducerIdAndSequence> idAndSequence) {
@@ -121,7 +124,8 @@ final class BatchAppendPipeline {
     /**
      * Detects duplicates and invalid sequence numbers before the upload, and adds partitions to transactions.
      *
-     * <p>Skips a batch if an earlier batch of its producer is in flight: the expected sequence is not known yet.
+     * <p>While a producer has an earlier batch in flight, its next sequence number is not known. Its later batches are
+     * therefore uploaded first, and checked when they are appended.
      */
     private void checkProducers(List<PendingBatch> batches) {
         List<PendingBatch> first = new ArrayList<>(batches);
@@ -230,8 +234,8 @@ final class BatchAppendPipeline {
     }
 
     /**
-     * Tries to group-commit the batches of the first partition in {@code stored}. Leaves retries and other partitions
-     * to the request threads.
+     * Appends the batches of several requests together, after they were stored in one object. Handles only the
+     * partition of the first batch, and tries only once. Each request's own thread then appends its remaining batches.
      */
     private void appendTogether(List<PendingBatch> stored) {
         PartitionId partition = stored.get(0).partition();
@@ -244,7 +248,10 @@ final class BatchAppendPipeline {
         }
     }
 
-    /** Handles the outcome of one batch. Catches errors, so that other batches in the group commit are not affected. */
+    /**
+     * Handles the outcome for one of several batches that were appended together. Catches errors, so that the other
+     * batches still get their results.
+     */
     private void handleWithoutRetry(PendingBatch batch, Supplier<Outcome> outcome) {
         try {
             batch.guard(() -> {
@@ -260,7 +267,10 @@ final class BatchAppendPipeline {
         }
     }
 
-    /** Commits batches of one partition, together if possible. Falls back to single commits to ensure progress. */
+    /**
+     * Appends uploaded batches to one partition. Each round first tries to append all remaining batches together. Then
+     * it retries the first unfinished batch alone, so that each round finishes at least one batch.
+     */
     private void commit(List<PendingBatch> batches) {
         for (PendingBatch batch : batches) {
             batch.queuePosition()
@@ -312,19 +322,20 @@ final class BatchAppendPipeline {
         } else if (batch.content().producer().isEmpty() || batch.leaderToken().isPresent()) {
             batch.answer(ResultOrError.failure(BatchAppendResult.OUTCOME_UNKNOWN));
         } else {
-            // The batch is idempotent, so the caller can safely retry the append.
+            // The append may or may not have happened. The batch is idempotent, so it is safe to try again.
             batch.setOutcomeUnknown();
         }
     }
 
-    /** Schedules maintenance and seals the tail, if needed. Runs once per group commit. */
+    /** Schedules maintenance and seals the tail, if needed. Does so only once for batches appended together. */
     private void finishAppend(Outcome.Appended appended, PendingBatch batch) {
         if (appended.added() == 0) {
             return;
         }
         TopicName topic = batch.name().topic();
         if (isLate(batch)) {
-            // Too late to seal, but still schedule maintenance: only the first append to an empty tail does so.
+            // The request's deadline has passed, so do not seal the tail. But if the tail was empty before, maintenance
+            // must be scheduled now: later appends will not do it.
             tails.scheduleIfBegun(topic, batch.partition(), appended.head(), appended.added());
         } else {
             tails.appended(topic, batch.partition(), appended.head(), appended.added());

@@ -21,11 +21,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores batches in objects. The number of parallel writes is limited. Requests that must wait are combined into one
- * object. Thread-safe.
+ * Stores the batches of produce requests in objects. Only a few writes run at the same time. If several requests must
+ * wait for their turn, their batches are written together as one object. Thread-safe.
  */
 final class BatchObjectWriter {
-    /** Maximum number of concurrent writes to S3. For a local store the limit is 1, which saves fsyncs. */
+    /**
+     * Maximum number of concurrent object writes on AWS. A local store gets only one write at a time. More requests
+     * then share each object, which saves fsyncs.
+     */
     private static final int MAX_PARALLEL = 3;
 
     private static final int MAX_SIZE_BYTES = 8 << 20;
@@ -46,7 +49,8 @@ final class BatchObjectWriter {
     /**
      * Creates the writer.
      *
-     * @param appendTogether callback that appends the batches of several requests at once; used only with a local store
+     * @param appendTogether called after the batches of several requests were stored in one object, to append them to
+     *     the log together. Only called if the store is local.
      */
     BatchObjectWriter(
             ObjectStore objects,
@@ -95,8 +99,8 @@ final class BatchObjectWriter {
     }
 
     /**
-     * Returns a new object id whose time is after every known {@code objectCutoffMs}. Otherwise, if the local clock is
-     * behind, a partition could reject the object as too old.
+     * Returns a new object id, which contains the creation time. Each partition rejects objects created before its
+     * {@code objectCutoffMs}. The local clock may be behind, so the time is raised above every such limit seen so far.
      */
     private ObjectId newId() {
         long timeMs = Math.max(environment.clock().millis(), heads.highestObjectCutoffMs() + 1);

@@ -58,7 +58,12 @@ public final class BatchProduceService {
         return begin(validate(request), Optional.empty()).get();
     }
 
-    /** Begins to append batches. See {@link io.tidemark.Tidemark#beginProduce}. */
+    /**
+     * Validates the batches of pipelined produce requests and reserves their order, but does not append them yet.
+     *
+     * @param source the sender, such as a connection. The order is kept per sender.
+     * @return a supplier that appends the batches. Always call it. Otherwise later batches are blocked.
+     */
     public Supplier<List<ResultOrError<BatchAppendResult>>> beginAll(List<ProduceRequest> requests, Object source) {
         List<ResultOrError<PendingBatch>> validated = new ArrayList<>();
         requests.forEach(request -> validated.addAll(validate(request)));
@@ -98,8 +103,8 @@ public final class BatchProduceService {
     /**
      * Rejects a transactional batch without a transactional id.
      *
-     * <p>Also rejects misuse of the producer ids reserved for {@link IdempotencyKey}s. Otherwise that producer's later
-     * batches would be dropped as duplicates.
+     * <p>Also rejects a batch whose producer id is reserved for {@link IdempotencyKey}s, if the request has no such
+     * key. A partition accepts only one batch per reserved id, and would drop later batches as duplicates.
      */
     static ResultOrError<ValidatedBatch> checkProducer(
             Optional<String> transactionalId, boolean hasIdempotencyKey, ValidatedBatch batch) {
@@ -121,10 +126,10 @@ public final class BatchProduceService {
     }
 
     /**
-     * Queues the valid batches in the {@link ProducerBatchOrderEnforcer}, but does not append them yet.
+     * Reserves the order in which the valid batches will be appended, but does not append them yet.
      *
      * @return a supplier that appends the batches, and returns the results in request order. Always call it. Otherwise
-     *     the queued batches block later ones.
+     *     later batches keep waiting for these.
      */
     Supplier<List<ResultOrError<BatchAppendResult>>> begin(
             List<ResultOrError<PendingBatch>> validated, Optional<Object> source) {

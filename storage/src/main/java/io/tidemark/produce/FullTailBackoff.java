@@ -14,13 +14,19 @@ import java.time.Duration;
  * seal the tail, so most processes wait a moment.
  */
 final class FullTailBackoff {
-    /** At first, only about 1 in 10 processes tries to seal the tail. The other processes sleep. */
+    /**
+     * Many processes can find the tail full at once, but only one can seal it. So at first, only about 1 in 10 tries,
+     * and the others sleep.
+     */
     private static final int ONE_SEALS_IN = 10;
 
-    /** After this many attempts, a process stops sleeping and tries to seal the tail. */
+    /** After an append has found the tail full this many times, it stops waiting and tries to seal the tail itself. */
     private static final int TRIES_BEFORE_ALL_SEAL = 2;
 
-    /** After this many attempts, only about half of the processes try to seal. This reduces conflicts. */
+    /**
+     * After an append has found the tail full this many times, many processes are probably competing to seal it. To
+     * reduce conflicts, the append then tries to seal only half of the time, and otherwise sleeps.
+     */
     private static final int TRIES_BEFORE_HALF_SEAL = 6;
 
     private static final int MAX_PAUSE_DOUBLINGS = 5;

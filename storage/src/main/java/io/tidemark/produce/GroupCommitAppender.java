@@ -74,7 +74,10 @@ final class GroupCommitAppender {
 
         /** The append has failed, or its outcome is unknown. */
         enum NotConfirmed implements Outcome {
-            /** The batch cannot be appended to the current head. The caller must validate the batch again. */
+            /**
+             * The state in the head does not allow this append now, for example because the batch is out of order. The
+             * caller must call {@link AppendDecision#decide} again to learn what to do with the batch.
+             */
             DECIDE_AGAIN,
             /** The partition's head item does not exist. */
             NO_HEAD,
@@ -82,7 +85,7 @@ final class GroupCommitAppender {
             TOO_LATE,
             /** The retry limit was reached, because of store failures or write conflicts. */
             GAVE_UP,
-            /** A reply was lost, so the batch may be in the log. */
+            /** The response to the head update was lost, so it is unknown whether the batch is in the log. */
             UNCLEAR
         }
     }
@@ -134,8 +137,9 @@ final class GroupCommitAppender {
         private int fullTails;
 
         /**
-         * Maximum number of batches per producer in one head update. Drops to 1 after a write conflict. With more than
-         * 1, any concurrent append can make the update fail.
+         * Maximum number of batches per producer in one head update. An update with several batches of one producer
+         * stores precomputed offsets, so it fails if another append commits first. After a write conflict, the limit
+         * therefore drops to 1.
          */
         private int maxPerProducer = ProducerState.MAX_BATCHES;
 
@@ -144,7 +148,10 @@ final class GroupCommitAppender {
             this.left = batches;
         }
 
-        /** Appends the batches in at most {@code maxRounds} attempts. The result omits unfinished batches. */
+        /**
+         * Appends the batches in at most {@code maxRounds} attempts, and returns their outcomes. A batch that is still
+         * waiting after the last attempt has no entry in the result.
+         */
         Map<PendingBatch, Supplier<Outcome>> run(int maxRounds) {
             try {
                 for (int round = 0; !left.isEmpty() && round < maxRounds && failures < MAX_FAILURES; round++) {
@@ -189,7 +196,7 @@ final class GroupCommitAppender {
             }
         }
 
-        /** Plans the next head update. Batches that do not fit wait for a later update. */
+        /** Chooses the waiting batches for the next head update, until a batch limit is reached. */
         private AppendPlan plan(CachedHead head) {
             AppendPlan plan = new AppendPlan(head, environment.clock().instant(), maxPerProducer);
             for (PendingBatch batch : left) {

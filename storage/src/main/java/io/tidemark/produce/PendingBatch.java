@@ -56,22 +56,26 @@ final class PendingBatch {
             Optional<ProduceRequest.Leader> leader) {}
 
     /**
-     * Cached state of an idle producer that was moved out of the head.
+     * Cached state of this batch's producer. Maintenance moves an idle producer's state from the head into a separate
+     * item. The cache avoids reading that item for each append attempt.
      *
-     * @param validUpTo the cache is valid while {@code head.fencing().offloadedBelow() <= validUpTo}
+     * @param validUpTo the high watermark before the item was read. The cache is stale once maintenance moves any
+     *     producer that has appended since then.
      */
     private record OffloadedState(long validUpTo, Optional<ProducerState> state) {}
 
     /**
-     * A transaction that the coordinator has confirmed as open. The two numbers were copied from the head before asking
-     * the coordinator, to detect later changes.
+     * A transaction that the coordinator has confirmed as open. {@code fencingCounter} and {@code highWatermark} come
+     * from the head, read before asking the coordinator. Comparing them with a newer head shows whether the transaction
+     * may have ended since.
      */
     private record ConfirmedTransaction(ProducerTransaction transaction, long fencingCounter, long highWatermark) {
         /**
-         * Returns whether the transaction may have ended since the coordinator confirmed it.
+         * Returns whether the transaction may have ended since the coordinator confirmed that it is open.
          *
-         * <p>Also returns true if the producer may have been moved out of the head. The head would then not show the
-         * epoch bump that ends the transaction.
+         * <p>Ending a transaction increments the head's fencing counter, or stores a new producer epoch in the head.
+         * But maintenance moves idle producers out of the head, which hides their new epoch. So this method also
+         * returns true if maintenance may have moved this producer.
          */
         boolean mayHaveEnded(PartitionHead now) {
             return now.fencing().fencingCounter() != fencingCounter
@@ -130,9 +134,11 @@ final class PendingBatch {
     }
 
     /**
-     * Returns the logical time when the batch arrived, or when the coordinator confirmed its transaction.
+     * Returns the moment up to which a read of the head counts as stale for this batch. Never use a stale head to
+     * reject the batch or to report a duplicate.
      *
-     * <p>A head that was read earlier may be stale. Never use such a head to reject the batch or to report a duplicate.
+     * <p>The moment is the batch's arrival, or the coordinator's later confirmation of its transaction. It is not a
+     * clock time, but the value of a counter that orders events in this process.
      */
     long staleUntil() {
         return staleUntil;
@@ -162,8 +168,8 @@ final class PendingBatch {
     }
 
     /**
-     * Returns whether the cached {@link OffloadedState} is still valid. Call this only if the head does not list the
-     * producer.
+     * Returns whether {@link #offloadedState()} is still up to date. That is the producer's state, cached from the
+     * separate item to which maintenance moves an idle producer. Call this only if the head does not list the producer.
      */
     boolean knowsOffloadedState(PartitionHead head) {
         return head.fencing().offloadedBelow() <= offloaded.validUpTo();
@@ -174,9 +180,11 @@ final class PendingBatch {
     }
 
     /**
-     * Caches the state from the producer's {@code OffloadedProducerItem}.
+     * Caches the state of this batch's producer, read from the separate item to which maintenance moves an idle
+     * producer.
      *
-     * @param before the partition head; must have been read before the producer's item
+     * @param before the partition head. Read it before the producer's item. Otherwise an outdated state could look up
+     *     to date.
      */
     void setOffloadedState(PartitionHead before, Optional<ProducerState> state) {
         offloaded = new OffloadedState(before.offsets().high(), state);
@@ -206,7 +214,8 @@ final class PendingBatch {
      * Records the coordinator's confirmation that the transaction is open in this partition.
      *
      * @param before the head, read before asking the coordinator
-     * @param logicalTime the value of {@code PartitionHeadStore.nextLogicalTime()} after the coordinator's response
+     * @param logicalTime the value of this process's event counter, {@code PartitionHeadStore.nextLogicalTime()}, after
+     *     the coordinator's response. Heads that were read earlier count as stale.
      */
     void transactionConfirmed(ProducerTransaction transaction, PartitionHead before, long logicalTime) {
         confirmed = Optional.of(new ConfirmedTransaction(
@@ -214,7 +223,12 @@ final class PendingBatch {
         staleUntil = logicalTime;
     }
 
-    /** Returns whether this batch is a client's retry after an {@link AppendDecision#USED_SEQUENCE} error. */
+    /**
+     * Returns whether Tidemark rejected this batch for reusing a sequence number, and the client sent it again.
+     *
+     * <p>A batch with a sequence number from an earlier transaction could be a delayed duplicate. The retry proves that
+     * the client still waits for this batch, so Tidemark accepts it.
+     */
     boolean isSentAgain() {
         return isSentAgain;
     }

@@ -26,7 +26,9 @@ public record ProduceRequest(
     }
 
     /**
-     * The server that appends to an internal topic. Its transactional batches get their sequence numbers automatically.
+     * Extra request fields for a Tidemark server that appends to an internal topic, such as {@code __consumer_offsets}.
+     * Only one server, the leader, may append to each partition of such a topic. Tidemark assigns the sequence numbers
+     * of the leader's transactional batches.
      *
      * @param leaderToken fencing token; the append fails if another server now leads the partition
      * @param transaction the batch's transaction; the append fails if it has ended

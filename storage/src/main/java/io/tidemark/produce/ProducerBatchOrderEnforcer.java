@@ -25,7 +25,8 @@ final class ProducerBatchOrderEnforcer {
     private record Sender(PartitionId partition, Object id) {}
 
     /**
-     * Adds each batch of a request to its producer's queue. This must be atomic, or two requests could deadlock.
+     * Adds each batch of a request to its producer's queue for the partition. All batches are added under one lock.
+     * Otherwise two requests could enter two queues in opposite order, and wait for each other forever.
      *
      * @param source where the request came from, such as a connection. Batches without a producer id are ordered per
      *     source. If the source is empty, they are not ordered.
@@ -109,7 +110,8 @@ final class ProducerBatchOrderEnforcer {
             if (isFirst()) {
                 remove(this);
             } else {
-                // Stay in the queue for now. Otherwise a new batch could overtake the unfinished previous batch.
+                // This batch has finished before the previous one. Keep it in the queue until the previous one finishes
+                // too. Otherwise a new batch could find the queue empty, and overtake the previous batch.
                 CompletableFuture<?> unused = previous.get().end().whenComplete((error, failure) -> remove(this));
             }
             own.ready().complete(true);
@@ -121,7 +123,10 @@ final class ProducerBatchOrderEnforcer {
                                             + " both again.")));
         }
 
-        /** Leaves the queue. If this batch is unfinished, the next batch fails with REQUEST_TIMED_OUT. */
+        /**
+         * Gives up on this batch, unless it has already finished. The producer's next queued batch then fails with
+         * REQUEST_TIMED_OUT, so that the client sends both again in order.
+         */
         void leave() {
             leave(Optional.of(new KafkaErrorDetails(KafkaError.REQUEST_TIMED_OUT, "")));
         }

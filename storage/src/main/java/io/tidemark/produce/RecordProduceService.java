@@ -62,7 +62,7 @@ public final class RecordProduceService {
     public List<ResultOrError<RecordAppendResult>> produce(ProduceRecordsRequest request) {
         Set<Integer> named = new HashSet<>();
         request.records().forEach(entry -> entry.partition().ifPresent(named::add));
-        // Any partition will do: it is used only in the error message.
+        // guard() needs a partition only for its error message, so any partition will do.
         int anyPartition = named.isEmpty() ? 0 : Collections.min(named);
         ResultOrError<Topic> topic = PartitionErrorConverter.guard(
                 new TopicPartition(request.topic(), anyPartition), () -> partitions.topic(request.topic(), named));
@@ -101,7 +101,10 @@ public final class RecordProduceService {
     }
 
     /**
-     * Returns the originally stored timestamps of a duplicate batch, by offset. Returns an empty map for a new batch.
+     * Reads the stored record timestamps of a batch that the client has sent again. The response to a retry must report
+     * the timestamps of the original append.
+     *
+     * @return the timestamps by offset; empty if the batch is not a duplicate
      */
     private ResultOrError<Map<Long, Long>> storedTimestamps(PendingBatch batch, BatchAppendResult produced) {
         if (!batch.isDuplicate()) {

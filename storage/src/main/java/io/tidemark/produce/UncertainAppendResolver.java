@@ -20,11 +20,12 @@ import java.util.Optional;
 /**
  * Finds out whether an append was applied although its response was lost. Thread-safe.
  *
- * <p>First fences the append by incrementing {@link PartitionHead#FENCING_COUNTER}, and then searches the log for the
- * batch. Without the fencing, a delayed append could still be applied after the search.
+ * <p>Searching the log is not enough, because a delayed append could be applied after the search. So this class first
+ * increments {@link PartitionHead#FENCING_COUNTER}. An append is conditional on that counter, so a delayed one then
+ * fails.
  */
 final class UncertainAppendResolver {
-    /** Maximum number of attempts to increment {@link PartitionHead#FENCING_COUNTER}. */
+    /** Maximum number of attempts at the head update that stops a delayed append from being applied later. */
     static final int MAX_TRIES = 4;
 
     private static final int PAGES_PER_QUERY = 64;
@@ -82,7 +83,10 @@ final class UncertainAppendResolver {
         }
     }
 
-    /** Increments {@link PartitionHead#FENCING_COUNTER}, with retries. Incrementing twice is harmless. */
+    /**
+     * Increments the head's fencing counter, so that appends that are still in flight fail their condition. Retries
+     * after a store failure, because incrementing twice is harmless.
+     */
     private Optional<ConditionalWriteResult<PartitionHead>> incrementFencingCounter(PartitionId partition) {
         ItemUpdate update = ItemUpdate.builder()
                 .when(ItemFormatVersion.currentCondition())

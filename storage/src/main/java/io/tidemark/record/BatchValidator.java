@@ -22,8 +22,8 @@ import org.apache.kafka.common.utils.BufferSupplier;
  */
 public final class BatchValidator {
     /**
-     * Highest configurable limit for the decompressed size of a batch. Leaves room below the read limit, because
-     * re-encoding can triple the size of a batch.
+     * Highest configurable limit for the decompressed size of a new batch. It is a quarter of the size that readers
+     * accept. Rewriting a batch can triple its size, and the result must still be readable.
      */
     public static final int HIGHEST_LIMIT_BYTES = StoredBatch.MAX_READ_INFLATED_BYTES / 4;
 

@@ -29,7 +29,10 @@ public final class StoredBatch {
     /** Position of the maximum timestamp in the bytes of a batch. The timestamp has 8 bytes. */
     public static final int MAX_TIMESTAMP_POSITION = 35;
 
-    /** Up to this record size, parsing a whole record is faster than skipping its payload. */
+    /**
+     * Time lookups need only the offset and timestamp of a record, so they skip the content of large records. Records
+     * up to this size are parsed completely, because that is faster than skipping.
+     */
     private static final int SMALL_RECORD_BYTES = 4_000;
 
     private final BatchBytes batch;

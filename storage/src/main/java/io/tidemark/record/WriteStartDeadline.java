@@ -19,7 +19,11 @@ public record WriteStartDeadline(Instant lastBegin, BooleanSupplier isWanted) {
         this(lastBegin, () -> true);
     }
 
-    /** Returns a deadline that expires only when {@code isWanted} returns false. */
+    /**
+     * Returns a deadline without a fixed time. It expires when the client stops waiting for the response.
+     *
+     * @param isWanted returns whether the client is still waiting
+     */
     public static WriteStartDeadline whileWanted(BooleanSupplier isWanted) {
         return new WriteStartDeadline(Instant.MAX, isWanted);
     }
@@ -28,7 +32,11 @@ public record WriteStartDeadline(Instant lastBegin, BooleanSupplier isWanted) {
         return !isWanted.getAsBoolean() || clock.instant().isAfter(lastBegin);
     }
 
-    /** Returns the time until the deadline, but at most {@code atMost}. Returns zero if the deadline has passed. */
+    /**
+     * Returns the time until the deadline, or zero if the deadline has passed.
+     *
+     * @param atMost upper limit for the result
+     */
     public Duration left(Clock clock, Duration atMost) {
         Instant now = clock.instant();
         if (!now.isBefore(lastBegin)) {

@@ -219,9 +219,10 @@ public final class SubscriptionStore {
     }
 
     /**
-     * Triggers delivery for all subscriptions of a partition. No-op if the partition was deleted.
+     * Triggers delivery for all subscriptions of a partition. Does nothing if the partition was deleted.
      *
-     * <p>Writes a random number to the head, to cause a DynamoDB Streams event.
+     * <p>On AWS, delivery starts when DynamoDB Streams reports a change of the head. So this method writes a random
+     * number to the head.
      */
     public void wake(PartitionId partition) {
         ItemUpdate update = ItemUpdate.builder()

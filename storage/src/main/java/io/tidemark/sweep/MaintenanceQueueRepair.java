@@ -116,7 +116,10 @@ final class MaintenanceQueueRepair {
                 || head.fencing().offloadedBelow() > 0;
     }
 
-    /** Adds a maintenance queue entry for each transactional id that has none, or whose entry is scheduled too late. */
+    /**
+     * Makes sure that maintenance checks each transactional id on time, for example when its transaction times out.
+     * Adds a queue entry if the id has none for that time or earlier.
+     */
     void restoreTransactions() {
         for (ItemRangeQuery range : TransactionItem.ranges(ENTRIES_PER_QUERY)) {
             ItemIterator stored = new ItemIterator(items, range);

@@ -37,7 +37,10 @@ public final class OrphanObjectSweep {
     /** Extra time before an orphan segment is deleted, because a slow merge may still commit it. */
     public static final Duration SEGMENT_GRACE = Duration.ofHours(24);
 
-    /** How long {@link #ofOnlyProcess} keeps an orphan. A slower append may have to repeat its upload. */
+    /**
+     * Minimum age at which an unreferenced object is deleted, if no other process shares the stores. An append that
+     * takes longer between its upload and its commit may have to upload again.
+     */
     static final Duration GRACE_OF_ONLY_PROCESS = Duration.ofSeconds(10);
 
     /** Time between the starts of two sweeps. */
@@ -147,7 +150,8 @@ public final class OrphanObjectSweep {
                 ReferencedObjectIds referenced =
                         new ReferencedObjectIds(maxIds, cursor.fromPrefix(), cursor.toPrefix());
                 if (!finder.findAll(objectCutoffMs, referenced, onChecked(cursor), isOver)) {
-                    // Out of time. The next maintenance run scans all partitions again.
+                    // Time ran out before all partitions were read, so it is unknown which objects are unused. The next
+                    // maintenance run reads all partitions again.
                     LOG.warn(
                             "no time to read all partitions, so the sweep deletes nothing, partitions={}",
                             partitionsRead);
@@ -164,7 +168,10 @@ public final class OrphanObjectSweep {
                     cursor.done(), partitionsRead, listed, deleted, bytesDeleted, restored, stored.orElse(cursor));
         }
 
-        /** Returns the callback for each scanned partition. A sweep's first scan also repairs the maintenance queue. */
+        /**
+         * Returns the callback that counts the partitions that the sweep reads. At the beginning of a sweep, also
+         * restores entries of the maintenance queue that a crashed process failed to write.
+         */
         private Consumer<ReferencedObjectFinder.CheckedPartition> onChecked(OrphanSweepCursor cursor) {
             if (!cursor.isAtBeginning()) {
                 return partition -> partitionsRead++;

@@ -56,12 +56,13 @@ final class ReferencedObjectFinder {
     record CheckedPartition(Topic topic, PartitionId partition, PartitionHead head, boolean hasObsoleteItems) {}
 
     /**
-     * Collects the ids of all objects that are in use.
+     * Collects the ids of all objects that are in use, so that the sweep keeps them.
      *
-     * <p>Sets the cutoff time of each partition before scanning it. Otherwise a slow append could commit an object that
-     * the sweep then deletes.
+     * <p>A slow append could add a reference to an old object after its partition was scanned. The sweep would then
+     * delete an object that is in use. To prevent this, each partition is set to reject old uploads before it is
+     * scanned.
      *
-     * @param objectCutoffMs the cutoff time: partitions will reject batches that were uploaded earlier
+     * @param objectCutoffMs partitions will reject batches that were uploaded before this time
      * @param referenced receives the ids
      * @param onChecked called after each partition is scanned
      * @return false if the deadline passed before all partitions were scanned

@@ -26,11 +26,12 @@ public final class ReferencedObjectIds {
     private boolean sorted;
 
     /**
-     * Creates an empty set that tracks a range of key prefixes (see {@link ObjectId#prefixNumber}).
+     * Creates an empty set. Objects are spread over 256 numbered key prefixes. To limit its memory, the set stores ids
+     * only for a range of these prefixes.
      *
      * @param maxIds maximum number of ids in the set
-     * @param fromPrefix start of the range, inclusive
-     * @param toPrefix end of the range, exclusive
+     * @param fromPrefix number of the first prefix in the range
+     * @param toPrefix number of the first prefix after the range
      */
     public ReferencedObjectIds(int maxIds, int fromPrefix, int toPrefix) {
         this.maxIds = maxIds;
@@ -40,9 +41,10 @@ public final class ReferencedObjectIds {
     }
 
     /**
-     * Adds the id. No-op if the id is outside the range that this set tracks (see {@link #covers}).
+     * Records that an object is still in use. To limit its memory, the set stores ids only for a range of key prefixes,
+     * and ignores other ids.
      *
-     * @throws IllegalStateException if the set is full and its range cannot be narrowed further
+     * @throws IllegalStateException if a single key prefix has too many ids for the set
      */
     public synchronized void add(ObjectId id) {
         if (!covers(id)) {
@@ -59,18 +61,29 @@ public final class ReferencedObjectIds {
         sorted = false;
     }
 
-    /** Returns whether this id was added. The result is only valid if {@link #covers} returns true for the id. */
+    /**
+     * Returns whether this id was added. Check {@link #covers} first: the set stores ids only for a range of key
+     * prefixes. Outside that range, the result is false even for an object that is in use.
+     */
     public synchronized boolean contains(ObjectId id) {
         sort();
         return Arrays.binarySearch(shortIds, 0, count, shortId(id)) >= 0;
     }
 
-    /** Returns whether this set tracks the id's key prefix. */
+    /**
+     * Returns whether this set can tell if the object is in use. To limit its memory, the set stores ids only for a
+     * range of key prefixes.
+     */
     public synchronized boolean covers(ObjectId id) {
         return id.prefixNumber() >= fromPrefix && id.prefixNumber() < toPrefix;
     }
 
-    /** Returns the exclusive end of the range of tracked key prefixes. It decreases when the set gets full. */
+    /**
+     * Returns the number of the key prefix at which this set ends, exclusive.
+     *
+     * <p>Objects are spread over 256 numbered key prefixes. When the set is full, it makes room by dropping the ids of
+     * its highest prefixes. So the result can decrease, for example from 256 to 128.
+     */
     public synchronized int toPrefix() {
         return toPrefix;
     }
@@ -122,7 +135,10 @@ public final class ReferencedObjectIds {
         sorted = true;
     }
 
-    /** Returns the last 8 bytes of the id. The lowest byte of the result is {@link ObjectId#prefixNumber}. */
+    /**
+     * Shortens an id to its last 8 bytes, to save memory. The last byte is the number of the object's key prefix, so
+     * the set can still drop ids by prefix.
+     */
     private static long shortId(ObjectId id) {
         return id.bytes().asByteBuffer().getLong(ObjectId.SIZE_BYTES - Long.BYTES);
     }

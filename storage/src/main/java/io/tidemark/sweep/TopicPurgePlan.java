@@ -6,15 +6,24 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Decides what maintenance does with a {@link PendingTopicPurge}. Does no I/O. */
+/**
+ * What maintenance does with a purge request ({@link PendingTopicPurge}). Such a request asks to delete the items of a
+ * topic that was deleted or only partly created. Does no I/O.
+ */
 enum TopicPurgePlan {
     /** Do nothing yet, because a process may still be creating or deleting the topic. */
     WAIT,
-    /** Delete only the {@link PendingTopicPurge}, because the topic is in use. */
+    /** Cancel the purge, because the topic is in use: delete the purge request, and keep the topic's items. */
     DELETE_ENTRY,
-    /** Delete the topic's items, but keep its {@link PendingTopicPurge}: a second purge must remove late writes. */
+    /**
+     * Delete the topic's items, but keep the purge request. Writes that are still in flight can create new items, so
+     * maintenance must delete the items again later.
+     */
     DELETE_ITEMS,
-    /** Delete the topic's items and its {@link PendingTopicPurge}. No late writes are possible any more. */
+    /**
+     * Delete the topic's items a second time, and then the purge request. Writes that were in flight during the first
+     * deletion have finished by now, so no new items can appear.
+     */
     DELETE_ITEMS_AND_ENTRY;
 
     /** How long the purge waits after a topic's creation or deletion began, so that writes in progress can finish. */
@@ -31,8 +40,8 @@ enum TopicPurgePlan {
         boolean settled = !now.isBefore(entry.writtenAt().plus(SETTLE_TIME));
         Optional<Topic> same = topic.filter(found -> found.id().equals(entry.topic()));
         if (same.isPresent() && !same.get().deleting()) {
-            // Keep a recent PendingTopicPurge, because DeleteTopics may have just started. Otherwise the topic's items
-            // would never be purged.
+            // The topic is in use, but DeleteTopics may have just requested the purge and be about to delete it. So
+            // keep a recent purge request. Otherwise the topic's items would never be deleted.
             return settled ? DELETE_ENTRY : WAIT;
         }
         return switch (entry.cause()) {

@@ -47,7 +47,8 @@ final class ProducerIdAllocator {
         if (outcome instanceof ConditionalWriteResult.Applied<Item> applied) {
             return ProducerIdBlock.decode(applied.item());
         }
-        // Throws if the counter item has an unsupported format version. Otherwise the item is missing, so create it.
+        // The update fails if the item that counts producer ids is missing, or has an unsupported format version. For
+        // an unsupported version, decode throws. A missing item is created below.
         ((ConditionalWriteResult.ConditionFailed<Item>) outcome).current().ifPresent(ProducerIdBlock::decode);
         ProducerIdBlock first = ProducerIdBlock.first();
         if (items.put(ProducerIdBlock.key(), first.encode(), List.of(ItemFormatVersion.absentCondition()))

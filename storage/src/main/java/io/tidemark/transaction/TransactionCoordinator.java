@@ -89,7 +89,8 @@ public final class TransactionCoordinator {
 
     private ResultOrError<ProducerEpoch> nextEpoch(TransactionalId id, InitProducerIdParameters request) {
         Instant now = environment.clock().instant();
-        // Bypass the cache. With stale transaction state, a delayed request could fence a newer producer.
+        // Read the state of the transactional id from the store, not from the cache. The cache may not know that a
+        // newer producer has started. A delayed request could then fence that producer.
         store.removeCached(id);
         ResultOrError<TransactionItem> updated =
                 updater.apply(id, stored -> InitProducerIdDecider.decide(id, request, stored, producerIds::take, now));

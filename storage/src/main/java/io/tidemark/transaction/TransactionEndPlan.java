@@ -52,8 +52,8 @@ record TransactionEndPlan(ProducerTransaction transaction, BatchReference.Marker
         record CloseAborted(AbortedTransaction aborted, ItemUpdate close) implements Step {}
 
         /**
-         * Increment {@link PartitionHead.Fencing#fencingCounter}, so that delayed appends fail. No marker is
-         * needed, because the transaction is not open in this partition.
+         * The transaction is not open in this partition, so no marker is needed. But one of its appends may still be in
+         * flight. Increment the head's fencing counter, which makes all appends in flight fail.
          */
         record IncrementFencingCounter(ItemUpdate update) implements Step {}
 
@@ -136,8 +136,9 @@ record TransactionEndPlan(ProducerTransaction transaction, BatchReference.Marker
                 throw new IllegalStateException("cannot commit transaction " + transaction
                         + ": its abort marker is at offset " + markerOffset.get());
             }
-            // Pass 0 as a safe lower bound for the last stable offset at the time of the abort. The current last stable
-            // offset may be too high.
+            // An earlier attempt wrote the abort marker, so the last stable offset of that moment is unknown. Store 0,
+            // which means "unknown". The current value may be too high, and would make readers miss other aborted
+            // transactions.
             return closeAborted(head, markerOffset.get(), 0);
         }
         if (head.transactions().firstOffset(transaction).isEmpty()) {

@@ -24,8 +24,8 @@ final class TransactionExpiryRules {
     static final Duration EXPIRATION = Duration.ofDays(7);
 
     /**
-     * Each transactional id gets at most one expiry check per day. Otherwise a busy producer would flood the
-     * maintenance queue.
+     * Each use of a transactional id postpones its expiry. The time of the expiry check moves only in steps of this
+     * size. Otherwise a busy producer would flood the maintenance queue with checks for different times.
      */
     private static final Duration EXPIRY_STEP = Duration.ofDays(1);
 

@@ -84,7 +84,10 @@ public final class TransactionMarkerWriter {
                 .orElse(TimestampType.CREATE_TIME);
     }
 
-    /** Runs a {@link TransactionEndPlan}, which ends one transaction in one partition. Used by one thread. */
+    /**
+     * Performs the store writes that end one transaction in one partition. {@link TransactionEndPlan} decides which
+     * write comes next. Used by one thread.
+     */
     private final class End {
         private final TopicName topic;
         private final PartitionId partition;
@@ -130,7 +133,6 @@ public final class TransactionMarkerWriter {
             }
         }
 
-        /** Performs one step to end the transaction, and returns the next step. */
         private Step perform(Step step) {
             if (step instanceof Step.WriteMarker write) {
                 return writeMarker(write.update());

@@ -92,8 +92,8 @@ final class TransactionStateUpdater {
     }
 
     /**
-     * Returns whether the transaction has ended or the epoch has changed. A retry is then unsafe: it could modify the
-     * next transaction.
+     * Returns whether another request has ended the transaction or changed the producer epoch. The caller must then not
+     * retry its failed write, because the retry could modify the next transaction.
      */
     private static boolean hasMovedOn(Optional<TransactionItem> before, Optional<TransactionItem> current) {
         return !before.map(TransactionItem::openOrNext).equals(current.map(TransactionItem::openOrNext));
@@ -128,7 +128,8 @@ final class TransactionStateUpdater {
             timeouts.scheduleNow(item.id());
             return item;
         }
-        // Build the result locally. The stored item may already have a newer producer's epoch.
+        // Do not return the stored item. A newer producer may have changed it meanwhile, and this client must not get
+        // that producer's epoch.
         return item.with(item.next(), prepare.complete());
     }
 

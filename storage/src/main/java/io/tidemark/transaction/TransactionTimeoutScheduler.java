@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
  */
 final class TransactionTimeoutScheduler {
     /**
-     * A timeout check is reused only if it is this far in the future. Otherwise it could run before the new transaction
-     * is stored.
+     * A new transaction can reuse the timeout check that was scheduled for the producer's previous transaction. That
+     * check must be more than this far in the future. Otherwise it could run before the new transaction is stored.
      */
     static final Duration MIN_AHEAD = Duration.ofSeconds(30);
 
@@ -58,11 +58,12 @@ final class TransactionTimeoutScheduler {
     }
 
     /**
-     * Schedules a new timeout check if the previous one may already have run. Call this after storing the transaction.
-     * Otherwise the transaction might not be aborted on time.
+     * Makes sure that a timeout check is still pending. Call this after storing a transaction. If storing was slow, the
+     * scheduled check may have run too early to see the transaction. Without a new check, the transaction might not be
+     * aborted on time.
      *
-     * <p>The new check must have a later time, because the time is part of its key. Otherwise maintenance could mistake
-     * it for the finished check and delete it.
+     * <p>The new check gets a later time than the old one, because the time is part of its key. With the same key,
+     * maintenance could mistake it for the finished check and delete it.
      */
     void rescheduleIfDue(TransactionalId id) {
         Instant latestHandled = environment.clock().instant().plus(MAX_CLOCK_SKEW);

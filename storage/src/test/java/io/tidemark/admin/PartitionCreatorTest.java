@@ -74,7 +74,9 @@ final class PartitionCreatorTest {
             if (call == GROW_CALLS && stop == Stop.AFTER) {
                 assertThat(error(again)).as(description).isEqualTo(KafkaError.INVALID_PARTITIONS);
             } else {
-                // The retry must update the cutoff time in leftover heads, because the sweep skips them.
+                // A partition rejects objects older than objectCutoffMs, because the sweep may delete them. The crash
+                // can leave heads that the topic does not list yet, and the sweep does not update those. So the retry
+                // must bring their objectCutoffMs up to date.
                 long objectCutoffMs = crashed.now().minusSeconds(300).toEpochMilli();
                 assertThat(crashed.head(given(again).partition(2)).objectCutoffMs())
                         .as(description)

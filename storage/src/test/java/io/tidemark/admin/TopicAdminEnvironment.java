@@ -98,8 +98,9 @@ final class TopicAdminEnvironment extends TestEnvironment {
     }
 
     /**
-     * Checks three invariants. A live topic has a head for each partition. A half-deleted topic has a
-     * {@link PendingTopicPurge}. Every head belongs to the topic or to a pending purge.
+     * Checks that a topic is either complete, or can be cleaned up by maintenance. A live topic must have a head for
+     * each partition. A half-deleted topic must have a {@link PendingTopicPurge}, the item that tells maintenance to
+     * delete its data. Every head must belong to the stored topic, or to a topic with such an item.
      */
     void assertConsistent(String name, String description) {
         Optional<Topic> stored = stored(name);

@@ -29,15 +29,23 @@ final class TopicCrashTest {
     private static final NewTopic REQUEST = request("orders", PARTITIONS);
 
     /**
-     * Number of store calls to create a topic. Besides one write per partition, there are 6 calls. They read and write
-     * the topic, read the clock twice, and schedule and cancel the crash cleanup.
+     * Number of store calls to create a topic: one write per partition, and 6 more. Two read and write the topic, and
+     * two read the clock. The other two schedule and cancel a task that would clean up after a crash.
      */
     private static final int CREATE_CALLS = 6 + PARTITIONS;
 
     /**
-     * Number of store calls that delete a topic: 1. Read the topic. 2. Schedule its purge. 3. Mark the topic as
-     * deleting. 4. Delete the head of each partition. 5. Check that no further partition has a head. 6. Look for
-     * subscriptions. 7. Delete the topic.
+     * Number of store calls to delete a topic. The steps are:
+     *
+     * <ol>
+     *   <li>Read the topic.
+     *   <li>Schedule the removal of its data.
+     *   <li>Mark the topic as deleting.
+     *   <li>Delete the head of each partition (one call each).
+     *   <li>Check that no further partition has a head.
+     *   <li>Look for subscriptions.
+     *   <li>Delete the topic.
+     * </ol>
      */
     private static final int DELETE_CALLS = 6 + PARTITIONS;
 
@@ -107,7 +115,7 @@ final class TopicCrashTest {
         }
     }
 
-    /** The second crash hits a create request, which first has to finish the crashed deletion. */
+    /** First a delete request crashes. Then a create request, which must finish that deletion, crashes too. */
     @ParameterizedTest
     @EnumSource(Stop.class)
     void topicCanBeRecreatedAfterTwoCrashesInARow(Stop stop) {
@@ -131,7 +139,7 @@ final class TopicCrashTest {
         }
     }
 
-    /** Returns the last crash point (a store call number) at which the topic is not created yet. */
+    /** Returns the number of the last store call at which a crash still prevents the creation of the topic. */
     private static int commitOfCreate(Stop stop) {
         int commit = CREATE_CALLS - 1;
         return stop == Stop.BEFORE ? commit : commit - 1;

@@ -47,11 +47,11 @@ final class CompactionStartPointTest {
      * Returns where compaction starts after an interruption. The interrupted compaction had read the keys at offsets
      * 100 to 199, and had rewritten the log up to offset 150.
      */
-    private static CompactionStartPoint start(long low, long cleaned, long to) {
-        CompactionInput task = task(low, cleaned);
+    private static CompactionStartPoint start(long logStart, long compactedBelow, long rangeEnd) {
+        CompactionInput task = task(logStart, compactedBelow);
         return CompactionStartPoint.of(
                 task,
-                new UncompactedRange(task.dirtyFrom(), to, 1, 1, Optional.empty()),
+                new UncompactedRange(task.dirtyFrom(), rangeEnd, 1, 1, Optional.empty()),
                 Optional.of(new CompactionCursor(100, 200, 150, PRODUCERS)));
     }
 

@@ -46,7 +46,8 @@ final class UncompactedRangeTest {
 
     @ParameterizedTest
     @CsvSource({
-        // Columns: min.compaction.lag.ms, expected end offset, expected blockedUntil in ms (-1: not blocked).
+        // Columns: min.compaction.lag.ms; offset at which compaction must stop; time in ms when the next segment is old
+        // enough to compact (-1 if no segment is too young).
         "0, 30, -1",
         "7000, 30, -1",
         "7001, 20, 10001",

@@ -51,7 +51,7 @@ class ConcurrentWriteBatcherTest {
                 ConditionWaiter.open(firstIsIn);
             }
             if (thread == 1) {
-                // Unblock the first commit.
+                // Thread 0 is blocked inside its commit. Let it continue.
                 othersWait.countDown();
             }
             return commit.run(thread);

@@ -42,10 +42,10 @@ final class DeliveryEnvironment {
     final TopicEnvironment log;
     final Tidemark process;
 
-    /** The record values that the function has received: one list per invocation, in order. */
+    /** The record values that the subscriber's function has received: one list per call, in order. */
     final List<List<String>> calls = new ArrayList<>();
 
-    /** The start time of each function invocation, in order. */
+    /** The start time of each call to the subscriber's function, in order. */
     final List<Instant> times = new ArrayList<>();
 
     private final List<PartitionId> changed = new ArrayList<>();
@@ -80,16 +80,14 @@ final class DeliveryEnvironment {
         value(process.subscriptions().put(request(Optional.empty()), 1_000));
     }
 
-    /**
-     * Replaces the function of the subscription. For each invocation, {@code next} gets the record values and returns
-     * the response.
-     */
-    void answer(Function<List<String>, Answer> next) {
-        function = next;
+    /** Sets how the subscriber's function responds from now on. Its input is the values of the delivered records. */
+    void answer(Function<List<String>, Answer> subscriber) {
+        function = subscriber;
     }
 
     /**
-     * Makes the function fail for each batch that contains this value. The response does not say which record is bad.
+     * Makes the subscriber's function fail for each batch that contains this value. Its response does not say which
+     * record is bad.
      */
     void failFor(String value) {
         answer(values -> values.contains(value) ? failed() : new Answer.Handled());
@@ -111,7 +109,10 @@ final class DeliveryEnvironment {
                 BatchWriter.write(records, CompressionCodec.UNCOMPRESSED, Optional.empty(), false)));
     }
 
-    /** Runs deliveries for each partition whose head has changed. Repeats until there are no new changes. */
+    /**
+     * Delivers new records to the subscriber's function, for each partition whose head has changed. Repeats until no
+     * more heads change.
+     */
     void deliver() {
         while (!changed.isEmpty()) {
             List<PartitionId> heads = changed.stream().distinct().toList();
@@ -122,7 +123,10 @@ final class DeliveryEnvironment {
         }
     }
 
-    /** Handles the pending stream events, but starts no delivery. This simulates lost Lambda invocations. */
+    /**
+     * Simulates lost Lambda invocations. The subscriptions are told about the new records, but the invocations that
+     * would deliver these records never run.
+     */
     void loseStarts() {
         process.subscriptions().wake(changed.stream().distinct().toList(), lost -> {});
         changed.clear();

@@ -93,7 +93,8 @@ final class FetchTest {
         }
         int twoPages = 32 * fetched(0, 1).sizeBytes();
 
-        // The larger fetch reads 6 extra pages: 2 with the requested batches, and 4 as read-ahead.
+        // Compared with a 1-byte fetch, a fetch of two pages reads 6 more items. These are the 2 pages, and 4 more
+        // pages as read-ahead.
         assertThat(itemReads(1, twoPages).returned() - itemReads(1, 1).returned())
                 .isEqualTo(2 + 4);
         assertThat(fetched(15, Integer.MIN_VALUE).batches()).hasSize(1);

@@ -94,8 +94,8 @@ final class ReadCommittedDuringMaintenanceTest {
     }
 
     /**
-     * The aborted record is still in the log. So its AbortedTransaction item must survive, even if the deletion works
-     * with a stale head.
+     * While one maintenance run deletes old items, another merges a page with an aborted record into a segment. The
+     * record is still in the log. So the first run must keep the item that marks its transaction as aborted.
      */
     @Test
     void abortedRecordStaysHiddenIfPagesAreMergedDuringDeletion() {

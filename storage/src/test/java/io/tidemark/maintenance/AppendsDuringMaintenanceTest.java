@@ -100,8 +100,8 @@ final class AppendsDuringMaintenanceTest {
     }
 
     /**
-     * Injects appends between the store calls of maintenance. Skips most object store calls, because otherwise the
-     * sweep could not keep up with the new objects.
+     * Returns an injector that appends batches just before maintenance calls a store. For the object store, it appends
+     * only before every 16th call. Otherwise the appends would create objects faster than the sweep can check them.
      */
     private FaultInjector concurrentAppends() {
         AtomicInteger objectCalls = new AtomicInteger();

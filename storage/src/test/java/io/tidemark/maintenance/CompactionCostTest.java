@@ -51,8 +51,8 @@ final class CompactionCostTest {
         assertThat(cost.itemWrites().puts()).isEqualTo(1);
         assertThat(cost.itemWrites().updates()).isEqualTo(1);
         assertThat(cost.itemWrites().deletes()).isZero();
-        // gets: 2 for the topic, 1 for the head, 1 for the compaction cursor
-        // queries: 5 for segments, 1 for aborted transactions
+        // The gets are 2 for the topic, 1 for the head, 1 for the saved progress of compaction. The queries are 5 for
+        // segments, 1 for aborted transactions.
         assertThat(cost.itemReads().gets()).isEqualTo(4);
         assertThat(cost.itemReads().queries()).isEqualTo(6);
     }

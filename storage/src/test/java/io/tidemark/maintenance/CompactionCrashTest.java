@@ -200,14 +200,14 @@ final class CompactionCrashTest {
     }
 
     /**
-     * Checks that no record is missing or wrong. If {@code at} is a multiple of 4, also runs the slow consistency audit
-     * of the stores.
+     * Checks that no record is missing or wrong. The full audit of the stores is slow, so it runs only for every fourth
+     * {@code callIndex}.
      *
-     * @param at index of the store call at which the test injected a crash or concurrent change
+     * @param callIndex index of the store call at which the test injected a crash or concurrent change
      */
-    private static void assertSoundAfterCall(CompactedTopicEnvironment compacted, int at, String where) {
+    private static void assertSoundAfterCall(CompactedTopicEnvironment compacted, int callIndex, String where) {
         compacted.assertExact(where);
-        if (at % 4 == 0) {
+        if (callIndex % 4 == 0) {
             compacted.assertAudited(where);
         }
     }

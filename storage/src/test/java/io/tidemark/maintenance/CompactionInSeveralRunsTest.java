@@ -156,7 +156,7 @@ final class CompactionInSeveralRunsTest {
                 .items()
                 .put(
                         CompactionCursor.key(compacted.partition),
-                        withNext(late, compacted).encode(),
+                        skippingAllSegments(late, compacted).encode(),
                         List.of());
 
         limited.runUntilIdle(LimitedCompactionRunner.ENDLESS);
@@ -166,10 +166,7 @@ final class CompactionInSeveralRunsTest {
         compacted.assertSound("overtaken");
     }
 
-    /**
-     * Returns a copy of the saved compaction progress. The copy wrongly says that all segments are already compacted.
-     */
-    private static CompactionCursor withNext(CompactionCursor cursor, CompactedTopicEnvironment compacted) {
+    private static CompactionCursor skippingAllSegments(CompactionCursor cursor, CompactedTopicEnvironment compacted) {
         return new CompactionCursor(
                 cursor.cleaned(), cursor.mappedTo(), compacted.offsets().merged(), cursor.producers());
     }

@@ -63,7 +63,7 @@ final class ConcurrentChangeDuringMaintenanceTest {
         }
     }
 
-    /** Maintenance may skip sealing, because an append may have sealed the tail first. */
+    /** Maintenance must skip no step except sealing. A concurrent append may seal the tail before maintenance does. */
     @ParameterizedTest
     @EnumSource(
             value = ConcurrentChange.class,

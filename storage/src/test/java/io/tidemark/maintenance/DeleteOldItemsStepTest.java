@@ -53,7 +53,7 @@ final class DeleteOldItemsStepTest {
 
         StoreUsage cost = log.costOf(new DeleteOldItemsStep(log.items()));
 
-        // At most: 2 merged pages + 3 time-index entries + 1 item that ends the scan.
+        // The cleanup may read 2 merged pages, 3 time-index entries, and 1 more item that tells it to stop.
         assertThat(cost.itemReads().returned()).isLessThanOrEqualTo(2 + 3 + 1);
         assertThat(offsets(log)).isEqualTo(LogWithStoreCallCounter.begins(1, PARTS));
     }

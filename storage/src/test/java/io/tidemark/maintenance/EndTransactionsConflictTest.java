@@ -206,7 +206,6 @@ final class EndTransactionsConflictTest {
         return env.maintain(faults, MaintenanceRequest.due(Duration.ofMinutes(10)));
     }
 
-    /** Returns the stored state of {@link #CONTESTED_ID}: its transaction item, and all items of its partition. */
     private List<ItemQueryResult.ItemWithKey> transactionItems() {
         List<ItemQueryResult.ItemWithKey> transactionItems = new ArrayList<>(env.itemsOf(topic.partition(CONTESTED)));
         ItemKey key = TransactionItem.key(CONTESTED_ID);
@@ -215,8 +214,8 @@ final class EndTransactionsConflictTest {
     }
 
     /**
-     * Checks that the transaction of {@link #CONTESTED_ID} has ended in {@code state}, with exactly one marker. It must
-     * no longer block READ_COMMITTED readers.
+     * Checks that the transaction with the injected problem has ended in the given state, with exactly one marker. It
+     * must no longer block READ_COMMITTED readers.
      */
     private void assertEnded(String state, String where) {
         assertThat(SweepEnvironment.value(env.process().describeTransaction(CONTESTED_ID.value()))

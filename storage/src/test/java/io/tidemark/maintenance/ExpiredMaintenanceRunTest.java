@@ -32,7 +32,8 @@ final class ExpiredMaintenanceRunTest {
     void maintenanceStopsWritingToPartitionsAfterItsTimeLimit(MaintenanceStepConflict conflict) {
         Paused whole = new Paused(conflict, Integer.MAX_VALUE);
         assertThat(whole.run().done()).containsEntry(conflict.step, ConcurrentChangeEnvironment.PARTITIONS);
-        // All partitions are alike, so test only freezes during the first partition and shortly after.
+        // Each iteration below freezes maintenance at a later read of the clock. All partitions are handled alike, so
+        // the loop ends shortly after the first partition.
         int last = whole.readings / ConcurrentChangeEnvironment.PARTITIONS + 4;
         int tooLate = 0;
         for (int at = 2; at <= last; at++) {
@@ -99,7 +100,6 @@ final class ExpiredMaintenanceRunTest {
             return env.now();
         }
 
-        /** Collects the partition writes that happen after the time limit. */
         @Override
         public <T> T intercept(StoreCall call, Supplier<T> action) {
             if (readings >= pauseAt && call.isWrite() && call.key().startsWith("P#")) {

@@ -35,7 +35,7 @@ record LimitedCompactionRunner(CompactedTopicEnvironment compacted, int mapSizeB
     /**
      * Compacts until the compaction ends or reaches its time limit.
      *
-     * @param calls the time limit, as a number of store calls
+     * @param calls the time limit, as a number of store calls. Each store call advances the test clock by 1 ms.
      * @param before hook that runs before each store call, with the call's index
      */
     MaintenanceStepResult run(FaultInjector watched, int calls, IntConsumer before) {
@@ -70,7 +70,7 @@ record LimitedCompactionRunner(CompactedTopicEnvironment compacted, int mapSizeB
      * Progress of a compaction.
      *
      * @param cleaned the log is compacted below this offset
-     * @param next offset of the next segment to check
+     * @param next the offset at which an unfinished compaction continues; -1 if there is none
      */
     private record Progress(long cleaned, long next) implements Comparable<Progress> {
         @Override
@@ -94,8 +94,8 @@ record LimitedCompactionRunner(CompactedTopicEnvironment compacted, int mapSizeB
     }
 
     /**
-     * Returns the stored batches as strings, to compare two logs. Omits the delete horizon, which depends on when
-     * compaction ran.
+     * Returns the stored batches as strings, so that a test can compare the results of two compactions. Omits the time
+     * when tombstones expire (Kafka's delete horizon), because it depends on when compaction ran.
      */
     List<String> batches() {
         List<String> batches = new ArrayList<>();

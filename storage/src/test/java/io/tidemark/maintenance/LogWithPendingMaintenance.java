@@ -23,7 +23,10 @@ final class LogWithPendingMaintenance {
     /** The first offset that is not deleted: the second record of the second segment. */
     static final long LOG_START = RECORDS_A_BATCH * BATCHES_A_SEGMENT + 1;
 
-    /** The first offset after the two segments. It becomes the log start if retention deletes both segments. */
+    /**
+     * The first offset that is in a page; the test log has two segments before it. It becomes the log start if
+     * retention deletes both segments.
+     */
     static final long PAGED = 2L * RECORDS_A_BATCH * BATCHES_A_SEGMENT;
 
     private static final Duration BUDGET = Duration.ofMinutes(10);
@@ -49,7 +52,7 @@ final class LogWithPendingMaintenance {
         env.passes(Duration.ofHours(25));
     }
 
-    /** Appends batches with unordered timestamps. Batch {@link #LATEST_AT} holds the log's largest timestamp. */
+    /** Appends batches with unordered timestamps. The sixth batch of the log gets the largest timestamp of all. */
     private void append(int count, int daysAgo) {
         long fromMs = SweepEnvironment.START.minus(Duration.ofDays(daysAgo)).toEpochMilli();
         for (int i = 0; i < count; i++) {
@@ -73,23 +76,23 @@ final class LogWithPendingMaintenance {
     }
 
     /**
-     * Returns the correct result of a lookup: the first offset at or after {@code low} whose timestamp is at least
-     * {@code timestampMs}.
+     * Returns the expected result of a time lookup: the first offset whose timestamp is at least {@code timestampMs}.
+     * Ignores records before the log start.
      */
-    Optional<Long> scan(long low, long timestampMs) {
-        return LongStream.range(low, timestampsMs.size())
+    Optional<Long> scan(long logStart, long timestampMs) {
+        return LongStream.range(logStart, timestampsMs.size())
                 .filter(offset -> timestampMs(offset) >= timestampMs)
                 .boxed()
                 .findFirst();
     }
 
-    /** Returns the expected offset for a MAX_TIMESTAMP lookup, ignoring records below {@code low}. */
-    Optional<Long> scanMaximum(long low) {
-        return LongStream.range(low, timestampsMs.size())
+    /** Returns the expected offset for a MAX_TIMESTAMP lookup. Ignores records before the log start. */
+    Optional<Long> scanMaximum(long logStart) {
+        return LongStream.range(logStart, timestampsMs.size())
                 .map(this::timestampMs)
                 .boxed()
                 .max(Long::compare)
-                .flatMap(maximum -> scan(low, maximum));
+                .flatMap(maximum -> scan(logStart, maximum));
     }
 
     /** Runs maintenance once, and checks that it neither fails nor skips a step. */

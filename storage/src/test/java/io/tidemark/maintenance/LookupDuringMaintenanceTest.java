@@ -67,7 +67,10 @@ final class LookupDuringMaintenanceTest {
         LookupOrFetch.all(log).forEach(request -> reader.send(request, new FaultInjector(), "after the run"));
     }
 
-    /** Tests every pair (i, j): maintenance write i happens just before store call j of the lookup. */
+    /**
+     * Runs one write of maintenance in the middle of a lookup, just before one of the lookup's store calls. Repeats
+     * this for every combination of write and store call.
+     */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void lookupIsCorrectIfInterleavedWithAnyMaintenanceWrite(boolean expires) {

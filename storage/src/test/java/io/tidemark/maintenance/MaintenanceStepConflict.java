@@ -154,7 +154,7 @@ enum MaintenanceStepConflict {
         other.accept(env);
     }
 
-    /** Returns whether the maintenance step is complete in the partition with the conflict. */
+    /** Returns whether the maintenance step has finished its work in the partition on which the two processes raced. */
     boolean isDone(ConcurrentChangeEnvironment env) {
         boolean removed = step != MaintenanceStepName.REMOVE
                 || env.items().get(LogSegment.key(env.contested, 0)).isEmpty();

@@ -130,7 +130,6 @@ final class MaintenanceStepConflictTest {
         throw new AssertionError("no such call in " + calls);
     }
 
-    /** Checks that later maintenance runs complete the interrupted step. */
     private static void assertNextRunsCompleteTheStep(
             MaintenanceStepConflict conflict, ConcurrentChangeEnvironment env, String where) {
         for (Duration time :
@@ -144,7 +143,10 @@ final class MaintenanceStepConflictTest {
         assertThat(conflict.isDone(env)).as(where).isTrue();
     }
 
-    /** Returns the head fields to compare. Omits {@code objectCutoffMs}, because orphan cleanup can change it. */
+    /**
+     * Returns the fields of the head that a skipped maintenance step must not change. Omits {@code objectCutoffMs},
+     * because the sweep can change that field in the same maintenance run.
+     */
     private static List<Object> withoutObjectCutoff(PartitionHead head) {
         return List.of(head.offsets(), head.sealedMax(), head.tail(), head.producers(), head.sizeBytes());
     }

@@ -182,7 +182,10 @@ final class MergePagesStepTest {
         env.assertSound("cut");
     }
 
-    /** Each page has 16 offsets, so {@code mergedOffsets} = 32 means that both pages were merged. */
+    /**
+     * The test writes two pages of 16 offsets each. The segment size is the size of both pages plus {@code spareBytes}.
+     * If the pages leave room in the segment, nothing is merged yet.
+     */
     @ParameterizedTest
     @CsvSource({"-1, 16", "0, 32", "1, 0"})
     void newPagesAreMergedImmediatelyIfTheyFillASegment(int spareBytes, long mergedOffsets) {

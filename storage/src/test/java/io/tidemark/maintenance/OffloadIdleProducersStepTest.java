@@ -211,7 +211,8 @@ final class OffloadIdleProducersStepTest {
     /** When the append arrives, maintenance has already moved the producer's state out of the head. */
     @Test
     void delayedAppendIsRejectedAfterItsTransactionHasEnded() {
-        // Delay only the appends, which are every second head update. The updates in between only do fencing.
+        // Delay only the appends, which are every second head update. After each unanswered append, Tidemark sends
+        // another update, which makes sure that the append can no longer succeed.
         AtomicInteger updates = new AtomicInteger();
         FaultInjector faults = new FaultInjector()
                 .loseIf(call -> call.isHeadUpdate() && updates.getAndIncrement() % 2 == 0

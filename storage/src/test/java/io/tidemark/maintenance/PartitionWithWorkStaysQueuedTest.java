@@ -116,7 +116,10 @@ final class PartitionWithWorkStaysQueuedTest {
         assertThat(env.head(topic.partition(0)).sealedMax().indexVersion()).isEqualTo(1);
     }
 
-    /** The append finds a non-empty tail, so it does not queue the partition. Maintenance must do that. */
+    /**
+     * An append to a non-empty tail does not add the partition to the maintenance queue. Here such an append happens
+     * while maintenance seals the tail. So maintenance itself must keep the partition queued for the new batch.
+     */
     @Test
     void partitionStaysQueuedIfAppendRacesWithSeal() {
         Topic topic = env.create("orders", 1);

@@ -150,8 +150,8 @@ final class RandomCompactionTest {
         /**
          * Runs scheduled maintenance for several days, and checks that no work is left.
          *
-         * <p>The sweep repairs the maintenance queue, which would hide scheduling bugs. So this method undoes the
-         * repairs.
+         * <p>The sweep also adds forgotten partitions to the maintenance queue, which would hide scheduling bugs. So
+         * this method deletes the queue entries that the sweep has added.
          */
         private void completeWithScheduledRuns() {
             for (int day = 0; day < 6; day++) {

@@ -117,8 +117,8 @@ final class RebuildTimeIndexStepTest {
     }
 
     /**
-     * Maintenance must check the index again before it removes the pages of the deleted records. Only these pages show
-     * that the index is stale.
+     * Records that are deleted during a rebuild can make the new time index stale. Maintenance detects this from the
+     * pages of the deleted records. So it must check the index again before it removes these pages.
      */
     @Test
     void timeIndexIsRebuiltAgainIfRecordsAreDeletedDuringRebuild() {
@@ -247,8 +247,8 @@ final class RebuildTimeIndexStepTest {
     }
 
     /**
-     * The rebuild must forget the deleted records' maximum timestamp. Otherwise it would not index new records with
-     * lower timestamps.
+     * The time index lists only pages that set a new maximum timestamp. So after all records are deleted, a rebuild
+     * must forget the old maximum. Otherwise it would skip new pages with lower timestamps.
      */
     @Test
     void interruptedTimeIndexRebuildRestartsIfAllRecordsWereDeleted() {

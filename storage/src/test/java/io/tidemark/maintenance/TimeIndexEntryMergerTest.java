@@ -125,7 +125,10 @@ final class TimeIndexEntryMergerTest {
         assertThat(log.costOf(() -> merge(log.items())).itemReads().queries()).isZero();
     }
 
-    /** The timestamp range of the three merged pages includes about 300 unrelated time index entries. */
+    /**
+     * The test merges three pages whose timestamps are far apart. About 300 time index entries of other pages lie
+     * between these timestamps. The merge must not read all of them.
+     */
     @Test
     void mergingPagesDoesNotScanTheWholeTimeIndex() {
         LogWithStoreCallCounter longer = new LogWithStoreCallCounter(0, 300);

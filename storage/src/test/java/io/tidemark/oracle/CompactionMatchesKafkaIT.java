@@ -143,7 +143,7 @@ class CompactionMatchesKafkaIT {
         pair.compactNothing();
         assertThat(pair.left()).hasSize(5);
 
-        // The commit may trigger an extra compaction in the broker, which is harmless.
+        // After this commit, the Kafka broker may compact before the test asks it to. The result is the same.
         open.end(pair.topic(), true);
         pair.compactBefore(filler);
 

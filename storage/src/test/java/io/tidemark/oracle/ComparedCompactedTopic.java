@@ -75,8 +75,8 @@ final class ComparedCompactedTopic {
     }
 
     /**
-     * Compacts all existing batches in both logs. First appends {@code next} to start a new segment, because a broker
-     * never compacts its newest segment.
+     * Compacts all existing batches in Kafka and in Tidemark. First appends the given batch to start a new segment,
+     * because Kafka never compacts its newest segment.
      */
     void compactBefore(Bytes next) {
         merge();
@@ -100,8 +100,8 @@ final class ComparedCompactedTopic {
     }
 
     /**
-     * Asserts that both logs contain the same batches, and returns the batches as text. Ignores empty batches, which
-     * only the broker keeps.
+     * Asserts that Kafka and Tidemark contain the same batches, and returns the batches as text. Ignores empty batches,
+     * which only Kafka keeps.
      */
     List<String> left() {
         List<String> brokers = shapes(both.broker());
@@ -111,7 +111,10 @@ final class ComparedCompactedTopic {
         return brokers;
     }
 
-    /** Asserts that the batches in both logs have the same offset ranges. Returns the ranges, such as {@code 4..5}. */
+    /**
+     * Asserts that the batches in Kafka and in Tidemark have the same offset ranges. Returns the ranges, such as
+     * {@code 4..5}.
+     */
     List<String> placesLeft() {
         List<String> brokers = places(both.broker());
         assertThat(places(both.compared())).isEqualTo(brokers);
@@ -125,8 +128,8 @@ final class ComparedCompactedTopic {
     }
 
     /**
-     * Asserts that ListOffsets finds the right record for each timestamp. Kafka may miss the record, because it
-     * searches only one segment.
+     * Asserts that ListOffsets in Tidemark finds the right record for each timestamp. The Kafka broker must find the
+     * same record or none, because it searches only one segment.
      */
     void assertFound(long... timestamps) {
         List<StoredRecord> left = batches(both.compared()).stream()

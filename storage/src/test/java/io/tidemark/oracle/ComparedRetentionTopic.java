@@ -54,7 +54,8 @@ final class ComparedRetentionTopic {
     /** Returns a batch with one record. The whole batch is exactly {@code sizeBytes} long. */
     static Bytes batch(long timestampMs, int sizeBytes) {
         int about = sizeBytes - (filled(timestampMs, sizeBytes).size() - sizeBytes);
-        // Correct the estimate: it can be off by a few bytes, because the length fields are varints.
+        // The value size computed above can be off by a few bytes, because record lengths are varints. So measure the
+        // batch again, and adjust the value size by the difference.
         Bytes batch = filled(
                 timestampMs, about + sizeBytes - filled(timestampMs, about).size());
         assertThat(batch.size()).isEqualTo(sizeBytes);

@@ -133,7 +133,7 @@ class DamagedBatchesMatchKafkaIT {
         return topic;
     }
 
-    /** Damages a stored batch in both logs: overwrites one byte in the broker's file and in Tidemark's object. */
+    /** Overwrites one byte of a stored batch, both in the Kafka broker's file and in Tidemark's object. */
     private void damage(String topic, Bytes batch, int positionInLog, int position, int value) {
         byte[] damaged = batch.toByteArray();
         damaged[position] = (byte) value;

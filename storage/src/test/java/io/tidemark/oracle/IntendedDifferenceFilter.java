@@ -18,8 +18,8 @@ final class IntendedDifferenceFilter {
     private IntendedDifferenceFilter() {}
 
     /**
-     * Returns the ListOffsets result to expect: {@code intended} where Tidemark differs from Kafka on purpose,
-     * otherwise {@code broker}.
+     * Returns the ListOffsets result that a test must expect from Tidemark. This is the Kafka broker's result, except
+     * where Tidemark differs on purpose.
      *
      * @param timestamp the timestamp in the request
      * @param broker the broker's result

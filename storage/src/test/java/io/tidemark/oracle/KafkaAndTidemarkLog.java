@@ -45,7 +45,10 @@ final class KafkaAndTidemarkLog implements ComparedLog {
         return tidemark;
     }
 
-    /** Returns a client for Tidemark. It uses either method calls or the network. */
+    /**
+     * Returns a client that calls only Tidemark, not the Kafka broker. Depending on the test, it calls Tidemark
+     * directly or over the network.
+     */
     ComparedLog compared() {
         return compared;
     }
@@ -103,8 +106,8 @@ final class KafkaAndTidemarkLog implements ComparedLog {
     }
 
     /**
-     * Appends the batches to both logs, so that both store the same append time. 1. Sends them to the broker. 2. Sets
-     * Tidemark's clock to the append time in the broker's response. 3. Sends them to Tidemark.
+     * Appends the batches to the Kafka broker, then to Tidemark, and checks that the responses are equal. In between,
+     * sets Tidemark's clock to the broker's append time, so that both store the same timestamps.
      */
     @Override
     public SortedMap<Integer, Appended> produce(String topic, SortedMap<Integer, Bytes> batches) {

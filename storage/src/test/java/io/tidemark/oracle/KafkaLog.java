@@ -215,7 +215,8 @@ final class KafkaLog implements ComparedLog, AutoCloseable {
     /**
      * Waits until the broker has ended a transaction in partition 0, and returns the marker.
      *
-     * <p>The DescribeProducers request is only a barrier: the broker responds after updating the last stable offset.
+     * <p>The marker can be visible before the broker has updated the last stable offset. So this method also sends
+     * DescribeProducers, which the broker answers only after that update.
      *
      * @param offset offset of the marker: the high watermark before the transaction ended
      */

@@ -237,7 +237,7 @@ class ListOffsetsMatchesKafkaIT {
     @Tag("D27")
     @Test
     void timestampLookupContinuesPastDeletedRecords_differsFromKafka() {
-        // Batches of 800 kB and segments of 1 MiB make the broker put each batch in its own segment.
+        // Give each batch its own segment in the Kafka broker: two batches of 800 kB do not fit into 1 MiB.
         String topic = both.topic("segment.bytes", "1048576");
         String large = "v".repeat(400_000);
         for (long[] times : new long[][] {{100, 500}, {200, 300}, {400, 600}}) {

@@ -22,10 +22,10 @@ import java.util.random.RandomGenerator;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Log that runs random maintenance between requests, to test that maintenance changes no response.
+ * Tidemark log that runs random maintenance between requests, to test that maintenance changes no response.
  *
- * <p>Only the tiered-storage offsets of ListOffsets may change. This class checks them itself, and hides the change
- * from the caller.
+ * <p>There is one exception: ListOffsets reports merged records as moved to tiered storage (KIP-405). This class checks
+ * that those offsets agree with each other, and then answers as if nothing was merged.
  */
 final class LogWithRandomMaintenance implements ComparedLog {
     /** The maintenance steps to choose from at random. The sweep runs separately. */
@@ -43,7 +43,7 @@ final class LogWithRandomMaintenance implements ComparedLog {
     private int merges;
     private long objectsSwept;
 
-    /** Creates the log. The maintenance clock runs ahead, so that new data looks old enough to process. */
+    /** Creates a Tidemark log on these stores. Maintenance skips recent data, so it gets a clock that runs ahead. */
     static LogWithRandomMaintenance over(TestStores stores, ManualClock clock, long seed) {
         MaintenanceRunner late = maintenance(stores, Clock.offset(clock, Duration.ofDays(2)), seed);
         MaintenanceRunner sweeping = maintenance(stores, Clock.offset(clock, OrphanObjectSweep.MIN_GRACE), seed + 1);

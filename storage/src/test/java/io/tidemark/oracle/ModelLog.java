@@ -139,7 +139,8 @@ final class ModelLog implements ComparedLog {
         Listed list(long timestamp) {
             return switch ((int) Math.max(-7, Math.min(0, timestamp))) {
                 case -1 -> Listed.of(highWatermark, -1);
-                // EARLIEST, EARLIEST_LOCAL and EARLIEST_PENDING_UPLOAD are equal, because there is no tiered storage.
+                // EARLIEST, EARLIEST_LOCAL and EARLIEST_PENDING_UPLOAD. This model has no tiered storage, so all three
+                // return the log start offset.
                 case -2, -4, -6 -> Listed.of(logStartOffset, -1);
                 case -3 -> maxTimestamp();
                 case -5 -> Listed.NO_MATCH;

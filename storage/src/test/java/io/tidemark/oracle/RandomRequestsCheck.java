@@ -95,9 +95,11 @@ final class RandomRequestsCheck {
     }
 
     /**
-     * Appends the batches to each compared log, and returns the batch count.
+     * Sends the batches to Tidemark, to the in-memory model, and to the Kafka broker if there is one. Returns the
+     * number of batches.
      *
-     * <p>With LogAppendTime, sends the batches one by one, so that the test clock can follow the broker's clock.
+     * <p>With LogAppendTime, the broker may give each batch a different timestamp. So the batches are sent one by one,
+     * and Tidemark's clock is set to the broker's timestamp for each.
      */
     private int produce(SortedMap<Integer, Bytes> request) {
         if (calls.appendTimes() && broker.isPresent()) {

@@ -66,7 +66,8 @@ final class RandomTransactionalProducer {
     }
 
     /**
-     * Sends InitProducerId. Uses stale epochs only between transactions, where Tidemark behaves like Kafka.
+     * Sends InitProducerId, sometimes with a stale epoch. Never sends a stale epoch while a transaction is open. Kafka
+     * would then abort the transaction, but Tidemark keeps it open on purpose.
      *
      * @param named whether the request contains a producer id and an epoch
      */
@@ -98,7 +99,10 @@ final class RandomTransactionalProducer {
                 side -> side.calls().end(transactionalId, side.producerId(), ending, committed));
     }
 
-    /** Sends a request that may end a transaction. Makes Tidemark's marker get the same timestamp as Kafka's. */
+    /**
+     * Sends a request that may end a transaction, first to Kafka and then to Tidemark. If Kafka writes a marker, sets
+     * Tidemark's clock to its timestamp, so that both markers are equal.
+     */
     private RequestWithAnswers ended(String request, Function<KafkaOrTidemarkProducer, Given> call) {
         long high = both.broker().listOffset(topic, LATEST).offset();
         Given given = asked(call, broker);
@@ -138,7 +142,10 @@ final class RandomTransactionalProducer {
         return sent.isEmpty() ? write(5) : send(sent.get(sent.size() - 1 - random.nextInt(Math.min(7, sent.size()))));
     }
 
-    /** Sends a batch with a wrong epoch, sequence or transactional flag. Avoids known differences from Kafka. */
+    /**
+     * Sends a batch with one mistake: a wrong epoch, sequence number or transactional flag. Chooses only mistakes for
+     * which Kafka and Tidemark must give the same response. Without an open transaction, it may send a valid batch.
+     */
     RequestWithAnswers writeInvalidBatch(long... timestampsMs) {
         return switch (random.nextInt(3)) {
             case 0 -> send(new Sent(epoch - 1, 0, true, RawBatch.of(timestampsMs)));

@@ -113,7 +113,8 @@ final class RandomTransactionsCheck {
                     shape(both.compared().fetch(topic, 0, offset, sizeBytes), false));
         }
         // ListOffsets timestamps: -1 = latest, -2 = earliest, -3 = max timestamp.
-        // After DeleteRecords, compare only the earliest offset. Kafka's other results can then be wrong.
+        // After DeleteRecords, compare only the earliest offset. Other lookups can then return a deleted offset in
+        // Kafka, but not in Tidemark.
         for (long target : deletes ? new long[] {-2} : new long[] {-1, -2, -3, 0, time(), time()}) {
             same("offset at " + target, broker.listCommitted(topic, target), tidemark.listCommitted(topic, target));
             Listed unused = both.listOffset(topic, target);

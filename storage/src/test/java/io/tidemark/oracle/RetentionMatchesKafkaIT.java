@@ -74,8 +74,10 @@ class RetentionMatchesKafkaIT {
     }
 
     /**
-     * Runs retention on four batches of 1,000 bytes each, with {@code retention.bytes} set to {@code limitBytes}. Both
-     * logs must keep the last {@code kept} batches.
+     * Runs retention on four batches of 1,000 bytes each. Tidemark and the Kafka broker must keep the same batches.
+     *
+     * @param limitBytes the value of {@code retention.bytes}
+     * @param kept how many of the newest batches must remain
      */
     @Tag("D91")
     @ParameterizedTest

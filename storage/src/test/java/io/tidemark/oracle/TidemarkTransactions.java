@@ -26,8 +26,8 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * Writes transactions to Tidemark. Uses producer ids and epochs that a broker has assigned, so that both logs store the
- * same batches. Used by one thread.
+ * Writes transactions to Tidemark, for tests that compare it with a Kafka broker. Uses the producer ids and epochs that
+ * the broker has assigned, so that Kafka and Tidemark store identical batches. Used by one thread.
  */
 final class TidemarkTransactions {
     private final TidemarkLog log;

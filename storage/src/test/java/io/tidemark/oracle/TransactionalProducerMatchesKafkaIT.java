@@ -111,7 +111,8 @@ class TransactionalProducerMatchesKafkaIT {
         sends(Errors.NONE, 0, 1);
         sends(Errors.NONE, 0, 0);
         ends("same id, epoch 1", 0, true);
-        // This send waits until the broker has finished the commit. Only then is the old epoch rejected.
+        // The broker rejects epoch 0 only after it has finished the commit, which it does asynchronously. The next line
+        // waits for that: it retries while the response is CONCURRENT_TRANSACTIONS.
         sends(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, 1, 2);
         sends(Errors.INVALID_PRODUCER_EPOCH, 0, 2);
         sends(Errors.NONE, 1, 0);
@@ -225,7 +226,7 @@ class TransactionalProducerMatchesKafkaIT {
     }
 
     /**
-     * Sends InitProducerId to both logs, and checks that both give the expected response.
+     * Sends InitProducerId to the Kafka broker and to Tidemark, and checks that both give the expected response.
      *
      * @param epoch epoch in the request; {@link #NONE} for a request without producer id and epoch
      */

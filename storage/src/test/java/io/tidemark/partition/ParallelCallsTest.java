@@ -47,7 +47,9 @@ final class ParallelCallsTest {
         }
     }
 
-    /** Only 2 of every 3 calls are submitted to the executor, because the calling thread runs one itself. */
+    /**
+     * The calls run in groups of 3. The calling thread runs one call of each group itself, so the executor gets only 2.
+     */
     @Test
     void groupsOfParallelCallsRunOneAfterAnother() {
         List<Runnable> submitted = new ArrayList<>();

@@ -114,7 +114,7 @@ final class AppendDecisionTest {
         PartitionHead head = head(Map.of());
         PendingBatch batch = transactional(0, 0);
         batch.transactionConfirmed(TRANSACTION, head, ARRIVED);
-        // Build the head as it looks after a transaction has ended.
+        // Ending a transaction can increase a counter in the head, to fence delayed batches. Simulate this increase.
         PartitionHead fenced = new PartitionHead(
                 head.offsets(),
                 head.tail(),

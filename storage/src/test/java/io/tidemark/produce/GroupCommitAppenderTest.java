@@ -67,7 +67,10 @@ final class GroupCommitAppenderTest {
         assertThat(values()).containsExactly("a.0", "b.0", "b.1", "c.0", "d.0", "d.1");
     }
 
-    /** Local stores need their own test, because they use different code to append. */
+    /**
+     * With an object store on this machine, the thread that writes an object also appends the batches of other
+     * requests. That is a separate code path, so it needs its own test.
+     */
     @ParameterizedTest
     @EnumSource(Loss.class)
     void lostResponseCausesNoDuplicatesInALocalStore(Loss loss) throws InterruptedException {

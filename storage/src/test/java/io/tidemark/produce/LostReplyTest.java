@@ -30,7 +30,10 @@ final class LostReplyTest {
     private static final Bytes PLAIN = plain("own", 700);
     private static final Bytes IDEMPOTENT = idempotent(idAndSequence(7, 0, 1), "own", 700);
 
-    /** Number of batches before the tested append. After 15 or 31 batches, that append also writes a page. */
+    /**
+     * Numbers of batches that the partition has before the tested append. With 15 or 31, the tested append fills the
+     * tail, so it also seals a page.
+     */
     private static final List<Integer> BATCHES_BEFORE = List.of(1, 15, 31, 40);
 
     @Test
@@ -148,7 +151,7 @@ final class LostReplyTest {
         return gate.calls().stream().filter(StoreCall::isHeadUpdate).count();
     }
 
-    /** Fixture: a Tidemark process and a prefilled partition, whose first batch has producer id 7. */
+    /** Setup for one tested append: a partition that already has batches, and a process whose store calls can fail. */
     private static final class Trial {
         private final TopicEnvironment env = TopicEnvironment.inMemory(1);
         private final Switch gate = new Switch();

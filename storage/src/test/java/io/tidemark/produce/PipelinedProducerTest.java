@@ -97,7 +97,10 @@ final class PipelinedProducerTest {
         assertThat(env.head(0).offsets().high()).isZero();
     }
 
-    /** Batch 1 is still uploading when batch 2 fails. Batch 3 must not be appended before batch 1. */
+    /**
+     * A producer sends three batches. The upload of the first is slow, and the upload of the second fails. The third
+     * must not be appended before the first.
+     */
     @Test
     void laterBatchCannotOvertakeABatchThatIsStillUploading() {
         CountDownLatch othersFailed = new CountDownLatch(1);

@@ -136,7 +136,7 @@ final class UncertainAppendResolverTest {
         return new UncertainAppendResolver(heads, env.environment()).find(partition, own, from);
     }
 
-    /** Appends a one-record batch, using {@code fencingCounter} as its fencing token. */
+    /** Appends a one-record batch, unless the head's fencing counter is already above {@code fencingCounter}. */
     private ConditionalWriteResult<PartitionHead> append(BatchReference.InObject reference, long fencingCounter) {
         return new PartitionHeadStore(env.items())
                 .update(

@@ -14,7 +14,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class TransactionalBatchRulesTest {
     private static final String NONE = "-";
 
-    /** If {@code isKnown}, the producer's last batch is at offset 40, with epoch 3 and sequences 8 and 9. */
+    /**
+     * Checks the decision for one new batch. {@code isKnown} means that the producer has written to the partition
+     * before. Its last batch is then at offset 40, with epoch 3 and sequences 8 and 9.
+     */
     @ParameterizedTest
     @CsvSource({
         // Columns: isKnown, epoch/sequence of the batch, transactional, epoch of the open transaction, outcome.

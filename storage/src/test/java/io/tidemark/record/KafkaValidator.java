@@ -113,7 +113,10 @@ final class KafkaValidator {
                 AppendOrigin.CLIENT);
     }
 
-    /** Returns the errors that the random batches must trigger at least once, to cover Kafka's checks. */
+    /**
+     * Returns the errors with which Kafka rejects invalid batches. The test that validates random batches must see each
+     * of them at least once.
+     */
     static Set<Errors> knownErrors() {
         return Set.of(
                 Errors.INVALID_RECORD,

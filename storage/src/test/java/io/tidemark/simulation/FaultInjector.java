@@ -32,7 +32,7 @@ public final class FaultInjector implements StoreInterceptor {
         LOST_REPLY(0),
         /** The call throws, but still takes effect after the next store call. */
         LATE(1),
-        /** Like {@link #LATE}, but the call takes effect after three more store calls. */
+        /** The call throws, but still takes effect after three more store calls. */
         VERY_LATE(3);
 
         private final int delayCalls;
@@ -206,7 +206,7 @@ public final class FaultInjector implements StoreInterceptor {
         return this;
     }
 
-    /** Stops injecting failures. Calls that are already delayed still take effect later. */
+    /** Stops injecting failures. A call that has already failed can still take effect later; see {@link Loss#LATE}. */
     public void heal() {
         rules.clear();
     }
@@ -216,13 +216,16 @@ public final class FaultInjector implements StoreInterceptor {
         return add((call, number) -> choice.apply(call).map(Fault::new));
     }
 
-    /** Hands delayed store calls to a scheduler, which decides when they take effect. */
+    /** Lets a scheduler decide the timing of store calls that throw first and take effect later. */
     public FaultInjector delayWith(Consumer<Supplier<?>> scheduler) {
         delayer = late -> scheduler.accept(late.action());
         return this;
     }
 
-    /** Makes all delayed store calls take effect now, in the order in which the process sent them. */
+    /**
+     * Applies the failed store calls that are still waiting to take effect (see {@link Loss#LATE}). Keeps the order in
+     * which the process sent them.
+     */
     public void applyLateCalls() {
         applyLateCalls(Integer.MAX_VALUE);
     }

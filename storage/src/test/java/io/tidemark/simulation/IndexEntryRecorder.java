@@ -29,8 +29,8 @@ public final class IndexEntryRecorder extends ForwardingItemStore {
     }
 
     /**
-     * Checks each time-index entry that was ever written for the partition, with {@link StoredPartition#assertTrue}.
-     * Returns the number of checked entries.
+     * Checks each time-index entry that was ever written for the partition, and returns their number. An entry states a
+     * maximum timestamp for a range of offsets. No batch in that range may exceed it.
      */
     public int assertAllTrue(PartitionId partition) {
         StoredPartition log = StoredPartition.read(items, partition);

@@ -23,7 +23,10 @@ public interface StoreInterceptor {
      */
     <T> T intercept(StoreCall call, Supplier<T> action);
 
-    /** Returns the value that the intercepted store reports for {@link io.tidemark.store.ObjectStore#isLocal}. */
+    /**
+     * Returns whether the intercepted object store claims to be on this machine. Tidemark does not parallelize the
+     * reads and writes of a local store.
+     */
     default boolean isLocal() {
         return false;
     }

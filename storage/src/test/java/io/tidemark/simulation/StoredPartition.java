@@ -67,7 +67,7 @@ public record StoredPartition(
     }
 
     /**
-     * Asserts that no sealed batch in the log exceeds the maximum timestamp in the head. Otherwise timestamp lookups
+     * Asserts that the head's maximum timestamp for sealed batches is not too low. Otherwise a lookup by timestamp
      * could miss a batch.
      */
     public void assertMaximumCovers() {

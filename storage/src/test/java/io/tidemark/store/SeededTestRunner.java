@@ -13,7 +13,10 @@ public final class SeededTestRunner {
     /** Whether the tests run at their full size, as in CI. */
     public static final boolean THOROUGH = Boolean.getBoolean("tidemark.thorough");
 
-    /** Tests inject a fault at every n-th store call: every call in CI, every third call locally. */
+    /**
+     * Step size for tests that repeat an operation, each time with a fault at a later store call. CI tries every call.
+     * Local runs try calls 1, 4, 7 and so on, to save time.
+     */
     public static final int CALL_STEP = THOROUGH ? 1 : 3;
 
     private SeededTestRunner() {}

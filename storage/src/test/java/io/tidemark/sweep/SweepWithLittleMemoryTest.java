@@ -10,7 +10,10 @@ import java.time.Duration;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Tests {@link OrphanObjectSweep} with too little memory for all object ids, and with a concurrent sweep. */
+/**
+ * Tests the sweep, which deletes unused objects, in two hard cases. Either the ids of the used objects do not fit into
+ * its memory, or another sweep runs concurrently.
+ */
 final class SweepWithLittleMemoryTest {
     private static final int PARTITIONS = 40;
 

@@ -156,7 +156,10 @@ final class ExpiredTransactionCleanerTest {
         assertThat(visible(process, 0)).containsExactly("a.0", "b.0");
     }
 
-    /** Transactions that start within seconds of each other can share one maintenance queue entry. */
+    /**
+     * A producer runs ten transactions within seconds, so they share entries in the maintenance queue. The last
+     * transaction must still get its full timeout before maintenance aborts it.
+     */
     @Test
     void transactionTimeoutIsNotAffectedByEarlierTransactions() {
         FaultInjector faults = new FaultInjector();
@@ -216,8 +219,8 @@ final class ExpiredTransactionCleanerTest {
     }
 
     /**
-     * The write of the transaction item is delayed past the transaction's timeout, so maintenance finds nothing at
-     * first. The next maintenance run must abort the transaction.
+     * Storing a new transaction takes longer than its timeout. Maintenance runs in the meantime, and sees no
+     * transaction to abort. The next maintenance run must abort it.
      */
     @Test
     void transactionIsAbortedIfItExpiresBeforeItIsStored() {

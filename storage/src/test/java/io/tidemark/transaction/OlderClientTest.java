@@ -171,7 +171,10 @@ final class OlderClientTest {
         assertThat(visible(process, 0)).containsExactly("b.0", "b.1", "c.0");
     }
 
-    /** In CI, this runs 40,000 transactions. One epoch bump per transaction would overflow the 16-bit epoch. */
+    /**
+     * Older clients keep their epoch when a transaction ends. In CI, this test runs 40,000 transactions, so the 16-bit
+     * epoch would overflow if each transaction raised it.
+     */
     @Test
     void producerEpochStaysTheSameAcrossManyTransactions() {
         int transactions = SeededTestRunner.THOROUGH ? 40_000 : 1_000;
@@ -191,7 +194,10 @@ final class OlderClientTest {
         assertThat(client.visibleFrom(2L * transactions)).containsExactly("b.0");
     }
 
-    /** Returns a process that stalls just before it updates a partition head. The test applies the update later. */
+    /**
+     * Returns a simulated process whose first update of a partition head is held back. Its later store calls fail. The
+     * test lets the update arrive with {@link #applyLateUpdate}.
+     */
     private Tidemark stallingProcess() {
         FaultInjector faults =
                 new FaultInjector().delayWith(lateUpdates::add).lose(StoreCall::isHeadUpdate, 1, Loss.LATE);

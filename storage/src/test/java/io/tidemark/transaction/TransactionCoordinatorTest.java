@@ -130,7 +130,10 @@ final class TransactionCoordinatorTest {
         assertThat(lost.epoch()).isEqualTo(client.epoch()).hasToString("0.1");
     }
 
-    /** Both requests try to store the same new epoch. Only one may succeed, or two producers would share an epoch. */
+    /**
+     * Two concurrent InitProducerId requests try to store the same new epoch. Only one may succeed, or two producers
+     * would share an epoch.
+     */
     @Test
     void initProducerGetsARetriableErrorIfItLosesARace() {
         TestTransactionalProducer first = TestTransactionalProducer.started(process);

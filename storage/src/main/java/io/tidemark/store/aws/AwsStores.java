@@ -82,8 +82,8 @@ public final class AwsStores implements AutoCloseable {
     /**
      * Creates the clients for DynamoDB and S3. Does not send any request yet.
      *
-     * @param random generates upload ids. After a lost PUT response, the id shows which process wrote the object. Two
-     *     processes must never use the same seed.
+     * @param random generates an id that is stored with each S3 object. After a lost PUT response, the id shows whether
+     *     this process wrote the object. Two processes must never use the same seed.
      */
     public static AwsStores open(AwsSettings settings, RandomGenerator random) {
         return new AwsStores(settings, random);

@@ -47,8 +47,8 @@ final class Journal implements Closeable {
     private long fileBytes;
 
     /**
-     * True if {@link #clear} failed and must be retried before the next write. Otherwise crash recovery could stop at
-     * an erased header, and miss the new entries.
+     * True if {@link #clear} failed and must be retried before the next write. The failed call may have erased the
+     * header of the first entry. Crash recovery would stop there, and miss all new entries.
      */
     private boolean mustClear;
 
@@ -111,8 +111,8 @@ final class Journal implements Closeable {
     /** Removes all entries. */
     void clear() throws IOException {
         mustClear = true;
-        // Mark the journal as empty on disk before reusing it. Otherwise crash recovery could replay only the oldest
-        // entries, and overwrite newer data.
+        // Mark the journal as empty on disk before new entries overwrite the old ones. Otherwise a crash could leave
+        // only the first few old entries intact. Recovery would replay them, and overwrite newer data.
         file.write(0, Bytes.wrap(new byte[HEADER_BYTES]));
         file.sync();
         position = 0;

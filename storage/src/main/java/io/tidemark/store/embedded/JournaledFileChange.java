@@ -71,9 +71,11 @@ sealed interface JournaledFileChange {
         }
 
         /**
-         * Copies the overlapping bytes of this write into {@code target}, so that reads see pending writes.
+         * Applies this write to bytes that were read from the file. So a reader sees the write before it reaches the
+         * file.
          *
-         * @param from the file position from which {@code target} was read
+         * @param from the file position at which the bytes were read
+         * @param target the bytes that were read; only the part that overlaps this write changes
          */
         void overlay(long from, byte[] target) {
             long first = Math.max(position, from);

@@ -11,8 +11,8 @@ import java.util.Optional;
 import org.h2.mvstore.MVMap;
 
 /**
- * Pending item changes of one group commit. The store collects them here, writes them to the journal ({@link #encode}),
- * and only then calls {@link #apply}. Not thread-safe.
+ * Item changes that the embedded store writes to disk together. The store collects them here and writes them to its
+ * journal ({@link #encode}). Only then does it update the items ({@link #apply}). Not thread-safe.
  */
 final class PendingItemChanges {
     private final MVMap<ItemKey, EncodedItem> stored;

@@ -79,8 +79,8 @@ final class DeliverySimulation {
     }
 
     /**
-     * Runs the simulation. Returns how often the function was called for each partition, so that a test can compare two
-     * simulations.
+     * Runs the simulation. Returns how often the subscriber was invoked for each partition, so that a test can compare
+     * two simulations.
      */
     Map<Integer, Long> run() throws InterruptedException {
         List<SubscribedPartition> starts = new ArrayList<>();

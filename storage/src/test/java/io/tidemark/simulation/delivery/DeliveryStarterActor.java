@@ -13,8 +13,8 @@ import java.util.Random;
 import java.util.function.Supplier;
 
 /**
- * Simulates the DynamoDB stream and the periodic check, which both start deliveries. Also advances the clock, so that
- * some leases expire. Used by one thread.
+ * Simulates the two triggers that start delivery to subscriptions: the DynamoDB stream and a periodic check. Also
+ * advances the clock, so that some running deliveries lose their lease on a partition. Used by one thread.
  */
 record DeliveryStarterActor(
         SimulatedProcess process,
@@ -52,7 +52,7 @@ record DeliveryStarterActor(
             return true;
         }));
         if (done) {
-            // Removes only the handled changes, because other actors may have added new ones meanwhile.
+            // Remove only the stream events that were handled above. Other threads may have added more meanwhile.
             stream.subList(0, changed.size()).clear();
         }
     }

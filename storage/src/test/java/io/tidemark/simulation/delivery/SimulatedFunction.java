@@ -124,7 +124,7 @@ final class SimulatedFunction {
         });
     }
 
-    /** Returns the number of recorded {@link Event}s per partition, for comparing two simulations. */
+    /** Counts the invocations and seeks in each partition, so that a test can compare two simulations. */
     Map<Integer, Long> calls() {
         return history.stream().collect(Collectors.groupingBy(Event::partition, TreeMap::new, Collectors.counting()));
     }

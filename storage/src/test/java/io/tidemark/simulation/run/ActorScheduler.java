@@ -46,7 +46,10 @@ public final class ActorScheduler {
         this.observer = observer;
     }
 
-    /** Runs all actors until they finish. Then applies the store calls that are still delayed. */
+    /**
+     * Runs all simulated clients (actors) until they finish. A simulated fault can delay the effect of a store call.
+     * Calls that are still delayed at the end take effect then.
+     */
     public void run(List<Runnable> actors) throws InterruptedException {
         List<Thread> threads = new ArrayList<>();
         for (int i = 0; i < actors.size(); i++) {
@@ -78,12 +81,18 @@ public final class ActorScheduler {
         }
     }
 
-    /** Executes a store call after {@code steps} scheduler steps. Only the running actor may call this method. */
+    /**
+     * Simulates a store call that arrives late: runs it after the actors have had {@code steps} more turns. Only the
+     * running actor may call this method.
+     */
     void later(int steps, Supplier<?> request) {
         late.add(new DelayedRequest(step + steps, request));
     }
 
-    /** Runs a store call and then the {@link #observer} callback. Returns the result of the store call. */
+    /**
+     * Runs a store call and returns its result. After the call, runs the test's observer, which can check the stored
+     * data.
+     */
     public <T> T observed(Supplier<T> call) {
         T answer = call.get();
         observer.run();

@@ -37,9 +37,10 @@ record LookupClientActor(
     }
 
     /**
-     * Saves a lookup result for verification at the end. See {@link PartitionSimulationModel#claimScan}.
+     * Saves the result of a lookup, to check it at the end of the simulation. It must match a full scan of the log as
+     * it was at some moment during the lookup.
      *
-     * @param mark start of the lookup, from {@link PartitionSimulationModel#mark}
+     * @param mark index of the log's state when the lookup started, from {@link PartitionSimulationModel#mark}
      */
     static void claim(PartitionSimulationModel model, int mark, long timestamp, OffsetLookupResult answer) {
         model.claimScan("lookup of " + timestamp, mark, answer, state -> scan(model, state, timestamp));

@@ -76,7 +76,7 @@ record MaintenanceActor(
         }
     }
 
-    /** Offloads all producer states, even active ones, from the partition head into separate items. */
+    /** Moves the state of producers from the head into separate items, without waiting until they are idle. */
     private boolean offload(ItemStore items) {
         try {
             PartitionHeadStore heads = new PartitionHeadStore(items);

@@ -33,7 +33,11 @@ public final class ModelHistory<M> {
         return states.size() - 1;
     }
 
-    /** Returns all states that the model has had since {@link #mark} returned this index. */
+    /**
+     * Returns all states that the log was expected to have during a request.
+     *
+     * @param mark the index that {@link #mark} returned before the request
+     */
     public List<M> during(int mark) {
         return List.copyOf(states.subList(mark, states.size()));
     }

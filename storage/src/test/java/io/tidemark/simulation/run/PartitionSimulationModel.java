@@ -127,7 +127,10 @@ final class PartitionSimulationModel {
         claims.forEach(Runnable::run);
     }
 
-    /** Asserts that the time-index entry cannot make a search skip a matching batch. */
+    /**
+     * Checks an entry of the time index against the stored batches. The entry claims that a range of offsets has no
+     * timestamp above {@code previousMaxMs}. Time lookups rely on this to skip the range.
+     */
     void assertTrue(TimeIndexEntry entry) {
         assertThat(batches)
                 .as("%s is true", entry)

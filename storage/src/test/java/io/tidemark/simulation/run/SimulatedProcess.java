@@ -43,7 +43,7 @@ public final class SimulatedProcess {
         }
     }
 
-    /** Creates a process with one client. */
+    /** Starts a simulated Tidemark process. The new object is its first client; {@link #newClient} adds more. */
     public SimulatedProcess(TopicEnvironment env, ActorScheduler scheduler, Random random, FaultRates faults) {
         this(new Host(env, scheduler, random, faults));
     }

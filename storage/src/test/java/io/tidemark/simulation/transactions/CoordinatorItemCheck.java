@@ -21,7 +21,7 @@ import java.util.Set;
  * change, and a transaction must never lose a partition from its list.
  */
 final class CoordinatorItemCheck {
-    /** Minimum age of a transaction before this check expects maintenance to abort it. */
+    /** Maintenance need not abort a transaction that is younger than this, even if its timeout has passed. */
     private static final Duration ABORT_GRACE_PERIOD = Duration.ofSeconds(4);
 
     private final Map<ProducerTransaction, Boolean> decisions = new HashMap<>();
@@ -126,7 +126,12 @@ final class CoordinatorItemCheck {
                         .noneMatch(transaction -> transaction.producer().equals(producer));
     }
 
-    /** Checks that the same producer id and epoch are never given to two different owners. */
+    /**
+     * Records that a simulated producer has received this producer id and epoch. Fails if another producer has received
+     * the same pair.
+     *
+     * @param owner the name of the simulated producer
+     */
     void given(ProducerEpoch epoch, String owner) {
         assertThat(owners.merge(epoch, owner, (first, second) -> first))
                 .as("owner of %s", epoch)

@@ -89,7 +89,6 @@ final class MaintenanceAndClockActor implements Runnable {
         }
     }
 
-    /** Returns the report, and asserts that it lists no failures. Returns empty if a fault was injected. */
     private Optional<MaintenanceReport> reportWithoutFaults(Optional<Optional<MaintenanceReport>> report) {
         if (process.wasFaulty()) {
             return Optional.empty();

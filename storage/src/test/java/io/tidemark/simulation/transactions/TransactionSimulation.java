@@ -35,7 +35,7 @@ final class TransactionSimulation {
      */
     private static final int[] FAULTS_ONE_IN = {0, 80, 40, 15};
 
-    /** Maximum clock skew of a simulated process, in clock ticks of {@link #stepMs} milliseconds. */
+    /** Limits how far the clock of a simulated process can be off: this number times {@link #stepMs} milliseconds. */
     private static final int MAX_SKEW_STEPS = 8;
 
     private static final int MAX_PARTITIONS = 4;

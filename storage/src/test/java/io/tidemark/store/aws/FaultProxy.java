@@ -95,7 +95,10 @@ public final class FaultProxy implements AutoCloseable {
         ConditionWaiter.holds("no request is running", () -> running.get() == 0);
     }
 
-    /** Waits until the proxy has accepted all pending connections, by queuing one more connection behind them. */
+    /**
+     * Waits until the proxy has accepted all pending connections. Connections are accepted in order, so this method
+     * opens one more and waits until the proxy closes it.
+     */
     private void awaitAccepted() {
         try (Socket last = new Socket(server.getInetAddress(), server.getLocalPort())) {
             last.shutdownOutput();

@@ -11,7 +11,10 @@ import java.time.Duration;
 
 /** Two connections to the same S3 bucket and DynamoDB table: a direct one, and one through a {@link FaultProxy}. */
 final class LossyAwsConnection implements AutoCloseable {
-    /** Use only in tests that expect a timeout. Other tests would become flaky. */
+    /**
+     * Timeouts of 2 seconds for AWS requests. Use them only in tests that expect a timeout, because other tests would
+     * become flaky.
+     */
     private static final AwsCallLimits SHORT_TIMEOUT =
             new AwsCallLimits(Duration.ofSeconds(2), Duration.ofSeconds(2), AwsTestEndpoint.LONG_TIMEOUT.call(), 3, 8);
 

@@ -90,8 +90,9 @@ class LostAwsRepliesIT {
     }
 
     /**
-     * Returns the expected number of head updates for one append. An unknown outcome adds a fencing update, and an
-     * update that was not applied adds a retry.
+     * Returns how many head updates one append needs if its first update has this fault. If the outcome of that update
+     * is unknown, an extra update stops it from taking effect later. If the first update was not applied, the retry is
+     * one more update.
      */
     private static int headUpdates(AwsConnectionFault fault) {
         int rejecting = fault == AwsConnectionFault.NONE || fault == AwsConnectionFault.THROTTLED ? 0 : 1;

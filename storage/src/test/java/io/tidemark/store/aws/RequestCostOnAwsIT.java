@@ -18,8 +18,8 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that the metered store calls match the requests that AWS (or an emulator) receives. The same workload must
- * give the same counts on the embedded store.
+ * Checks that Tidemark's own count of store calls equals the number of requests that AWS (or an emulator) receives. The
+ * same workload must give the same counts on the embedded store.
  */
 @NeedsAws
 class RequestCostOnAwsIT {

@@ -100,8 +100,10 @@ class CrashAfterEachFileChangeTest {
     }
 
     /**
-     * Opens a store with these files. It must contain the first {@code acknowledged} writes. It may also contain the
-     * next write, which was not acknowledged yet.
+     * Opens a store on the files that a crash has left, and checks that it contains all acknowledged writes. It may
+     * also contain the next write, which was not acknowledged yet.
+     *
+     * @param acknowledged how many writes were acknowledged before the crash
      */
     private void assertContainsAcknowledged(Disk disk, int acknowledged, String when) throws IOException {
         Path crashed = Files.createDirectories(directory.resolve("crashed"));

@@ -100,7 +100,10 @@ class JournalTest {
         assertThat(reopen(file)).containsExactly("new");
     }
 
-    /** A torn write leaves the file's first sector unchanged. The cleared entry there must not reappear. */
+    /**
+     * The journal is cleared, and the power fails during the next write. That write never reaches the first sector of
+     * the file, where an old entry was stored. After a restart, the journal must not return the old entry.
+     */
     @Test
     void powerLossDuringOverwriteDoesNotRestoreClearedEntries() throws IOException {
         Path file = directory.resolve("journal");

@@ -80,8 +80,8 @@ class KilledStoreProcessTest {
                 assertThat(stored).as("seed %s, thread %s", SEED, thread).isGreaterThanOrEqualTo(count);
                 ItemValue.Sequence names =
                         (ItemValue.Sequence) item.attribute("names").orElseThrow();
-                // Each append adds a name to the list, and then removes the oldest name. If the process is killed
-                // between these two steps, the list has one name too many.
+                // The killed process adds each object's name to this list, and then removes the oldest name. So each
+                // kill between these two steps can leave one extra name.
                 assertThat(names.values())
                         .hasSizeBetween((int) Math.min(stored, Appender.KEPT_NAMES), Appender.KEPT_NAMES + KILLS);
                 for (ItemValue name : names.values()) {

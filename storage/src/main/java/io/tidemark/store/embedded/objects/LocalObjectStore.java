@@ -56,8 +56,8 @@ public final class LocalObjectStore implements ObjectStore, Closeable {
     private final AtomicLong newBytes = new AtomicLong();
 
     /**
-     * Locks for creating objects, striped by object key. Without them, two threads could store the same key in both
-     * {@link SmallObjectDiskStore} and {@link FileObjectStore}.
+     * Locks for creating objects, striped by object key. Small and large objects go to separate stores. Without a lock,
+     * two threads could create a small and a large object with the same key.
      */
     private final List<Object> locks = Stream.generate(Object::new).limit(LOCKS).toList();
 

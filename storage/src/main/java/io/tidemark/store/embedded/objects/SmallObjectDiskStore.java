@@ -151,7 +151,6 @@ final class SmallObjectDiskStore implements Closeable {
         newest.get().add(contents).forEach(object -> index.put(object.key(), object));
     }
 
-    /** Creates a file for the next objects. */
     private void startFile() throws IOException {
         if (closed) {
             throw new IOException("the store is closed");
@@ -175,7 +174,8 @@ final class SmallObjectDiskStore implements Closeable {
                 .flatMap(Optional::stream)
                 .toList();
         try {
-            // Discard failed writes first. Otherwise crash recovery could bring a deleted object back.
+            // A failed write may have left another copy of one of these objects at the end of the newest file. Remove
+            // it first. Otherwise crash recovery could find that copy, and bring the deleted object back.
             if (newest.isPresent()) {
                 newest.get().removeUnsynced();
             }

@@ -160,7 +160,7 @@ class PackedObjectsCrashTest {
             }
         }
         for (Map.Entry<String, byte[]> file : contents.byFile.entrySet()) {
-            // The crash may or may not keep an empty file, which represents a new or deleted file.
+            // This test models a just created or deleted file as empty. After a crash, it may or may not exist.
             if (file.getValue().length > 0 || random.nextBoolean()) {
                 Files.write(crashed.resolve(file.getKey()), file.getValue());
             }

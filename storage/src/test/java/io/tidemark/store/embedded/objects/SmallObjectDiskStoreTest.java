@@ -110,7 +110,9 @@ class SmallObjectDiskStoreTest {
         assertThat(store.list("", "", 9)).hasSize(1);
     }
 
-    /** A failed truncation leaves a stale copy of object "0" in its old file. */
+    /**
+     * The store moves object "0" to a new file, but fails to truncate the old file. So the old file keeps a stale copy.
+     */
     @Test
     void staleCopyDoesNotRestoreDeletedObjectOnRestart() throws IOException {
         put(0, 4);
