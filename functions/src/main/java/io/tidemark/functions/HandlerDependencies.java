@@ -49,7 +49,10 @@ public record HandlerDependencies(
         }
     }
 
-    /** Creates dependencies without metrics, and with the default safety margins before Lambda's timeout. */
+    /**
+     * Creates dependencies that report no metrics. Uses the defaults for how long before Lambda's timeout a handler
+     * stops starting new work.
+     */
     public HandlerDependencies(Tidemark tidemark, String clusterId, Clock clock) {
         this(
                 tidemark,

@@ -183,7 +183,10 @@ final class InMemoryApiClient {
         }
     }
 
-    /** Finds the route for an event. URL-decodes the path, unless a route key shows that it is already decoded. */
+    /**
+     * Finds the route for an event. If the event has a route key, API Gateway has already URL-decoded its path.
+     * Otherwise this method decodes the path.
+     */
     private static Optional<Route> route(APIGatewayV2HTTPEvent event) {
         String path = event.getRawPath();
         List<String> segments = event.getRouteKey() == null

@@ -72,7 +72,10 @@ class SnapStartHooksTest {
         assertThat(denial.calls()).map(call -> call.kind().name()).containsExactly(expected.split(" "));
     }
 
-    /** Copying the random generator simulates a restore from a snapshot. */
+    /**
+     * SnapStart gives each restored process a copy of the same random generator. The copies must still create different
+     * object ids. This test copies the generator to simulate a restore.
+     */
     @Test
     void processesRestoredFromOneSnapshotCreateDifferentObjectIds() throws IOException, ClassNotFoundException {
         RandomGenerator random = environment.random();

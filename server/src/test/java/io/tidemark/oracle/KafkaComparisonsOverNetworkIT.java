@@ -81,8 +81,8 @@ class KafkaComparisonsOverNetworkIT {
     }
 
     /**
-     * Tests only reads over the network; {@link RandomTransactions} tests writes. These tests reuse the Kafka broker's
-     * producer ids, which Tidemark's server would reject.
+     * Sends only the reads of these tests over the network. Their writes use producer ids that the Kafka broker
+     * assigned, and Tidemark's server would reject these ids. {@link RandomTransactions} tests writes over the network.
      */
     @Nested
     class TransactionReads extends TransactionReadsMatchKafkaIT {

@@ -27,7 +27,8 @@ class DocumentationCommandsIT {
 
     @Test
     void readmeCommandsPrintTheDocumentedOutput(@TempDir Path directory) throws Exception {
-        // Copy the README's two inline commands into a console block, because only such blocks are run.
+        // Only commands in "console" code blocks are run, but the README also has two commands in its prose. Append
+        // these two as a console block to a copy of the README.
         String readme = Files.readString(Path.of("..", "README.md"));
         String stream = "-N -H 'Accept: text/event-stream'";
         String delete = "curl -X DELETE \"$topics/orders\"";

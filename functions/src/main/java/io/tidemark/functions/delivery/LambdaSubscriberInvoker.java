@@ -108,7 +108,10 @@ public final class LambdaSubscriberInvoker implements SubscriberInvoker, AutoClo
         return false;
     }
 
-    /** Invokes the {@code deliver} function asynchronously for a partition. Logs errors instead of throwing them. */
+    /**
+     * Asynchronously invokes the Lambda function that delivers a partition's records to a subscriber. Only logs errors,
+     * because a stored timer retries the start within two minutes.
+     */
     void start(String deliverFunction, SubscribedPartition partition) {
         try {
             lambda.invoke(InvokeRequest.builder()

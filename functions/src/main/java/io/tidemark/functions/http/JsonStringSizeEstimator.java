@@ -1,8 +1,8 @@
 package io.tidemark.functions.http;
 
 /**
- * Computes how many bytes a text needs after it is escaped as a JSON string. Lambda limits the size of the escaped
- * text.
+ * Computes how many bytes a text needs after it is escaped as a JSON string. A Lambda response contains the HTTP body
+ * as such a string, so the escaped size counts toward Lambda's limit.
  */
 public final class JsonStringSizeEstimator {
     private static final int LONGEST_ESCAPE = "\\u0000".length();

@@ -8,7 +8,10 @@ import java.time.Instant;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 
-/** Runs all invocations of a process, and reports the beginning and end of each one to an observer. Thread-safe. */
+/**
+ * Wraps each Lambda invocation in this process. Calls an observer before and after the handler, for example to print
+ * metrics. Thread-safe.
+ */
 public final class InvocationRunner {
     private final Clock clock;
     private final Duration commitMargin;
@@ -18,7 +21,7 @@ public final class InvocationRunner {
     /**
      * Creates a runner.
      *
-     * @param commitMargin the minimum time before Lambda's timeout that must remain to start a commit
+     * @param commitMargin an invocation starts no new write if less than this time remains until Lambda's timeout
      */
     public InvocationRunner(Clock clock, Duration commitMargin, InvocationObserver observer) {
         this.clock = clock;

@@ -122,8 +122,8 @@ public final class RouteTable {
     private RouteTable() {}
 
     /**
-     * Returns the Lambda function that must answer a request. If no route matches, returns a function that answers with
-     * the error 400, 404 or 405.
+     * Returns the Lambda function that must answer a request. Returns one even if no route matches; that function then
+     * answers with 400, 404 or 405.
      *
      * @param method the HTTP method in upper case
      * @param rawPath the percent-encoded path

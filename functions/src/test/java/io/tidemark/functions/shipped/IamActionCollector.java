@@ -61,7 +61,7 @@ final class IamActionCollector {
     private static final String JSON = "application/json";
     private static final String MAINTENANCE = "maintenance";
 
-    /** Number of appends per topic. High enough to make a produce request write a page item. */
+    /** Number of appends per topic. High enough that a produce request must seal the tail into a page. */
     private static final int APPENDS = 35;
 
     /** A record value that is too large for the table. A batch with it is stored as an object in the bucket. */

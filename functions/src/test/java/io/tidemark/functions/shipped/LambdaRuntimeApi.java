@@ -52,7 +52,7 @@ final class LambdaRuntimeApi implements AutoCloseable {
         return ready;
     }
 
-    /** Returns how often the process was restored from a snapshot. */
+    /** Returns how many times the function's process was restored from a snapshot (Lambda SnapStart). */
     int restores() {
         return restores.get();
     }

@@ -36,7 +36,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Test;
 
-/** Tests the packaged Lambda functions {@code wake} and {@code deliver} against a local stub of Lambda's Invoke API. */
+/**
+ * Tests the two packaged Lambda functions that run subscriptions, against a local stub of Lambda's Invoke API. When a
+ * partition has new records, {@code wake} invokes {@code deliver}, which sends them to the subscriber.
+ */
 @NeedsAws
 class PackagedDeliveryIT {
     private static final TopicName ORDERS = new TopicName("orders");

@@ -7,7 +7,7 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Limits the number of concurrent function invocations with large bodies, to prevent an OutOfMemoryError. A long poll
- * does not count while it sleeps. Thread-safe.
+ * (a fetch that waits for new records) does not count while it sleeps. Thread-safe.
  */
 public final class LargeInvocationLimiter {
     private final Semaphore free;
@@ -19,10 +19,11 @@ public final class LargeInvocationLimiter {
     }
 
     /**
-     * Runs {@code call} as soon as the concurrency limit allows it.
+     * Runs {@code call} as soon as it gets one of the limited permits.
      *
-     * <p>Only long polls may release their semaphore permit while they sleep. Other invocations can depend on each
-     * other, so reacquiring the permit could deadlock.
+     * <p>A long poll (a fetch that waits for new records) gives its permit back while it sleeps. Other invocations must
+     * keep theirs. All permit holders could be waiting for such an invocation, and then it would never get a permit
+     * again.
      *
      * @param isAbandoned checks whether the client has disconnected; empty unless the call is a long poll
      */
@@ -54,7 +55,7 @@ public final class LargeInvocationLimiter {
             try {
                 sleeper.sleep(duration);
             } finally {
-                // Blocking here cannot deadlock: other invocations never depend on a long poll.
+                // Waiting for a permit cannot deadlock: the invocations that hold permits never wait for this one.
                 free.acquireUninterruptibly();
             }
             if (isAbandoned.get().getAsBoolean()) {

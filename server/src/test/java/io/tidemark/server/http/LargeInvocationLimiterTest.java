@@ -30,8 +30,8 @@ final class LargeInvocationLimiterTest {
     }
 
     /**
-     * An append must keep its slot during a backoff. Otherwise requests that wait for the append could take all slots,
-     * causing a deadlock.
+     * An append that sleeps before a retry must still count towards the limit on concurrent invocations. Otherwise
+     * requests that wait for this append could use up the limit, and the append could never continue.
      */
     @Test
     void invocationOtherThanLongPollCountsTowardsTheLimitWhileSleeping() throws InterruptedException {

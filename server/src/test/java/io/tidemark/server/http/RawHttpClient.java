@@ -41,7 +41,10 @@ public final class RawHttpClient {
         return send(latin1, TIMEOUT_MS, true);
     }
 
-    /** Sends a request that may be invalid or incomplete. Reads the response with a short read timeout. */
+    /**
+     * Sends a request that may be invalid or incomplete. The server may never answer such a request, so this method
+     * waits only briefly for a response.
+     */
     public Answer sendDamaged(String latin1) throws IOException {
         return send(latin1, SILENCE_MS, false);
     }

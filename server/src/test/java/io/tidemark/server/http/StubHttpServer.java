@@ -15,7 +15,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 
-/** An HTTP server for tests. It sends all requests to one function. */
+/** An HTTP server for tests. It passes every request to the same Lambda handler. */
 final class StubHttpServer implements AutoCloseable {
     private final LargeInvocationLimiter largeCalls = new LargeInvocationLimiter(1);
     private final HttpListener listener;
@@ -32,7 +32,10 @@ final class StubHttpServer implements AutoCloseable {
                 new HttpRequestDispatcher(largeCalls, invoke, new LocalApiGateway(router, clock, random)));
     }
 
-    /** Returns a sleeper for long polls, which do not count towards the concurrency limit while they wait. */
+    /**
+     * Returns the sleeper for long polls. This server runs only one request with a large body at a time. While a long
+     * poll waits in this sleeper, another request can run.
+     */
     Sleeper pausing(Sleeper sleeper) {
         return largeCalls.pausing(sleeper);
     }

@@ -31,8 +31,8 @@ final class AdvertisedAddressIT {
                 MetadataResponse metadata = (MetadataResponse) client.call(request);
 
                 assertThat(metadata.brokers()).extracting(Node::host).containsExactly("log.example.com");
-                // A standalone server does not register itself. Otherwise, a restarted server would have to wait for
-                // its old registration to expire.
+                // A server that runs alone does not add itself to the registry of servers. Otherwise, after a restart,
+                // it would have to wait for its old registration to expire.
                 assertThat(registry.all()).containsExactly(crashed);
             }
         }

@@ -91,7 +91,10 @@ final class AlterConfigsIT {
         admin.incrementalAlterConfigs(Map.of(TOPIC, List.of(change))).all().get();
     }
 
-    /** Sends AlterConfigs, which Kafka's admin client no longer has. */
+    /**
+     * Replaces the topic's configs with the old AlterConfigs request. Sends it directly, because Kafka's admin client
+     * now supports only IncrementalAlterConfigs.
+     */
     private void replace(String name, String value, boolean validateOnly) throws IOException {
         AlterConfigsRequest.Config config =
                 new AlterConfigsRequest.Config(List.of(new AlterConfigsRequest.ConfigEntry(name, value)));

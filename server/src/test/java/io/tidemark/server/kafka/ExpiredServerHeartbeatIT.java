@@ -34,7 +34,10 @@ import org.apache.kafka.common.requests.ListGroupsRequest;
 import org.apache.kafka.common.requests.ProduceRequest;
 import org.junit.jupiter.api.Test;
 
-/** Tests a server whose last heartbeat is too old. Its clients may already use another server. */
+/**
+ * Tests a server that cannot store its heartbeat, and so looks dead to the other servers. It must reject transactional
+ * requests, because its clients may already use another server.
+ */
 final class ExpiredServerHeartbeatIT {
     private static final String ID = "writer";
     private static final String TOPIC = "orders";

@@ -155,7 +155,8 @@ final class StoreCallsIT {
         }
 
         assertThat(calls.count(Kind.GET_OBJECT)).isEqualTo(4);
-        // The network thread must never wait for AWS.
+        // The server's network thread may read local stores itself. It must not call remote stores, because waiting for
+        // AWS would block other connections.
         assertThat(calls.callsOfNetworkThread).isEqualTo(hasLocalStores ? Set.of(Kind.GET, Kind.GET_OBJECT) : Set.of());
     }
 
@@ -230,7 +231,8 @@ final class StoreCallsIT {
 
             assertThat(consumer.poll(Duration.ofSeconds(idleSeconds))).isEmpty();
         }
-        // The server polls 4 times per second for the first 8 seconds, and then once per second.
+        // While a fetch waits, the server reads the partition heads to look for new records. It does so 4 times per
+        // second for the first 8 seconds, and then once per second.
         int expected = idleSeconds + 3 * Math.min(idleSeconds, 8);
         assertThat(calls.count(Kind.GET_ALL)).isBetween(expected / 4 + 1, expected + 4);
         assertThat(calls.count(Kind.GET)).isLessThan(10);

@@ -152,7 +152,7 @@ public final class TopicCopier implements AutoCloseable {
         return generation;
     }
 
-    /** Returns how many partitions this member reads. */
+    /** Returns how many partitions the consumer group has assigned to this copier. */
     public int assignedPartitions() {
         return assignedPartitions;
     }

@@ -32,7 +32,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 public final class TopicCopyChecker implements AutoCloseable {
     private static final int PARTITIONS = 4;
 
-    /** The writer pauses when the copy lags by this many records. This limits the backlog on slow machines. */
+    /** Producing pauses while this many records are not copied yet. This limits the backlog on slow machines. */
     private static final int MAX_BEHIND = 300;
 
     private final Properties configs = new Properties();

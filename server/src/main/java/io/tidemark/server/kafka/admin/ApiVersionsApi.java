@@ -28,7 +28,10 @@ public final class ApiVersionsApi {
     private static final Map<String, Short> FEATURES =
             Map.of("transaction.version", (short) 2, "group.version", (short) 1, "streams.version", (short) 1);
 
-    /** From this ApiVersions version on, clients accept features whose minimum level is 0 (KAFKA-17492). */
+    /**
+     * Clients with an older ApiVersions version fail if the response lists a feature with minimum level 0. See
+     * KAFKA-17492.
+     */
     private static final int FIRST_VERSION_WITH_LEVEL_0 = 4;
 
     private final RequestHandlerRegistry served;

@@ -31,7 +31,10 @@ public record BrokerSettings(
         this(createsTopics, maxTransactionTimeout, groups, true, Optional.empty());
     }
 
-    /** Returns whether this server can coordinate consumer groups. */
+    /**
+     * Returns whether this server can coordinate consumer groups. It must either be the only server on its stores, or
+     * advertise an address at which others reach it.
+     */
     public boolean hasGroups() {
         return isAlone || advertised.isPresent();
     }

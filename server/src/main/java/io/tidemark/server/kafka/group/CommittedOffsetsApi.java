@@ -36,8 +36,8 @@ import org.apache.kafka.common.requests.OffsetFetchResponse;
 import org.apache.kafka.common.utils.BufferSupplier;
 
 /**
- * Answers requests that read and write the committed offsets of groups. The coordinator does not know which topics
- * exist, so this class checks them.
+ * Answers requests that read and write the committed offsets of groups. This class checks that the requested topics
+ * exist, because Kafka's group coordinator does not.
  *
  * <p>Kafka's own implementation of these requests is in {@code kafka.server.KafkaApis}.
  */

@@ -24,7 +24,7 @@ import org.apache.kafka.coordinator.common.runtime.PartitionWriter;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.apache.kafka.storage.internals.log.VerificationGuard;
 
-/** Appends the records of the coordinator to {@code __consumer_offsets}. Thread-safe. */
+/** Appends the records of Kafka's group coordinator to {@code __consumer_offsets}. Thread-safe. */
 final class CoordinatorLogWriter implements PartitionWriter {
     private static final LogConfig CONFIG = new LogConfig(Map.of());
 
@@ -61,8 +61,8 @@ final class CoordinatorLogWriter implements PartitionWriter {
     }
 
     /**
-     * Saves the current transaction for {@code append}, with the returned guard as its key. Must run inside
-     * {@link #inTransaction}.
+     * Remembers which transaction an offset commit belongs to. Kafka's group coordinator later passes the returned
+     * guard to {@code append}, which uses it to find the transaction. Must run inside {@link #inTransaction}.
      */
     @Override
     public CompletableFuture<VerificationGuard> maybeStartTransactionVerification(
@@ -77,7 +77,8 @@ final class CoordinatorLogWriter implements PartitionWriter {
         OffsetsTopicPartitionState partition = leaderElection.partition(tp.partition());
         MutableRecordBatch batch = records.batchIterator().next();
         if (batch.isControlBatch()) {
-            // The transaction marker is already in the log, so it is not appended again. See TransactionEndNotifier.
+            // The group coordinator wants to write a transaction marker. But it learned of the transaction's end from a
+            // marker in this log (see TransactionEndNotifier). So do not append a second one.
             partition.openTransactions().remove(batch.producerId());
             return partition.written(1);
         }
@@ -94,7 +95,8 @@ final class CoordinatorLogWriter implements PartitionWriter {
             return refused(partition, refused.details(), count);
         }
         if (isFirst) {
-            // No earlier transaction is open, so the search for commit and abort markers can start at this batch.
+            // TransactionEndNotifier reads this log to find the markers that end open transactions. No earlier
+            // transaction is open, so it can skip everything before this batch.
             partition.markersReadTo(((ResultOrError.Success<BatchAppendResult>) appended)
                     .value()
                     .baseOffset());

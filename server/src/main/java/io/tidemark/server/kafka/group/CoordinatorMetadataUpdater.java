@@ -42,7 +42,7 @@ final class CoordinatorMetadataUpdater {
         isUsed = true;
     }
 
-    /** Calls {@link #refresh} if a group request has arrived since the last call of this method. */
+    /** Reloads the list of topics if a consumer group request has arrived since the last call of this method. */
     void refreshIfUsed() {
         if (isUsed) {
             isUsed = false;

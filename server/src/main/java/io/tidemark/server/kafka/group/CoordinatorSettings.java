@@ -12,7 +12,8 @@ final class CoordinatorSettings {
     private static final Map<String, Object> TIDEMARK = Map.of(
             GroupCoordinatorConfig.OFFSETS_TOPIC_PARTITIONS_CONFIG,
             PARTITIONS,
-            // Appends block, so each __consumer_offsets partition needs its own thread.
+            // A coordinator thread blocks while it appends to __consumer_offsets. Use one thread per partition, so that
+            // the partitions do not wait for each other.
             GroupCoordinatorConfig.GROUP_COORDINATOR_NUM_THREADS_CONFIG,
             PARTITIONS,
             GroupCoordinatorConfig.GROUP_COORDINATOR_APPEND_LINGER_MS_CONFIG,

@@ -117,7 +117,10 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
         return running;
     }
 
-    /** Takes over leaderless {@code __consumer_offsets} partitions. A standalone server does so only once. */
+    /**
+     * Takes over leaderless {@code __consumer_offsets} partitions. If no other server can share the stores, leaders
+     * never change, so only the first call does anything.
+     */
     private void runElection() {
         if (!hasLooked || servers.hasOthers()) {
             tidemark.topics().find(OffsetsTopicPartitionState.TOPIC, List.of()).map(this::runElection);
@@ -202,7 +205,10 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
         return leaderElection.leader(partition(groupId).partition());
     }
 
-    /** Returns whether this server's heartbeat is too old. If so, the server must not answer group requests. */
+    /**
+     * Returns whether this server has gone too long without a successful heartbeat. Other servers may then have taken
+     * over its consumer groups, so it must not answer group requests.
+     */
     boolean isHeartbeatOverdue() {
         return servers.isHeartbeatOverdue();
     }

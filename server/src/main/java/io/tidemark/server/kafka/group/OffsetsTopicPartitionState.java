@@ -93,8 +93,9 @@ final class OffsetsTopicPartitionState {
      * Marks the partition as loaded, after the group coordinator has replayed all its records.
      *
      * @param load id of this load attempt, from {@link #markUnloaded}
-     * @param logEnd the real log offset at which the replay ended
-     * @param lastOffset the next offset as the coordinator counts it; can differ from {@code logEnd}
+     * @param logEnd the log offset at which the replay ended
+     * @param lastOffset the offset that the coordinator expects for its next record. The coordinator counts offsets
+     *     itself, so this can differ from {@code logEnd}.
      * @param whenDone tells the coordinator that the load is complete. Must run before the coordinator receives a
      *     transaction marker.
      */
@@ -127,7 +128,12 @@ final class OffsetsTopicPartitionState {
         return coordinatorOffset;
     }
 
-    /** Advances the coordinator's high watermark by {@code records}, and returns the new high watermark. */
+    /**
+     * Called after the group coordinator's records were appended to the log. Advances the high watermark that the
+     * coordinator sees, notifies the coordinator, and returns the new value.
+     *
+     * @param records the number of appended records
+     */
     long written(int records) {
         long next = coordinatorOffset + records;
         coordinatorOffset = next;

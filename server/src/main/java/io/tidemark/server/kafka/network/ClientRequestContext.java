@@ -9,8 +9,8 @@ import org.apache.kafka.common.requests.RequestContext;
  *
  * @param context the header of the request, and what is known about the connection
  * @param isOpen whether the client still waits for the response. It may change at any time.
- * @param isHeartbeatOverdue whether this server's cluster heartbeat is overdue, for example after a pause. It may
- *     change at any time.
+ * @param isHeartbeatOverdue whether this server is late in storing its heartbeat, which tells other servers that it is
+ *     alive. The value may change at any time.
  */
 public record ClientRequestContext(RequestContext context, BooleanSupplier isOpen, BooleanSupplier isHeartbeatOverdue) {
     public String connectionId() {
@@ -18,16 +18,20 @@ public record ClientRequestContext(RequestContext context, BooleanSupplier isOpe
     }
 
     /**
-     * Returns true only if the client is certainly still connected. A late request from a closed connection must not
-     * change the client's next transaction.
+     * Returns whether this request may change a transaction. It may only if its client is certainly still connected. A
+     * disconnected client may have started its next transaction, which an old request must not change.
      *
-     * <p>Returns false while the heartbeat is overdue, because a paused server may have missed the disconnect.
+     * <p>Also returns false while this server is late in storing its own heartbeat. The server process may have been
+     * paused, and may not have noticed the disconnect yet.
      */
     public boolean mayChangeTransaction() {
         return !isHeartbeatOverdue.getAsBoolean() && isOpen.getAsBoolean();
     }
 
-    /** Throws a retriable error unless {@link #mayChangeTransaction} is true. */
+    /**
+     * Throws a retriable error if the client may have disconnected. Otherwise its old request could change its next
+     * transaction.
+     */
     public void checkMayChangeTransaction() {
         if (!mayChangeTransaction()) {
             throw new NotCoordinatorException(

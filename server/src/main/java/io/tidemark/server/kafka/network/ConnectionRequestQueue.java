@@ -19,8 +19,9 @@ import org.apache.kafka.common.network.Send;
  */
 final class ConnectionRequestQueue {
     /**
-     * Maximum number of in-flight requests per connection. At this limit, the server stops reading, and so misses
-     * disconnects. Keep it well above the Java producer's default of 5.
+     * Maximum number of unanswered requests per connection. At this limit, the server stops reading from the socket, so
+     * it cannot notice that the client disconnects. Keep the limit well above the Java producer's default of 5
+     * in-flight requests.
      */
     static final int MAX_UNANSWERED = 32;
 
@@ -63,7 +64,7 @@ final class ConnectionRequestQueue {
     }
 
     private boolean canStart(PendingRequest next) {
-        // If the first running request is a Produce, then all running requests are.
+        // Only Produce requests may run together. So it is enough to check the type of the first running request.
         return started.isEmpty() || (next.isProduce() && started.getFirst().isProduce());
     }
 

@@ -189,7 +189,7 @@ public final class NetworkThread implements Runnable, AutoCloseable {
                 channel.channelMetadataRegistry().clientInformation(),
                 false);
         AbstractRequest request = context.parseRequest(receive.payload()).request;
-        // ApiVersions always passes this check: Kafka parses its unknown versions as version 0.
+        // An ApiVersions request with an unknown version is not rejected here: Kafka parses it as version 0.
         boolean isServed = served.isServed(header.apiKey(), request.version());
         if (!isServed) {
             throw new InvalidRequestException(header.apiKey() + " version " + header.apiVersion() + " is unsupported");

@@ -29,8 +29,11 @@ public final class RequestHandlerRegistry {
     }
 
     /**
+     * Creates a registry without handlers.
+     *
      * @param workers runs the handlers that block
-     * @param isHeartbeatOverdue returns whether the last heartbeat of this server is too old
+     * @param isHeartbeatOverdue returns whether this server is late in telling other servers that it is alive. It may
+     *     then have been paused and missed a client's disconnect, so it must not change transactions.
      */
     public RequestHandlerRegistry(Executor workers, BooleanSupplier isHeartbeatOverdue) {
         this.workers = workers;
@@ -56,7 +59,7 @@ public final class RequestHandlerRegistry {
 
     /**
      * Registers a blocking handler for requests that change a transaction. Rejects a request if its client may have
-     * disconnected; see {@link ClientRequestContext#mayChangeTransaction}.
+     * disconnected. Otherwise a delayed request from an old connection could change the client's next transaction.
      */
     public <R extends AbstractRequest> void addTransactional(
             ApiKeys api, Class<R> type, Function<R, AbstractResponse> handler) {

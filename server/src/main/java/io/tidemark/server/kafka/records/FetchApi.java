@@ -78,7 +78,7 @@ public final class FetchApi {
         }
         if (tidemark.prefetcher().hasLocalStores() && hasOnePartition(request)) {
             FetchRequestConverter converted = new FetchRequestConverter(request, topics);
-            // The records are prefetched, so stay on this thread. Switching to a worker would only add latency.
+            // If the records are already in memory, answer on this thread. A worker thread would only add latency.
             if (converted.reads().stream().anyMatch(tidemark.prefetcher()::isReady)) {
                 return start(converted).reply();
             }

@@ -18,14 +18,17 @@ final class FetchMemoryLimiter {
     /** The pool grows by 16 MiB at a time (8 KiB * 2^11). */
     private static final int GROWTH_EXPONENT = 11;
 
-    /** Buffers outside of the heap, which a socket can send without another copy. All threads share one arena. */
+    /** Pool of off-heap buffers, which a socket can send without copying them. All threads share its memory. */
     private static final ByteBufAllocator POOL =
             new PooledByteBufAllocator(true, 0, 1, PAGE_BYTES, GROWTH_EXPONENT, 0, 0, false);
 
     /** Size of the {@link #SPARE} buffer. Equals Kafka's default {@code max.partition.fetch.bytes}. */
     private static final int SPARE_BYTES = 1 << 20;
 
-    /** One reusable buffer, for speed. Never release it. Otherwise the pool frees its memory whenever it is idle. */
+    /**
+     * Holds one buffer that Fetch responses reuse, for speed. The buffer must never go back to {@link #POOL}. Otherwise
+     * the pool would free its memory whenever no response uses it, and then allocate it again.
+     */
     private static final Queue<ByteBuffer> SPARE =
             new ConcurrentLinkedQueue<>(List.of(POOL.directBuffer(SPARE_BYTES).nioBuffer(0, SPARE_BYTES)));
 
@@ -36,8 +39,8 @@ final class FetchMemoryLimiter {
     }
 
     /**
-     * Reserves memory for the records of one response, or returns empty if the limit is already reached. The last
-     * reservation may exceed the limit. Otherwise small responses could starve large ones.
+     * Reserves memory for the records of one response, or returns empty if no memory is free. If any memory is free,
+     * even a larger reservation succeeds. Otherwise many small responses could make a large one wait forever.
      */
     Optional<Reservation> reserve(long bytes) {
         if (freeBytes.addAndGet(-bytes) + bytes <= 0 && bytes > 0) {

@@ -110,10 +110,11 @@ final class NewRecordsWatcher {
     }
 
     /**
-     * Returns a future that completes as soon as a partition in {@code seen} changes.
+     * Returns a future that completes as soon as one of a fetch's partitions changes, for example by an append.
      *
-     * @param seen the offsets that the fetch has read
-     * @param changes the change count that {@link #startWatching} returned to the fetch
+     * @param seen the partitions of the fetch, with their offsets when the fetch read them
+     * @param changes how often these partitions had changed before that read, from {@link #startWatching}. If they have
+     *     changed since then, the future completes at once.
      */
     CompletableFuture<Boolean> nextChange(Map<TopicPartition, PartitionOffsets> seen, long changes) {
         CompletableFuture<Boolean> change = new CompletableFuture<>();

@@ -34,7 +34,7 @@ final class PendingFetch {
     /** If there is no free memory for the records, a fetch tries again after this time. */
     private static final Duration MEMORY_PAUSE = Duration.ofMillis(20);
 
-    /** Reading more batches than this would block the network thread for too long. */
+    /** A small prefetch may run on the network thread. More batches than this would block that thread for too long. */
     private static final int MAX_BATCHES_OF_CHEAP_READ = 128;
 
     private final Tidemark tidemark;
@@ -167,8 +167,8 @@ final class PendingFetch {
     }
 
     /**
-     * Runs a cheap prefetch on the network thread, which saves a thread switch. If several consumers need prefetches,
-     * worker threads run them in parallel.
+     * Starts to read the records that the consumer will probably fetch next. If the read is cheap and no other prefetch
+     * exists, it runs on the calling network thread. This saves a thread switch. Otherwise a worker thread runs it.
      */
     private void prefetch(FetchRequest read, boolean isCheap) {
         FetchPrefetcher prefetcher = tidemark.prefetcher();
@@ -205,7 +205,10 @@ final class PendingFetch {
                 || skipsOffsets(answers);
     }
 
-    /** Returns whether any empty result still advances the consumer's position past deleted offsets. */
+    /**
+     * Returns whether the fetch found only a gap in some partition, for example after a compaction. Such a result has
+     * no batches, but its next offset is above the requested offset.
+     */
     private boolean skipsOffsets(List<FetchResult> answers) {
         return IntStream.range(0, reads.size())
                 .anyMatch(i -> answers.get(i) instanceof FetchedBatches fetched

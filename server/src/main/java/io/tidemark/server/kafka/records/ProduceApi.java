@@ -155,7 +155,10 @@ public final class ProduceApi {
                         .toList());
     }
 
-    /** Returns the error code to send. Kafka 3.8 and 3.9 clients need TRANSACTION_ABORTABLE to abort a transaction. */
+    /**
+     * Returns the error code to send. Kafka 3.8 and 3.9 clients get TRANSACTION_ABORTABLE instead of INVALID_TXN_STATE,
+     * so that they can still abort their transaction.
+     */
     private static short errorCode(short version, KafkaError error) {
         return error == KafkaError.INVALID_TXN_STATE && version == VERSION_WITH_ABORTABLE
                 ? Errors.TRANSACTION_ABORTABLE.code()

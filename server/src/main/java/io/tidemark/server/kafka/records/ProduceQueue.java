@@ -41,7 +41,10 @@ final class ProduceQueue {
     /** The connections with in-flight requests. All their state is guarded by {@code this}. */
     private final Map<String, Connection> busy = new HashMap<>();
 
-    /** Last known number of in-flight requests per connection. Predicts how many requests to wait for. */
+    /**
+     * Number of requests that each connection last had in flight. A client that had five will probably send five again.
+     * So the queue waits briefly for that many requests, to combine them into one append.
+     */
     private final LruCache<String, Integer> lastUnanswered = new LruCache<>(MAX_REMEMBERED_CONNECTIONS);
 
     ProduceQueue(Tidemark tidemark, Executor workers, Duration maxWait) {
@@ -91,7 +94,6 @@ final class ProduceQueue {
             return answer;
         }
 
-        /** Removes a request group that was appended or has failed. */
         private void remove(RequestGroup group) {
             synchronized (ProduceQueue.this) {
                 unanswered -= group.close().size();
@@ -112,7 +114,10 @@ final class ProduceQueue {
         private final CompletableFuture<List<List<ResultOrError<BatchAppendResult>>>> answers =
                 new CompletableFuture<>();
 
-        /** Completes when the batches are queued. The connection's next group waits for it, to preserve order. */
+        /**
+         * Completes when the order of this group's batches is fixed, which can be before they are stored. The
+         * connection's next group of requests starts only then, so it cannot overtake this one.
+         */
         private final CompletableFuture<Boolean> queued = new CompletableFuture<>();
 
         private long sizeBytes;

@@ -31,7 +31,7 @@ final class ApacheKafkaExactlyOnceTestsIT extends ApacheKafkaTestRunner {
                 .toList());
     }
 
-    /** Selects at most one invocation of a parameterized test for each group protocol. */
+    /** Selects which variants of a parameterized Kafka test to run: at most one for each group protocol. */
     private static DiscoverySelector variants(Method test) {
         DiscoverySelector all = selectMethod(EosIntegrationTest.class, test);
         boolean hasThreads = test.getParameterCount() == 2;

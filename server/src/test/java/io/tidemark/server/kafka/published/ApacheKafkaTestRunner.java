@@ -37,10 +37,12 @@ abstract class ApacheKafkaTestRunner {
     private static final String BROKER_DEFAULT =
             "writes records of the far future to topics of Kafka Streams; a broker allows it for all topics at once";
 
-    /** Flaky in Kafka's consumer: a metadata update can delay the Fetch until poll() times out. */
+    /**
+     * Reason to skip a flaky test. In Kafka's consumer, a metadata update can delay the Fetch until poll() times out.
+     */
     private static final String CLIENT_WAITS = "fails at times, because the client does not send a fetch request";
 
-    /** Flaky in Kafka's consumer: after an interrupt, it can close without sending LeaveGroup. */
+    /** Reason to skip a flaky test. After an interrupt, Kafka's consumer can close without sending LeaveGroup. */
     private static final String CLIENT_STAYS = "fails at times, because the client does not ask to leave its group";
 
     /** Maps each skipped test to the reason for skipping it. */

@@ -20,7 +20,7 @@ final class FetchMemoryLimiterTest {
 
         first.release();
         ByteBuffer reused = second.allocate(50).putInt(0, 3);
-        // a second release must be a no-op, because the buffer is in use again
+        // The released buffer now belongs to the second reservation. Releasing the first again must not free it.
         first.release();
         second.allocate(50).putInt(0, 4);
         assertThat(reused.getInt(0)).isEqualTo(3);

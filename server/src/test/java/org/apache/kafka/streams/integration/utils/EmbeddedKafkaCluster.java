@@ -101,14 +101,16 @@ public final class EmbeddedKafkaCluster {
         });
     }
 
-    /** Only checks that {@code replicas} equals the server-wide setting. Tidemark cannot set it per group. */
+    /**
+     * Changes nothing, because Tidemark has one number of standby replicas for all groups. Fails if a test asks for a
+     * different number.
+     */
     public void setGroupStandbyReplicas(String group, int replicas) {
         if (!settings.get("group.streams.num.standby.replicas").equals(Integer.toString(replicas))) {
             throw new UnsupportedOperationException("the server has no settings for single groups");
         }
     }
 
-    /** An action with an admin client. */
     @FunctionalInterface
     private interface Action {
         void run(Admin admin) throws ExecutionException, InterruptedException;
