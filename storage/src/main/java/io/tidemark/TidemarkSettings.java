@@ -9,8 +9,8 @@ import java.time.Duration;
  *
  * @param maxTransactionTimeout longest timeout that a producer can request for its transactions, like Kafka's
  *     {@code transaction.max.timeout.ms}
- * @param cacheBytes how many bytes of its newest batches the process keeps in memory for readers. Local stores do not
- *     use this cache.
+ * @param cacheBytes how many bytes of its newest batches the process keeps in memory for readers. Ignored if objects
+ *     are stored on the local disk or in memory.
  * @param sealsInBackground whether tails are sealed on a background thread. Must be false on Lambda, which freezes the
  *     process between requests.
  */

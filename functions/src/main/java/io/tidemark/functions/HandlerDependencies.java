@@ -49,10 +49,7 @@ public record HandlerDependencies(
         }
     }
 
-    /**
-     * Creates dependencies that report no metrics. Uses the defaults for how long before Lambda's timeout a handler
-     * stops starting new work.
-     */
+    /** Creates dependencies with default time limits, and without metrics or subscription delivery. */
     public HandlerDependencies(Tidemark tidemark, String clusterId, Clock clock) {
         this(
                 tidemark,

@@ -38,7 +38,7 @@ final class HandlerDependencyFactory {
     private final JsonLogFormatter log = new JsonLogFormatter();
     private Runnable closeStores = () -> {};
 
-    /** Strong reference that prevents garbage collection. The hook registry holds only weak references. */
+    /** Keeps the SnapStart hooks from being garbage collected. The runtime holds only weak references to them. */
     private Optional<SnapStartHooks> snapStartHooks = Optional.empty();
 
     /**

@@ -30,7 +30,10 @@ public final class OffsetLookupHandler implements RequestHandler<APIGatewayV2HTT
     private static final String BOTH = "earliest_and_latest";
     private static final String AT_TIMESTAMP = "timestamp";
 
-    /** The ListOffsets timestamp for each {@code offset_type}, such as -1 for "latest". 0 is only a placeholder. */
+    /**
+     * Maps the query parameter {@code offset_type} to Kafka's special ListOffsets timestamp, such as -1 for "latest".
+     * Two types have no special timestamp and are handled separately. Their value 0 is ignored.
+     */
     private static final Map<String, Long> TYPES = Map.of(
             BOTH,
             0L,

@@ -63,8 +63,8 @@ public final class TransactionsHandler implements RequestHandler<APIGatewayV2HTT
     }
 
     /**
-     * Returns the transactional id from the URL path or the query string. If the id is in the query string, the path
-     * must have "-" instead of the id.
+     * Returns the transactional id from the URL path or the query string. An id with a slash must be in the query
+     * string, because API Gateway cannot route it in a path. The path must then have "-" instead of the id.
      */
     private static String id(ApiRequest request) {
         String inPath = request.variable(TRANSACTIONAL_ID);

@@ -32,7 +32,8 @@ import org.junit.jupiter.api.Test;
 /**
  * Tests that scheduled invocations without work are cheap: no logs, no metrics, and few or no store requests.
  *
- * <p>Covers idle maintenance, and the daily empty event to each HTTP function (infra/modules/tidemark/schedule.tf).
+ * <p>Maintenance runs every minute, even if the log is idle. Each HTTP function gets an empty event once a day, because
+ * Lambda deactivates unused SnapStart versions. See infra/modules/tidemark/schedule.tf.
  */
 class DailyEmptyEventTest {
     private static final Logger LOG = Logger.getLogger("io.tidemark");
@@ -68,7 +69,7 @@ class DailyEmptyEventTest {
         assertThat(metricLines).isEmpty();
     }
 
-    /** Maintenance runs every minute, so even an idle log pays for these reads. */
+    /** Maintenance runs every minute, so its store reads cost money even if the log is idle. */
     @Test
     void idleMaintenanceStaysWithinItsReadBudget() {
         MaintenanceHandler maintenance = new MaintenanceHandler(service);

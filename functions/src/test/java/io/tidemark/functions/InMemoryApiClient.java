@@ -184,8 +184,8 @@ final class InMemoryApiClient {
     }
 
     /**
-     * Finds the route for an event. If the event has a route key, API Gateway has already URL-decoded its path.
-     * Otherwise this method decodes the path.
+     * Finds the route that matches the event's HTTP method and path. A test sets {@code routeKey} to imitate an event
+     * from API Gateway, whose path is already URL-decoded. This method decodes the path only for other events.
      */
     private static Optional<Route> route(APIGatewayV2HTTPEvent event) {
         String path = event.getRawPath();

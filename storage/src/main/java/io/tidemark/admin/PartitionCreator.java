@@ -28,7 +28,8 @@ import java.util.Optional;
  * <p>The order of the writes matters:
  *
  * <ol>
- *   <li>Write the new heads in partition order. Otherwise {@link TopicDeleter} cannot find them after a crash.
+ *   <li>Write the new heads in partition order. A crash can leave them behind, and {@link TopicDeleter} looks for
+ *       them only up to the first missing partition.
  *   <li>Extend the topic's subscriptions to the new partitions, so that subscribers miss no record.
  *   <li>Commit by raising the topic's partition count.
  * </ol>
@@ -102,11 +103,12 @@ final class PartitionCreator {
     }
 
     /**
-     * Creates the head of a new partition. An earlier attempt may have created the head already. Then this method only
-     * raises the head's {@code objectCutoffMs}.
+     * Creates the head of a new partition.
      *
-     * @param objectCutoffMs the partition refuses to append objects created before this time, because the sweep may
-     *     have deleted them
+     * <p>A head rejects appends of objects that are too old, because the sweep may have deleted them. If an earlier
+     * attempt has already created the head, this method only moves that time limit forward.
+     *
+     * @param objectCutoffMs the time limit: objects created before it are too old
      */
     private void putHead(PartitionId partition, long objectCutoffMs) {
         ItemKey key = PartitionHead.key(partition);
@@ -132,8 +134,8 @@ final class PartitionCreator {
             for (int i = current.partitionCount(); i < grown.partitionCount(); i++) {
                 subscriptions.createCursor(subscription, grown.partition(i), () -> 0);
                 if (!subscription.paused()) {
-                    // An earlier attempt to add this partition may have run while the subscription was paused. Delivery
-                    // for this partition would then still be paused.
+                    // A failed attempt to add this partition may have stored its delivery state as paused. If the user
+                    // has resumed the subscription since then, that did not include this partition. So resume it now.
                     subscriptions.resume(subscription, grown.partition(i));
                 }
                 subscriptions.wake(grown.partition(i));

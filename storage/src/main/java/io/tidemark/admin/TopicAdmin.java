@@ -159,7 +159,8 @@ public final class TopicAdmin {
     }
 
     /**
-     * Lists topics by name, with pagination. For sorting, '.' equals '_'.
+     * Lists topics in name order, with pagination. The order treats '.' and '_' as the same character, like Kafka's
+     * check for colliding topic names.
      *
      * @param after {@link TopicListPage#next} of the previous response; empty for the first request
      */

@@ -43,8 +43,9 @@ final class TopicCreator {
     /**
      * Allowed clock skew between the process that creates a partition and the processes that append to it.
      *
-     * <p>A partition rejects batches in old objects, because the sweep may have deleted these objects. A new partition
-     * accepts objects that are up to this much older than the partition itself.
+     * <p>A partition rejects batches in old objects, because the sweep may have deleted these objects. But a writer
+     * with a slow clock makes new objects look old. So a new partition accepts objects dated up to this long before its
+     * own creation.
      */
     static final Duration OBJECT_CUTOFF_MARGIN = Duration.ofMinutes(5);
 

@@ -26,8 +26,8 @@ public enum AuditRule {
             "Reads of these offsets return KAFKA_STORAGE_ERROR. Restore the table to a time before the problem, or"
                     + " delete the records up to the end of the gap."),
     /**
-     * The head stores up to which offsets the log is sealed and merged. No page or segment may exist beyond these
-     * offsets. The next page and the next segment are exempt, because they are written before the head is updated.
+     * No page or segment lies beyond the end that the head records for pages or for segments. One extra page and one
+     * extra segment are allowed, directly at that end. Sealing and merging write them before they update the head.
      */
     NO_UNEXPECTED_ITEM(
             "A page or segment exists that the head does not include. Readers ignore it, but a later seal or merge may"

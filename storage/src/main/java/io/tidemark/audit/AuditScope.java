@@ -13,7 +13,7 @@ import java.util.Set;
  * @param topics the topics to check; if empty, all stored data is checked
  */
 public record AuditScope(boolean deep, Duration maxOrphanAge, Set<TopicName> topics) {
-    /** Time that the sweep may need to delete an orphan: one day until it starts, and one day to finish. */
+    /** Time that the sweep may need to delete an unused object: one day until it starts, and one day to finish. */
     public static final Duration DEFAULT_MAX_ORPHAN_AGE = Duration.ofDays(2);
 
     public AuditScope {

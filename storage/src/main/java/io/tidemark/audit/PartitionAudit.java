@@ -102,7 +102,10 @@ record PartitionAudit(
         checkEnd(next, end, "pages");
     }
 
-    /** Returns the start offset of the first page or segment in the range, if any. Works even for a corrupt item. */
+    /**
+     * Returns the start offset of the first page or segment that the query finds, if any. Takes the offset from the
+     * item's key, so it works even if the item is corrupt.
+     */
     private Optional<Long> offsetOfFirst(ItemRangeQuery range) {
         ItemIterator entries = new ItemIterator(items, range);
         if (!entries.hasNext()) {
@@ -113,8 +116,10 @@ record PartitionAudit(
     }
 
     /**
-     * Reports a gap in the log if a page or segment does not contain the expected offset. Returns the offset that the
-     * following page or segment must contain.
+     * Checks that a page or segment continues the log without a gap, and reports a finding if not.
+     *
+     * @param expected the first offset after the pages or segments that were already checked
+     * @return the offset at which the log must continue after this page or segment
      */
     private long checkNext(long expected, long first, long last, String kind) {
         if (first > expected) {
@@ -166,8 +171,8 @@ record PartitionAudit(
     }
 
     /**
-     * Returns whether the page and the tail begin with the same batches. Their lengths may differ, because they were
-     * read at different times.
+     * Returns whether the given page could be a sealed copy of the tail: both begin with the same batches. Their
+     * lengths may differ, because the audit reads the head and the page at different times.
      */
     private boolean matchesTail(BatchReferencePage page) {
         List<BatchReference> tail = partition.head().tail();

@@ -11,7 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Checks the segments of one partition. Streams each segment to save memory. Not thread-safe. */
+/**
+ * Checks that each segment of a partition is complete and matches its metadata in DynamoDB. Reads one block at a time
+ * to save memory. Not thread-safe.
+ */
 record SegmentAudit(
         ObjectStore objects,
         PartitionUnderAudit partition,

@@ -25,8 +25,9 @@ final class TimeIndexAudit {
 
     private final List<TimeIndexEntry> byOffset;
     /**
-     * Element i is the smallest {@code previousMaxMs} of the entries from position i on. If no timestamp of a batch
-     * exceeds it, that batch cannot prove these entries wrong. So {@link #check} stops there.
+     * Lets {@link #check} stop early. Each time-index entry claims that the batches before it have no timestamp above
+     * its {@code previousMaxMs}. Element i is the lowest such limit in {@link #byOffset} from index i on. A batch
+     * within that limit cannot contradict any of those entries.
      */
     private final long[] lowestPreviousMax;
 

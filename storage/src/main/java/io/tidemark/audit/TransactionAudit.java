@@ -89,9 +89,12 @@ final class TransactionAudit {
     }
 
     /**
-     * Checks that an aborted transaction starts before its marker, but not below the last stable offset.
+     * Checks the first offset of an aborted transaction. It must be below the offset of the abort marker.
      *
-     * @param stableOffset the highest last stable offset that earlier aborts recorded
+     * <p>Each abort also stores the last stable offset, below which all transactions had already ended. So a
+     * transaction that is aborted later cannot start below that offset.
+     *
+     * @param stableOffset the highest last stable offset that earlier aborts stored
      */
     private void checkAborted(AbortedTransaction transaction, long stableOffset) {
         aborted.put(transaction.markerOffset(), transaction);

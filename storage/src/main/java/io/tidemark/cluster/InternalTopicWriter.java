@@ -94,16 +94,16 @@ public final class InternalTopicWriter {
     /**
      * Adds the partition to a transaction, like AddPartitionsToTxn. Call it before appending a transactional batch.
      *
-     * @param adds false to only verify that the partition is already in the transaction
+     * @param addIfMissing if false, only verifies that the partition is already in the transaction
      */
     public ResultOrError<ProducerTransaction> addToTransaction(
-            TopicPartition partition, String transactionalId, ProducerEpoch producer, boolean adds) {
+            TopicPartition partition, String transactionalId, ProducerEpoch producer, boolean addIfMissing) {
         return PartitionErrorConverter.guard(
                 partition,
                 () -> partitions
                         .find(partition)
                         .then((ResolvedPartition found) ->
-                                partitionAdder.add(transactionalId, producer, List.of(found), adds)));
+                                partitionAdder.add(transactionalId, producer, List.of(found), addIfMissing)));
     }
 
     /**

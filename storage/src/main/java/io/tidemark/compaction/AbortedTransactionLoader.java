@@ -47,8 +47,8 @@ final class AbortedTransactionLoader {
             ItemQueryResult.ItemWithKey entry = entries.next();
             AbortedTransaction aborted = AbortedTransaction.decode(entry.key(), entry.item());
             loaded.add(aborted);
-            // Transactions that were aborted after this one start at its stableOffset or higher. So we have now loaded
-            // all aborted transactions that start below that offset.
+            // Each aborted transaction stores a lower bound, stableOffset: no transaction that is aborted later starts
+            // below it. We read in abort order, so we now have all aborted transactions that start below this bound.
             long stableOffset = aborted.stableOffset();
             boolean isFull = loaded.size() >= MAX_LOADED && stableOffset > from;
             if (stableOffset >= to || isFull) {

@@ -25,8 +25,8 @@ public record CompactionInput(Topic topic, PartitionId partition, PartitionHead 
     }
 
     /**
-     * Returns the offset at which compaction must stop. That is where segments end, or the last stable offset if
-     * lower. Batches that are still in pages or in the tail are not compacted.
+     * Returns the offset at which compaction must stop. Compaction works only on segments, not on pages or the tail. So
+     * it stops after the last segment, or at the last stable offset if that is lower.
      */
     long compactableTo() {
         return Math.min(head.offsets().merged(), head.lastStableOffset());

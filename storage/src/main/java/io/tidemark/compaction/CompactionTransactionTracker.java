@@ -26,7 +26,9 @@ final class CompactionTransactionTracker {
     private final Set<Long> openProducers;
 
     /**
-     * @param openProducers ids of the producers with an open transaction at the offset where compaction starts reading
+     * Creates a tracker that starts at the offset where compaction starts reading.
+     *
+     * @param openProducers ids of the producers that have an open transaction at this offset
      */
     CompactionTransactionTracker(List<AbortedTransaction> known, Set<Long> openProducers) {
         this.openProducers = new HashSet<>(openProducers);
@@ -45,8 +47,9 @@ final class CompactionTransactionTracker {
     }
 
     /**
-     * Notes that this batch's transaction still has data, so this compaction must keep its commit or abort marker. Call
-     * this for every data batch, even for one that this compaction removes.
+     * Remembers that compaction has read a batch of a transaction, and so must keep that transaction's marker. Call
+     * this for every data batch, even for one that is being removed. Only a later compaction, which finds no batch of
+     * the transaction, may remove the marker.
      */
     void addBatch(StoredBatch batch) {
         if (batch.isTransactional()) {

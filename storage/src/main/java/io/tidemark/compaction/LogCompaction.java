@@ -37,7 +37,10 @@ public final class LogCompaction {
     private final int mapSizeBytes;
 
     /**
-     * @param mapSizeBytes memory limit for record keys, per call of {@link #run}
+     * Creates a log compaction with a memory limit.
+     *
+     * @param mapSizeBytes size limit of the map from each record key to its newest offset. Each call of {@link #run}
+     *     has its own map.
      */
     public LogCompaction(ItemStore items, ObjectStore objects, RuntimeEnvironment environment, int mapSizeBytes) {
         this.items = items;
@@ -106,8 +109,9 @@ public final class LogCompaction {
     }
 
     /**
-     * Handles a missing segment. If the log start has moved, the segment was deleted normally, and compaction stops.
-     * Otherwise the partition is damaged, and this method throws.
+     * Handles a segment that compaction could not find. If the log start offset has moved, assumes that retention or
+     * DeleteRecords deleted the segment, and stops the compaction. Otherwise the partition is damaged, and this method
+     * throws.
      */
     private CompactionOutcome overtakenOrDamaged(CompactionInput task, StalePartitionHeadException missing) {
         long logStart = task.head().offsets().low();

@@ -14,22 +14,22 @@ import java.util.Optional;
  * records. It keeps a tombstone until the expiry time in its batch, the delete horizon (KIP-534).
  *
  * @param keys the newest offset of each key that the scan found
- * @param mappedTo the exclusive end offset of the scan. Records from there on are always kept.
- * @param isMapped whether the batch ends before {@code mappedTo}; only then can it get a delete horizon
+ * @param scanEnd the exclusive end offset of the scan. Records from there on are always kept.
+ * @param isFullyScanned whether the scan covered the whole batch; only then can the batch get a delete horizon
  * @param horizonHasPassed whether the batch's tombstones have expired
  */
-record NewestPerKeyFilter(KeyOffsetTable keys, long mappedTo, boolean isMapped, boolean horizonHasPassed)
+record NewestPerKeyFilter(KeyOffsetTable keys, long scanEnd, boolean isFullyScanned, boolean horizonHasPassed)
         implements CompactionRecordFilter {
-    static NewestPerKeyFilter of(KeyOffsetTable keys, long mappedTo, StoredBatch batch, Instant now) {
+    static NewestPerKeyFilter of(KeyOffsetTable keys, long scanEnd, StoredBatch batch, Instant now) {
         boolean horizonHasPassed = batch.deleteHorizonMs()
                 .filter(horizon -> horizon <= now.toEpochMilli())
                 .isPresent();
-        return new NewestPerKeyFilter(keys, mappedTo, batch.lastOffset() < mappedTo, horizonHasPassed);
+        return new NewestPerKeyFilter(keys, scanEnd, batch.lastOffset() < scanEnd, horizonHasPassed);
     }
 
     @Override
     public CompactionDecision decide(long offset, Optional<Bytes> key, boolean hasValue) {
-        if (offset >= mappedTo) {
+        if (offset >= scanEnd) {
             return CompactionDecision.KEEP;
         }
         if (key.isEmpty() || keys.newest(key.get()) > offset) {
@@ -42,6 +42,6 @@ record NewestPerKeyFilter(KeyOffsetTable keys, long mappedTo, boolean isMapped, 
         if (horizonHasPassed) {
             return CompactionDecision.DROP;
         }
-        return isMapped ? CompactionDecision.KEEP_UNTIL_HORIZON : CompactionDecision.KEEP;
+        return isFullyScanned ? CompactionDecision.KEEP_UNTIL_HORIZON : CompactionDecision.KEEP;
     }
 }

@@ -23,7 +23,12 @@ final class OutdatedRecordRemover {
     private final long horizonMs;
     private final Set<Long> keptMarkers = new HashSet<>();
 
-    /** @param deleteRetention {@code delete.retention.ms}: how long to keep tombstones and obsolete markers */
+    /**
+     * Creates a remover for one compaction.
+     *
+     * @param deleteRetention {@code delete.retention.ms}: how long to keep tombstones, and the markers of transactions
+     *     that have no records left
+     */
     OutdatedRecordRemover(
             KeyOffsetTableBuilder dirty,
             CompactionTransactionTracker transactions,

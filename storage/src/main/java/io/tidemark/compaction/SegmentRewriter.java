@@ -25,9 +25,9 @@ final class SegmentRewriter implements AutoCloseable {
     private Optional<SegmentWriter> writer = Optional.empty();
 
     /**
-     * Prepares the rewrite of one segment.
+     * Prepares the compaction of one segment.
      *
-     * @param object id for the new object of the segment; not used if the filter changes nothing
+     * @param object id under which the compacted segment is stored; not used if compaction changes nothing
      */
     SegmentRewriter(
             ObjectStore objects, BatchLoader batches, PartitionId partition, LogSegment segment, ObjectId object) {
@@ -49,8 +49,8 @@ final class SegmentRewriter implements AutoCloseable {
             List<StoredBatch> read = batches.load(pieces.get(i));
             List<StoredBatch> kept =
                     read.stream().flatMap(batch -> filter.apply(batch).stream()).toList();
-            // Batches are compared by identity. That is enough: the filter returns an unchanged batch itself, not a
-            // copy.
+            // StoredBatch.equals compares by identity. That is enough: if compaction does not change a batch,
+            // filter.apply returns the same instance.
             boolean pieceChanged = !read.equals(kept);
             if (pieceChanged && !changed) {
                 changed = true;

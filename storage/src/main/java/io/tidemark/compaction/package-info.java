@@ -11,8 +11,8 @@
  *
  * <p>If time runs out, the next maintenance run resumes the compaction.
  *
- * <p>Compaction stops if another process changes a segment. Otherwise it could remove a tombstone too early, and a
- * deleted record would reappear.
+ * <p>Compaction stops if another process changes a segment. That segment may still hold an old record of a deleted key.
+ * If compaction continued and removed the key's tombstone, the old record would reappear.
  *
  * <p>Source of the rules: {@code org.apache.kafka.storage.internals.log.Cleaner}, KIP-58, KIP-354, KIP-534.
  */

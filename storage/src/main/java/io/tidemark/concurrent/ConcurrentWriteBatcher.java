@@ -26,8 +26,8 @@ public final class ConcurrentWriteBatcher<Q, R> {
     private final Consumer<CompletableFuture<?>> waiter;
     private final Function<List<Q>, List<Supplier<R>>> commit;
 
-    // The waiting requests, and the number of running commits. Both are guarded by synchronized (queue). A request
-    // waits here only if the maximum number of commits is already running.
+    // Write requests are committed in groups, and only a limited number of commits may run at once. At that limit, new
+    // requests wait in this queue. Both fields below are guarded by synchronized (queue).
     private final Queue<Waiting<Q, R>> queue = new ArrayDeque<>();
     private int running;
 
@@ -126,7 +126,10 @@ public final class ConcurrentWriteBatcher<Q, R> {
         return group;
     }
 
-    /** Wakes the first waiting thread, if any, after a commit has ended. That thread commits the queued requests. */
+    /**
+     * Lets the first waiting thread, if any, write the next group of queued requests. Called when the previous group's
+     * write has ended.
+     */
     private void startNext() {
         Optional<Waiting<Q, R>> next;
         synchronized (queue) {

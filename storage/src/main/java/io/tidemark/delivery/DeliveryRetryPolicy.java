@@ -86,8 +86,8 @@ record DeliveryRetryPolicy(Subscription subscription) {
     }
 
     /**
-     * Schedules a retry of the same records, because the subscription's function was unavailable. Returns the cursor
-     * (the delivery progress to store) with the time of this retry.
+     * Plans when to retry a delivery that failed because the subscriber's function was unavailable. Returns the
+     * delivery progress with the retry time set. The caller must store it.
      */
     SubscriptionCursor afterRefusal(SubscriptionCursor cursor, Answer.Unavailable answer, Instant now) {
         Attempts before = cursor.attempts();

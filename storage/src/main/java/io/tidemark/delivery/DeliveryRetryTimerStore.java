@@ -26,16 +26,20 @@ final class DeliveryRetryTimerStore {
     }
 
     /**
-     * Stores a timer that retries a delivery in case it never starts. A delivery starts with an asynchronous
-     * invocation, which Lambda drops after one minute in its queue. So the timer fires in one to two minutes.
+     * Stores a timer that retries a delivery to a subscriber, in case the delivery never starts.
+     *
+     * <p>A delivery starts with an asynchronous invocation, which Lambda drops after one minute in its queue. So the
+     * timer is set to one minute from now, rounded up to a full minute.
      */
     void putForStart(SubscribedPartition partition, Instant now) {
         put(DeliveryRetryTimer.notBefore(now.plus(DeliveryRetryTimer.STEP), partition), now);
     }
 
     /**
-     * Stores the timer. Skips the write if this process has just stored the same timer and it is not due yet. A timer
-     * that is due may already have been deleted.
+     * Stores a timer that retries a delivery to a subscriber.
+     *
+     * <p>Skips the write if this process has just stored the same timer for a time in the future. Once that time has
+     * passed, the timer may have fired and been deleted, so it is written again.
      */
     void put(DeliveryRetryTimer retryTimer, Instant now) {
         boolean isThere =

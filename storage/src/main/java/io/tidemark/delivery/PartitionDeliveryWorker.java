@@ -77,9 +77,9 @@ final class PartitionDeliveryWorker {
      * @param deadline no invocation of the subscribed function starts after this time
      */
     void run(SubscribedPartition id, SubscriberInvoker invoker, WriteStartDeadline deadline) {
-        // Read the cursor first. A subscription is stored before its cursors, so a cursor without a subscription is
-        // then an orphan. If we read the subscription first, both could be created between our two reads. We would then
-        // delete a valid cursor.
+        // Below, we delete the cursor (the stored delivery position) if its subscription does not exist. That is safe
+        // only if we read the cursor first, because a subscription is created before its cursors. In the other order,
+        // both could be created between our two reads, and we would delete a valid cursor.
         Optional<SubscriptionCursor> cursor = subscriptions.cursor(id);
         if (cursor.isEmpty()) {
             return;
@@ -92,8 +92,8 @@ final class PartitionDeliveryWorker {
             return;
         }
         if (subscription.get().paused()) {
-            // Pausing a subscription also pauses its cursor in each partition, but can miss a newly added partition. So
-            // pause this partition's cursor here.
+            // A request that pauses a subscription marks each partition as paused. It can miss a partition that is
+            // being added at the same time, so mark this partition here.
             SubscriptionCursor paused =
                     cursor.get().with(State.PAUSED, cursor.get().attempts());
             subscriptions.replace(id, cursor, paused);
@@ -273,9 +273,10 @@ final class PartitionDeliveryWorker {
         }
 
         /**
-         * Releases the lease on the partition, if this run holds it.
+         * Releases this worker's lease, if it has one, so that another worker can deliver the partition's records. The
+         * lease is stored in the cursor, together with the delivery position.
          *
-         * @return empty if delivery must stop; the new cursor to continue from, if another process has changed it
+         * @return the current cursor if another process has changed it meanwhile; otherwise empty, and delivery stops
          */
         private Optional<SubscriptionCursor> releaseLease(SubscriptionCursor cursor) {
             boolean hasLease =
@@ -289,8 +290,8 @@ final class PartitionDeliveryWorker {
         }
 
         /**
-         * Replaces the cursor with compare-and-set, and returns the cursor that is now stored. A conflict occurs, for
-         * example, if a user has moved the cursor to another offset.
+         * Stores a new delivery position (cursor) with compare-and-set. This fails, for example, if a user has moved
+         * the subscription to another offset meanwhile. Always returns the cursor that is now stored.
          */
         private Optional<SubscriptionCursor> replace(SubscriptionCursor expected, SubscriptionCursor next) {
             ConditionalWriteResult<SubscriptionCursor> outcome = subscriptions.replace(id, Optional.of(expected), next);

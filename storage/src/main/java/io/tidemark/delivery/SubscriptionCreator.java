@@ -147,7 +147,10 @@ final class SubscriptionCreator {
                 .map(created -> Optional.of(created.name()));
     }
 
-    /** Stores the subscription, creates a cursor for each partition that has none, and starts delivery. */
+    /**
+     * Stores the subscription and starts delivery. Each partition needs a cursor, which stores how far delivery has
+     * come. Creates the cursors that are missing.
+     */
     ResultOrError<Subscription> complete(Optional<Subscription> existing, Subscription wanted, Topic topic) {
         Optional<Subscription> saved =
                 existing.equals(Optional.of(wanted)) ? existing : save(wanted, existing.isEmpty());

@@ -229,7 +229,8 @@ public final class SubscriptionService {
     }
 
     /**
-     * Returns a copy of the cursor that has no failed attempts, so delivery can continue. A paused cursor stays paused.
+     * Returns the delivery progress with its failed attempts reset, so that a blocked delivery can continue. A paused
+     * delivery stays paused.
      */
     private static SubscriptionCursor cleared(SubscriptionCursor cursor) {
         return cursor.with(cursor.state() == State.PAUSED ? State.PAUSED : State.ACTIVE, Attempts.NONE);

@@ -24,7 +24,7 @@ import java.util.List;
  *   <li>1 byte: the kind. 0 = non-transactional batch, 1 = transactional batch, 2 = commit marker, 3 = abort marker.
  *       Topics with LogAppendTime use 4 and 5 instead of 2 and 3.
  *   <li>four numbers of variable length: byte position in the object, size, last offset delta, and the largest record
- *       timestamp minus {@link #timeMs}.
+ *       timestamp minus the time when the batch was stored.
  * </ol>
  */
 public sealed interface BatchReference {

@@ -20,8 +20,8 @@ import java.util.TreeSet;
  * segments, and removes aborted records and older records with these keys. Later appends get higher offsets, so they
  * cannot invalidate the checkpoint.
  *
- * <p>The head also stores up to which offset the log is compacted. If that offset differs from {@code cleaned}, this
- * cursor is stale. A stale or lost cursor is harmless: compaction starts again.
+ * <p>The head stores up to which offset the log is compacted. If that offset has changed since this compaction started,
+ * the checkpoint is stale. A stale or lost checkpoint is harmless: compaction starts again.
  *
  * @param cleaned the start of the scanned range: the first offset that was not compacted when this compaction started
  * @param mappedTo the exclusive end of the scanned range

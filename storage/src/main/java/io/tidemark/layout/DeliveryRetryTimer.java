@@ -50,7 +50,10 @@ public record DeliveryRetryTimer(Instant at, SubscribedPartition partition) {
                         partition.subscription().value()));
     }
 
-    /** Returns the timer's item, which holds only a format version. The time and the partition are in its key. */
+    /**
+     * Returns the item to store for this timer. It holds only a format version, because {@link #key} already says when
+     * the timer fires and for which partition.
+     */
     public Item encode() {
         return new ItemBuilder().build();
     }

@@ -20,7 +20,7 @@ public record ObjectId(Bytes bytes) {
 
     static final int TIME_SIZE_BYTES = 6;
 
-    /** Number of key prefixes over which batch objects are spread. */
+    /** Number of key prefixes for batch objects. There are many, because S3 limits the request rate per prefix. */
     public static final int PREFIX_COUNT = 256;
 
     /** The prefix of the keys of all batch objects. */

@@ -39,8 +39,8 @@ public record OffloadedProducerItem(long producerId, ProducerState state, Instan
     }
 
     /**
-     * Returns conditions that fail if the item has changed since it was read. Maintenance uses them to delete an
-     * expired item, so that it never deletes a newer state of the producer.
+     * Returns write conditions that fail if this producer's stored state has changed since it was read. Maintenance
+     * uses them when it deletes an expired state, so that it never deletes a newer one.
      */
     public List<ItemCondition> unchangedConditions() {
         return List.of(

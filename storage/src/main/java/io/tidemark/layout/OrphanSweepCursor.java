@@ -47,9 +47,10 @@ public record OrphanSweepCursor(Instant begunAt, int fromPrefix, int toPrefix, S
     }
 
     /**
-     * Returns a copy that makes the sweep check fewer objects at once, to save memory.
+     * Returns a copy of this cursor with a new end for its range of key prefixes. The sweep checks the objects of one
+     * range at a time. It shortens the range if the ids of the referenced objects do not fit in memory.
      *
-     * @param prefixNumber number of the first key prefix whose objects are left for later
+     * @param prefixNumber the new end of the range, exclusive
      */
     public OrphanSweepCursor narrowedTo(int prefixNumber) {
         return new OrphanSweepCursor(begunAt, fromPrefix, prefixNumber, after, done);

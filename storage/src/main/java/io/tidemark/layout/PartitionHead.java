@@ -76,7 +76,8 @@ public record PartitionHead(
      * The largest timestamp of the sealed data (segments and pages), and the version of its time index.
      *
      * @param maxTimestampMs the largest timestamp from {@code fromOffset} on; -1 if there is none
-     * @param indexVersion the current version of the time index; 0 if there is no index
+     * @param indexVersion the version of the time index that lookups by timestamp must use; 0 if there is no index.
+     *     Each rebuild of the index creates a new version.
      * @param fromOffset the first offset that {@code maxTimestampMs} covers
      */
     public record SealedMax(long maxTimestampMs, long indexVersion, long fromOffset) {}
@@ -90,13 +91,13 @@ public record PartitionHead(
      * @param fencingCounter incremented to make all in-flight appends fail, such as one that timed out but may still
      *     arrive
      * @param offloadedBelow the state of an idle producer moves from the head to its own {@link OffloadedProducerItem}.
-     *     All moved producers wrote their last batch below this offset; 0 if none was moved. An append watches this
-     *     value to notice such a move.
+     *     All moved producers wrote their last batch below this offset; 0 if none was moved. An append checks this
+     *     value, so that it does not mistake a moved producer for a new one.
      * @param leaderToken only one server, the leader, may append to a partition of {@code __consumer_offsets}. Each new
      *     leader writes a unique token here, so that appends of the old leader fail. Empty for ordinary topics.
      */
     public record Fencing(long objectCutoffMs, long fencingCounter, long offloadedBelow, Optional<String> leaderToken) {
-        /** Creates the values for a partition of an ordinary topic, to which every server may append. */
+        /** Creates fencing values that do not restrict appends to one leader: every server may append. */
         public Fencing(long objectCutoffMs, long fencingCounter, long offloadedBelow) {
             this(objectCutoffMs, fencingCounter, offloadedBelow, Optional.empty());
         }
@@ -110,7 +111,8 @@ public record PartitionHead(
     /**
      * Returns the head of a new, empty partition.
      *
-     * @param objectCutoffMs the partition rejects appends of batches whose object was created before this time
+     * @param objectCutoffMs an append fails if the object with its batch was created before this time. The sweep may
+     *     already have deleted such an old object as unused.
      */
     public static PartitionHead empty(long objectCutoffMs) {
         return new PartitionHead(
@@ -184,8 +186,8 @@ public record PartitionHead(
     /**
      * Returns the last stable offset (KIP-98). It never decreases, and is never below the log start.
      *
-     * <p>Readers need an {@link AbortedTransaction} item to skip aborted records. So this offset moves past an aborted
-     * transaction only after that item is stored.
+     * <p>Each abort is recorded in an {@link AbortedTransaction} item, which tells readers which records to skip. So
+     * this offset moves past an aborted transaction only after that item is stored.
      */
     public long lastStableOffset() {
         return transactions

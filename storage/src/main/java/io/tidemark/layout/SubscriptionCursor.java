@@ -99,10 +99,12 @@ public record SubscriptionCursor(
     public record Totals(long skipped, long deadLetters) {}
 
     /**
-     * Returns the cursor of a new subscription, positioned at the offset {@code next}.
+     * Returns the cursor of a new subscription.
      *
-     * <p>A subscription that redelivers dead letters must stop at an end offset ({@link #until}). Its new cursor ends
-     * where it starts, so it delivers nothing until that end offset is raised.
+     * <p>A subscription that redelivers dead letters works only on request, like an SQS redrive. So its cursor starts
+     * with an empty offset range. A redrive request then raises the end of this range ({@link #until}).
+     *
+     * @param next the offset at which delivery starts
      */
     public static SubscriptionCursor first(Subscription subscription, long next) {
         return new SubscriptionCursor(
@@ -133,8 +135,8 @@ public record SubscriptionCursor(
     }
 
     /**
-     * Returns the offset before which delivery must stop for now. This is the last stable offset, unless the cursor has
-     * its own, lower end offset ({@link #until}).
+     * Returns the end of the offsets that can be delivered now, exclusive. Normally this is the last stable offset. A
+     * subscription that redelivers dead letters may stop earlier, at the end of the requested range ({@link #until}).
      */
     public long end(PartitionHead head) {
         return Math.min(head.lastStableOffset(), until.orElse(Long.MAX_VALUE));

@@ -19,7 +19,8 @@ import java.util.List;
  * <p>The guarantee never expires, so a delayed write of an old entry is harmless. A missing entry only makes searches
  * slower.
  *
- * @param timestampMs the largest timestamp of the page or segment that contains {@code offset}; 0 or above
+ * @param timestampMs the largest timestamp of the page or segment that contains {@code offset}; 0 or above. A
+ *     search uses the first entry where this is at or after the requested time.
  * @param offset the base offset of the first batch with a timestamp above {@code previousMaxMs}
  * @param previousMaxMs the largest timestamp of the batches before this page or segment
  * @param fromOffset the first offset for which the guarantee is valid

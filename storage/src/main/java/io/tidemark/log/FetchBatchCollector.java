@@ -87,7 +87,10 @@ record FetchBatchCollector(FetchRequest request, PartitionSnapshot snapshot) {
         return Math.min(request.maxSizeBytes(), PartitionFetcher.MAX_SIZE_BYTES);
     }
 
-    /** Chooses the batches and blocks to read, up to the size limit. The first one is always read in full. */
+    /**
+     * Chooses the batches and segment blocks to read, up to the size limit of the fetch. The first batch or block may
+     * exceed the limit, so that the consumer always makes progress.
+     */
     private List<BatchByteRange> rangesToRead(long from, long end) {
         List<BatchByteRange> chosen = new ArrayList<>();
         long left = maxSizeBytes();

@@ -144,9 +144,11 @@ public final class ListOffsetsService {
         }
 
         /**
-         * Returns the search result, unless a concurrent compaction may have made it wrong. In that case, throws so
-         * that the search is retried. Compaction can delete a matching record because of a newer record that this
-         * search cannot see.
+         * Returns the result of a time lookup, or throws to force a retry if compaction may have made it wrong.
+         *
+         * <p>A lookup sees the log only up to the end offset that it read at its start. Meanwhile, compaction can
+         * delete a matching record because its key has a newer record beyond that end. The lookup then finds neither
+         * record.
          *
          * <p>Topics without compaction are checked too, because the cached {@code cleanup.policy} may be stale.
          */

@@ -108,10 +108,10 @@ final class DeleteOldItemsStep implements MaintenanceStep {
     }
 
     /**
-     * Deletes the time-index entries whose offset is at or below the log start offset.
+     * Deletes the obsolete entries of the time index: those at or below the log start offset.
      *
-     * <p>The index is sorted by timestamp, not by offset, so obsolete and needed entries can be mixed. The scan stops
-     * at the first needed entry whose timestamp is above those of all deleted records.
+     * <p>The index is sorted by timestamp, not by offset. So the scan cannot stop at the first entry that it keeps. It
+     * continues until it keeps an entry that is newer than all records that were just deleted.
      */
     private void removeIndexEntries(PartitionId partition, PartitionHead head, Removed removed) {
         int limit = Math.min(removed.count() + 1, ITEMS_PER_QUERY);

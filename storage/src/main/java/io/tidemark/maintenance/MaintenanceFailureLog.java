@@ -45,7 +45,7 @@ final class MaintenanceFailureLog {
     }
 
     /**
-     * Reports a failure that happened before the partition's first {@link MaintenanceStep}.
+     * Reports that maintenance failed before it could start any work on the partition, such as sealing or merging.
      *
      * @param partition the partition number, or -1 if the failure affects the whole topic
      */

@@ -27,8 +27,9 @@ final class MaintenanceQueue {
     private static final int MAX_PARTITIONS = 100;
 
     /**
-     * Maximum number of entries to read from one queue shard. Larger than {@link #MAX_PARTITIONS}, so that a backlog of
-     * partitions does not hide the transactions behind it.
+     * Maximum number of entries that one maintenance run reads from each shard of its queue. An entry names a partition
+     * or a transaction to check. After the run has taken {@link #MAX_PARTITIONS} partitions, it continues reading only
+     * to find transactions.
      */
     private static final int MAX_READ = 1_000;
 

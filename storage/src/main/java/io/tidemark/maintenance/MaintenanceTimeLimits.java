@@ -37,7 +37,10 @@ final class MaintenanceTimeLimits {
         return start;
     }
 
-    /** Returns the time after which no new work on partitions or transactions may start. */
+    /**
+     * Returns the time after which this maintenance run starts no more work on partitions or transactions. Any time
+     * left is for removing deleted topics and unused objects.
+     */
     Instant partitionsEnd() {
         return partitionsEnd;
     }

@@ -75,7 +75,12 @@ final class OffloadIdleProducersStep implements MaintenanceStep {
         return nextExpiration.map(MaintenanceStepResult::idleUntil).orElseGet(MaintenanceStepResult::idle);
     }
 
-    /** Deletes expired producer states, unless it is too early for another scan. Returns the time of the next scan. */
+    /**
+     * Scans the items that hold the state of idle producers, and deletes the expired ones. To save reads, does nothing
+     * until the partition's next scan is due.
+     *
+     * @return when the next scan is due; empty if this scan saw no unexpired item
+     */
     private Optional<Instant> deleteExpired(MaintenanceStepInput job) {
         Optional<Instant> next = nextReads.get(job.partition());
         if (next.filter(job.now()::isBefore).isPresent()) {

@@ -24,8 +24,8 @@ final class PartitionMaintenanceRunner {
     private static final int MAX_ROUNDS = 1_000;
 
     /**
-     * Steps that are skipped until {@link RebuildTimeIndexStep} has finished. They delete segments or pages that it
-     * must read first.
+     * Steps that must wait while the index for time lookups is being rebuilt. They would delete segments or pages that
+     * the rebuild still has to read.
      */
     private static final Set<MaintenanceStepName> AFTER_INDEX =
             Set.of(MaintenanceStepName.REMOVE, MaintenanceStepName.MERGE);
@@ -201,8 +201,8 @@ final class PartitionMaintenanceRunner {
     }
 
     /**
-     * Returns a fingerprint of the head that changes when data is deleted or rewritten. Appends and seals do not change
-     * the fingerprint.
+     * Returns the fields of the head that change when data is deleted or rewritten. Comparing them shows whether
+     * another process has done that in the meantime. Appends and seals do not change these fields.
      */
     private static List<Long> positions(PartitionHead head) {
         PartitionHead.Offsets offsets = head.offsets();

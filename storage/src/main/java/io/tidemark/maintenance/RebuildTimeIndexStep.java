@@ -128,10 +128,6 @@ final class RebuildTimeIndexStep implements MaintenanceStep {
         return max;
     }
 
-    /**
-     * Returns the largest timestamp of the segments or pages below the log start. Ignores those that an earlier rebuild
-     * has already left out of the time index.
-     */
     private long maxTimestamp(
             ItemRangeQuery range, BiFunction<ItemKey, Item, SegmentOrPage> decoder, PartitionHead head) {
         long max = SegmentOrPage.NO_TIMESTAMP;

@@ -85,7 +85,10 @@ final class RetentionStep implements MaintenanceStep {
         return new TimePlan(low, Optional.empty());
     }
 
-    /** Returns when the data expires under {@code retention.ms}, or empty if that time overflows a {@code long}. */
+    /**
+     * Returns when a segment, page or tail batch expires under {@code retention.ms}. Returns empty if that time
+     * overflows a {@code long}.
+     */
     private static Optional<Instant> expiry(SegmentOrPage part, Duration limit) {
         try {
             return Optional.of(Instant.ofEpochMilli(Math.addExact(timeMs(part), limit.toMillis())));

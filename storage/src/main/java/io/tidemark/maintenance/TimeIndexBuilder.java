@@ -46,7 +46,10 @@ final class TimeIndexBuilder {
         this.maxTimestampMs = highest.map(TimeIndexEntry::timestampMs).orElse(SegmentOrPage.NO_TIMESTAMP);
     }
 
-    /** Returns the index entry at which an interrupted build can resume; empty if the build must start again. */
+    /**
+     * Returns the last entry that an earlier, interrupted run wrote to the new time index. Indexing resumes at that
+     * entry. Returns empty if there is no usable entry; indexing then begins at the log start.
+     */
     private Optional<TimeIndexEntry> highestEntry(PartitionHead head) {
         return ItemIterator.first(items, TimeIndexEntry.atOrBelow(partition, newVersion, Long.MAX_VALUE, 1))
                 .map(found -> TimeIndexEntry.decode(found.key(), found.item()))

@@ -37,9 +37,9 @@ final class TopicAndObjectCleanup {
     private volatile Instant nextCheck = Instant.MIN;
 
     /**
-     * Number of upcoming maintenance runs that sweep even if no sweep is due. This frees space soon after a topic
-     * deletion or a merge. One sweep is not enough, because it skips recently written objects. Always 0 if other
-     * processes may use the same stores.
+     * Number of upcoming maintenance runs that sweep even if no sweep is due. These extra sweeps free space soon after
+     * a topic deletion or a merge. One is not enough, because a sweep skips recently written objects. Extra sweeps run
+     * only if this process is the only user of the stores.
      */
     private volatile int sweepsLeft;
 

@@ -43,8 +43,9 @@ public record AbortedTransactionList(List<AbortedTransaction> transactions, long
             stored.nextPage().forEach(entry -> found.add(AbortedTransaction.decode(entry.key(), entry.item())));
             if (stored.hasNextPage() && !found.isEmpty()) {
                 AbortedTransaction last = found.get(found.size() - 1);
-                // The aborted transactions that are not loaded yet all begin at or after last.stableOffset(). If the
-                // reader stops at that offset, it does not need them, which saves queries.
+                // Try to avoid more queries. Each aborted transaction stores a stableOffset: no transaction that is
+                // aborted later begins below it. So the transactions loaded so far are enough if the reader stops at
+                // that offset.
                 if (last.stableOffset() > offset) {
                     checkTail(head, found, offset, last.markerOffset());
                     return new AbortedTransactionList(found, Math.min(lastStable, last.stableOffset()));
@@ -56,8 +57,8 @@ public record AbortedTransactionList(List<AbortedTransaction> transactions, long
     }
 
     /**
-     * Detects whether maintenance deleted an aborted transaction's item after the head was read. Each abort marker in
-     * the tail, within the given offsets, must have its transaction in {@code found}.
+     * Checks that the reader has loaded an aborted transaction for each abort marker in the tail. Checks only markers
+     * in the given offset range. A transaction can be missing if maintenance deleted its item after the head was read.
      *
      * <p>An abort that is still in progress may have no item yet. This is safe, because the reader stops before the
      * records of that transaction.

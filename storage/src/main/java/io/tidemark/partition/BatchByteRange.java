@@ -35,7 +35,10 @@ public record BatchByteRange(BatchSource source, int sizeBytes, long baseOffset,
 
     /** The kind of data in a {@link BatchByteRange}. */
     public enum ContentKind {
-        /** One batch. Its base offset is stored as 0, because it was not known when the object was written. */
+        /**
+         * A single batch. Its bytes contain the base offset 0, because offsets are assigned after the object is
+         * written.
+         */
         BATCH,
 
         /** Consecutive batches of a segment, stored with their real base offsets. */

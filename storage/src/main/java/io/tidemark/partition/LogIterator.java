@@ -35,10 +35,10 @@ public final class LogIterator<T extends SegmentOrPage> implements Iterator<T> {
     private final Iterator<BatchReferenceWithOffset> tail;
     private Iterator<ItemQueryResult.ItemWithKey> entries = Collections.emptyIterator();
 
-    /** Segments and pages are read with a series of queries. At this offset, the iterator needs a new query. */
+    /** End (exclusive) of the offsets that the current DynamoDB query covers. From there on, a new query is needed. */
     private long entriesEnd;
 
-    /** How many more segments or pages the iterator may read before it needs a new query. */
+    /** Number of segments or pages left until the current DynamoDB query reaches its item limit. */
     private int entriesLeft;
 
     private long next;
@@ -137,8 +137,8 @@ public final class LogIterator<T extends SegmentOrPage> implements Iterator<T> {
     }
 
     private ItemRangeQuery pages() {
-        // The start offset may be in the middle of a page, and then an extra query must find that page. But where the
-        // segments end (bounds.merged()), we know that a page begins.
+        // The start offset may be in the middle of a page, so finding the first page normally takes an extra query.
+        // That query is not needed directly after the last segment, because a page always begins there.
         boolean isPageBegin = next == bounds.merged();
         if (isFirst() && !(expectedBytes > 0 && isPageBegin)) {
             return BatchReferencePage.atOrBelow(partition, next);

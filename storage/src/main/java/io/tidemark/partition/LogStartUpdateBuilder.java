@@ -12,11 +12,12 @@ public final class LogStartUpdateBuilder {
     private LogStartUpdateBuilder() {}
 
     /**
-     * Builds an update that raises the log start. The update fails if the log start was changed concurrently.
+     * Builds a head update that deletes records by raising the log start offset. The update fails if the log start was
+     * changed concurrently.
      *
-     * <p>The head stores the maximum timestamp of all pages and segments. A new page gets a time-index entry only if it
-     * exceeds this maximum. So the update resets the maximum if it deletes the records of all pages and segments.
-     * Otherwise a deleted record could keep new pages out of the time index.
+     * <p>The head stores the maximum timestamp of all pages and segments. A new page enters the time index only if it
+     * has a larger timestamp. So a deleted record could keep new pages out of the index. The update therefore resets
+     * the maximum if all pages and segments are below the new log start.
      *
      * @param head the head as it was last read
      * @param low the new log start offset: above the current log start, and at most the high watermark

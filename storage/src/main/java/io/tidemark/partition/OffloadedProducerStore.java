@@ -25,11 +25,12 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /**
- * Moves ("offloads") the state of each idle producer from the {@link PartitionHead} to an
- * {@link OffloadedProducerItem}. Otherwise the head would grow with every client restart. Thread-safe.
+ * Moves ("offloads") the state of each idle producer from the {@link PartitionHead} to its own item, an {@link
+ * OffloadedProducerItem}. Otherwise the head would grow with every client restart. Thread-safe.
  *
- * <p>The producer's next append reads that item. Before this append commits, another process may offload a newer state
- * of the producer. The append detects this race by checking {@link PartitionHead.Fencing#offloadedBelow} in the head.
+ * <p>The producer's next append reads that item. Before this append commits, another process may write a newer state to
+ * the item. To reveal this race, the head stores an offset above the last batch of every moved producer ({@link
+ * PartitionHead.Fencing#offloadedBelow}). The append checks this offset when it commits.
  */
 public final class OffloadedProducerStore {
     /** Idle producers are moved out of the head when it holds more than this many producers. */
@@ -114,13 +115,16 @@ public final class OffloadedProducerStore {
                 .map(item -> OffloadedProducerItem.decode(key, item).state());
     }
 
-    /** Returns whether the head has so many producers that idle ones should be moved out. */
+    /** Returns whether the head holds so many producer states that the idle ones should move to separate items. */
     public static boolean mayBecomeIdle(PartitionHead head) {
         return head.producers().size()
                 > OFFLOAD_IDLE_ABOVE + head.transactions().open().size();
     }
 
-    /** Returns the next producers to move out of the head. A producer with an open transaction always stays. */
+    /**
+     * Chooses the producers whose state should move to separate items, to keep the head small. A producer with an open
+     * transaction always stays in the head.
+     */
     private List<OffloadedProducerItem> idle(PartitionHead head, Instant now) {
         List<Map.Entry<Long, ProducerState>> longestIdleFirst = head.producers().entrySet().stream()
                 .filter(producer ->

@@ -37,18 +37,18 @@ public final class PartitionHeadStore {
     /**
      * A partition head in the cache.
      *
-     * @param requestedAt value of the counter {@link PartitionHeadStore#nextLogicalTime} when the head was requested
-     *     from the store. A higher value means a later request.
+     * @param requestedAt shows how fresh the head is. This process numbers its reads and updates of heads in increasing
+     *     order. This is the number of the request that returned the head.
      */
     public record CachedHead(PartitionHead head, long requestedAt) {
         /**
          * Returns whether this head was requested from the store after the given moment. If so, it includes all writes
          * that had completed by that moment.
          *
-         * @param logicalTime the moment, as a value of the counter {@link PartitionHeadStore#nextLogicalTime}
+         * @param moment the number that {@link PartitionHeadStore#nextLogicalTime} returned at that moment
          */
-        public boolean isNewerThan(long logicalTime) {
-            return requestedAt > logicalTime;
+        public boolean isNewerThan(long moment) {
+            return requestedAt > moment;
         }
     }
 
@@ -58,17 +58,21 @@ public final class PartitionHeadStore {
     }
 
     /**
-     * Returns the next value of a counter that orders events in this process. Each read or update of a head takes a
-     * value too. So a caller can take a value now, and later check whether a cached head was requested after that.
+     * Returns a number that marks the current moment in this process. Each call returns a higher number.
+     *
+     * <p>Use it to check that a cached head is fresh enough. For example, take a number when a batch arrives.
+     * {@link CachedHead#isNewerThan} then tells whether a head was requested from the store after that arrival.
      */
     public long nextLogicalTime() {
         return logicalClock.incrementAndGet();
     }
 
     /**
-     * Returns the highest {@link PartitionHead#objectCutoffMs} that this process has seen in any head. A partition
-     * rejects objects created before that time, because the sweep may have deleted them. So new objects get a later
-     * creation time, even if this process's clock is behind.
+     * Returns a lower bound for the creation time of new objects.
+     *
+     * <p>The sweep deletes old objects that are unused. So each head stores a time, and appends of older objects are
+     * rejected. This method returns the latest such time that this process has seen. New objects get a later creation
+     * time, even if this process's clock is behind.
      */
     public long highestObjectCutoffMs() {
         return highestObjectCutoffMs.get();

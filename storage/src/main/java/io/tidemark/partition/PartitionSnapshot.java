@@ -68,12 +68,13 @@ public final class PartitionSnapshot {
     }
 
     /**
-     * Throws if concurrent compaction may have hidden a record from a search.
+     * Throws if a time lookup may have missed a record because compaction ran at the same time.
      *
-     * <p>Example: a search stops at offset 10, and a key has records at offsets 5 and 12. Compaction deletes offset 5
-     * during the search, so the search sees neither record.
+     * <p>Example: the log ends at offset 10 when the lookup starts, and the matching record is at offset 5. Then a
+     * record with the same key arrives at offset 12, and compaction deletes offset 5. The lookup reads only up to
+     * offset 10, so it finds neither record.
      *
-     * @param bound the offset at which the search stops
+     * @param bound the end of the log as the lookup sees it
      * @throws StalePartitionHeadException if records above {@code bound} may have been compacted
      */
     public void requireNoneCompactedAbove(long bound) {

@@ -89,9 +89,10 @@ public final class SizeRoutingObjectStore implements ObjectStore {
     }
 
     /**
-     * Starts to write an object in parts.
+     * Starts to write a large object in parts.
      *
-     * @throws IllegalArgumentException if the key is for a {@link SmallObjectItem}; use {@link #putIfAbsent} instead
+     * @throws IllegalArgumentException if the key belongs to a small object. A small object is a single DynamoDB item,
+     *     so write it with {@link #putIfAbsent}.
      */
     @Override
     public ObjectWriter write(String key) {
@@ -170,8 +171,8 @@ public final class SizeRoutingObjectStore implements ObjectStore {
     @Override
     public List<StoredObject> list(String prefix, String after, int limit) {
         List<StoredObject> found = new ArrayList<>(objects.list(prefix, after, limit));
-        // Add the small objects from the item store. If the list has already reached the limit, a key
-        // after the last one cannot be in the result. So stop listing there.
+        // Add the small objects from DynamoDB to the objects from S3. If S3 alone has filled the limit, keys after its
+        // last key cannot be in the result. So query DynamoDB only up to that key.
         String last = found.size() == limit ? found.get(limit - 1).key() : prefix + HIGHEST;
         found.addAll(listSmall(prefix, after, last, limit));
         found.sort(Comparator.comparing(StoredObject::key));

@@ -80,8 +80,9 @@ public final class TailSealer {
     }
 
     /**
-     * Returns the time-index entry for a page that raises the partition's maximum timestamp. Returns empty for other
-     * pages, or if there is no time index.
+     * Returns the page's entry for the time index, which tells lookups by timestamp where to start. A page gets an
+     * entry only if it raises the partition's maximum timestamp. Returns empty for other pages, or if the partition has
+     * no time index.
      */
     static Optional<TimeIndexEntry> indexEntry(PartitionHead head, BatchReferencePage page) {
         PartitionHead.SealedMax sealedMax = head.sealedMax();

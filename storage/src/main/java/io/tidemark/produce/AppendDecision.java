@@ -98,8 +98,9 @@ sealed interface AppendDecision {
     }
 
     /**
-     * Decides what to do next with a batch. If the cached head may be stale, returns {@link Prerequisite#NEWER_HEAD}
-     * instead of rejecting the batch.
+     * Decides the next step in appending a batch, based on the cached partition head. A stale head can make a valid
+     * batch look invalid. So before rejecting such a batch, this method asks the caller for a fresh head ({@link
+     * Prerequisite#NEWER_HEAD}).
      */
     static AppendDecision decide(CachedHead seen, PendingBatch batch) {
         boolean hasOtherLeader = batch.leaderToken().isPresent()
@@ -162,10 +163,10 @@ sealed interface AppendDecision {
     }
 
     /**
-     * Detects a batch that reuses a sequence number of an earlier transaction. KafkaJS sends such a batch after a lost
-     * response.
+     * Detects a batch that reuses a sequence number of an earlier transaction. Such a batch looks like a duplicate, but
+     * may have new records: KafkaJS reuses numbers after a lost response.
      *
-     * @return the sequence numbers to store if the batch is accepted; empty if there is no reuse
+     * @return the producer's new sequence state, in case the caller appends the batch; empty if no number is reused
      */
     private static Optional<SequenceRules.Verdict.Next> reuse(
             ProducerState known, PendingBatch batch, PartitionHead head) {

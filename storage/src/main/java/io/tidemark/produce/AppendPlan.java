@@ -130,18 +130,18 @@ final class AppendPlan {
                 .setFrom(PartitionHead.producerOffset(id), PartitionHead.HIGH, newest.offsetsBefore()));
         long high = seen.head().offsets().high();
         if (mayBeOffloaded) {
-            // A producer that is missing from the head was treated as new. But maintenance moves the state of idle
-            // producers from the head into separate items. Fail if that may have happened to this producer since the
-            // head was read. Otherwise its stored sequence numbers would be ignored.
+            // A producer of these batches was not in the head when the head was read. Since then, it may have appended
+            // through another process. Maintenance may then have moved its state into a separate item. Fail if that is
+            // possible. Otherwise this append would ignore the producer's stored sequence numbers.
             update.when(ItemCondition.atMost(PartitionHead.OFFLOADED_BELOW, high));
         }
         if (needsExactOffsets) {
-            // Fail if another append has moved the high watermark. Otherwise this update would store wrong offsets in
-            // the producer's state.
+            // This update appends several batches of one producer, and stores their offsets in the producer's state.
+            // These offsets were computed from the high watermark. So fail if another append has moved it.
             update.when(ItemCondition.atMost(PartitionHead.HIGH, high));
         }
-        // Only the leader may append to a partition of an internal topic. So fail if the head now names another leader.
-        // All batches in the plan come from the same leader, so checking the first is enough.
+        // Each partition of __consumer_offsets has a leader: the only server that may append to it. Fail if another
+        // server has become the leader. All these batches come from the same leader, so check only the first.
         batches.get(0)
                 .leaderToken()
                 .ifPresent(leaderToken ->

@@ -67,8 +67,8 @@ final class BatchAppendPipeline {
     private final RuntimeEnvironment environment;
 
     /**
-     * Batches that were rejected because they reuse a sequence number of an earlier transaction. Such a batch could be
-     * a delayed duplicate. A client retries only a batch that it still waits for, so the retry is accepted.
+     * Batches that were rejected once, and whose retry will be accepted. They reuse a sequence number of an earlier
+     * transaction, so they could be delayed duplicates. A retry by the client proves that the batch is new.
      */
     private final LruCache<UsedSequence, Boolean> usedSequences = new LruCache<>(MAX_USED_SEQUENCES);
 
@@ -234,8 +234,8 @@ final class BatchAppendPipeline {
     }
 
     /**
-     * Appends the batches of several requests together, after they were stored in one object. Handles only the
-     * partition of the first batch, and tries only once. Each request's own thread then appends its remaining batches.
+     * Saves head updates by appending the batches of several requests that share one object. This is best effort: one
+     * attempt, and only for the first batch's partition. Each request's own thread appends the batches that remain.
      */
     private void appendTogether(List<PendingBatch> stored) {
         PartitionId partition = stored.get(0).partition();
@@ -327,7 +327,7 @@ final class BatchAppendPipeline {
         }
     }
 
-    /** Schedules maintenance and seals the tail, if needed. Does so only once for batches appended together. */
+    /** Schedules maintenance for a new tail, and seals a long tail. Acts once per head update, not per batch. */
     private void finishAppend(Outcome.Appended appended, PendingBatch batch) {
         if (appended.added() == 0) {
             return;

@@ -49,8 +49,8 @@ final class BatchObjectWriter {
     /**
      * Creates the writer.
      *
-     * @param appendTogether called after the batches of several requests were stored in one object, to append them to
-     *     the log together. Only called if the store is local.
+     * @param appendTogether appends the batches of several requests to the log, after they were stored in one object.
+     *     Called only if the object store is on this machine, never for S3.
      */
     BatchObjectWriter(
             ObjectStore objects,
@@ -99,8 +99,11 @@ final class BatchObjectWriter {
     }
 
     /**
-     * Returns a new object id, which contains the creation time. Each partition rejects objects created before its
-     * {@code objectCutoffMs}. The local clock may be behind, so the time is raised above every such limit seen so far.
+     * Returns a new object id, which contains the object's creation time.
+     *
+     * <p>The sweep may have deleted old objects, so each partition rejects appends of objects created before a certain
+     * time. If our clock is behind, even a new object could be rejected. So the id gets a time after every such limit
+     * that this process has seen.
      */
     private ObjectId newId() {
         long timeMs = Math.max(environment.clock().millis(), heads.highestObjectCutoffMs() + 1);

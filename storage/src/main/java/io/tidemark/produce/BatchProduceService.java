@@ -59,7 +59,8 @@ public final class BatchProduceService {
     }
 
     /**
-     * Validates the batches of pipelined produce requests and reserves their order, but does not append them yet.
+     * Validates produce requests that a client sent without waiting for responses. Queues their batches so that they
+     * stay in order, but does not append them yet.
      *
      * @param source the sender, such as a connection. The order is kept per sender.
      * @return a supplier that appends the batches. Always call it. Otherwise later batches are blocked.
@@ -103,8 +104,9 @@ public final class BatchProduceService {
     /**
      * Rejects a transactional batch without a transactional id.
      *
-     * <p>Also rejects a batch whose producer id is reserved for {@link IdempotencyKey}s, if the request has no such
-     * key. A partition accepts only one batch per reserved id, and would drop later batches as duplicates.
+     * <p>Also rejects a producer id of 2^62 or more, unless the request has an {@code Idempotency-Key}. Tidemark
+     * derives such ids from that header. A partition accepts only one batch per such id, and would drop later batches
+     * as duplicates.
      */
     static ResultOrError<ValidatedBatch> checkProducer(
             Optional<String> transactionalId, boolean hasIdempotencyKey, ValidatedBatch batch) {
@@ -126,7 +128,7 @@ public final class BatchProduceService {
     }
 
     /**
-     * Reserves the order in which the valid batches will be appended, but does not append them yet.
+     * Queues the valid batches behind earlier batches of the same sender, to keep their order. Appends nothing yet.
      *
      * @return a supplier that appends the batches, and returns the results in request order. Always call it. Otherwise
      *     later batches keep waiting for these.

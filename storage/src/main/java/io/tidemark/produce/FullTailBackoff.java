@@ -15,8 +15,8 @@ import java.time.Duration;
  */
 final class FullTailBackoff {
     /**
-     * Many processes can find the tail full at once, but only one can seal it. So at first, only about 1 in 10 tries,
-     * and the others sleep.
+     * Many appends can find the tail full at once, but only one can seal it. So at first, each append attempts the seal
+     * with a chance of 1 in 10, and otherwise sleeps.
      */
     private static final int ONE_SEALS_IN = 10;
 

@@ -67,8 +67,8 @@ final class GroupCommitAppender {
         /**
          * The batch is in the log, and its produce result is set.
          *
-         * @param added how many batches the head update appended. Set only for the first batch; 0 for the other
-         *     batches.
+         * @param added how many batches were appended together in one head update. Only the first of them gets this
+         *     number, and the others get 0. This way, follow-up work such as sealing runs only once per update.
          */
         record Appended(PartitionHead head, int added) implements Outcome {}
 
@@ -120,7 +120,8 @@ final class GroupCommitAppender {
     }
 
     /**
-     * Tries to append batches of one partition with a single head update, bypassing the group commit queue.
+     * Makes one attempt to append batches of one partition, with a single head update. The caller has already collected
+     * the batches of several requests, so they do not wait for a group commit.
      *
      * @return the outcome by batch. A batch without an entry was not appended.
      */
@@ -137,9 +138,12 @@ final class GroupCommitAppender {
         private int fullTails;
 
         /**
-         * Maximum number of batches per producer in one head update. An update with several batches of one producer
-         * stores precomputed offsets, so it fails if another append commits first. After a write conflict, the limit
-         * therefore drops to 1.
+         * Maximum number of batches per producer in one head update. Drops to 1 after a write conflict, to make another
+         * conflict less likely.
+         *
+         * <p>The head stores the offsets of each producer's recent batches. For a single batch, the item store computes
+         * the offset during the update. For several, we must compute offsets in advance, so the update fails if any
+         * other append commits first.
          */
         private int maxPerProducer = ProducerState.MAX_BATCHES;
 
@@ -196,7 +200,6 @@ final class GroupCommitAppender {
             }
         }
 
-        /** Chooses the waiting batches for the next head update, until a batch limit is reached. */
         private AppendPlan plan(CachedHead head) {
             AppendPlan plan = new AppendPlan(head, environment.clock().instant(), maxPerProducer);
             for (PendingBatch batch : left) {
@@ -215,7 +218,8 @@ final class GroupCommitAppender {
 
         private void send(AppendPlan plan, PartitionHead before) {
             try {
-                // If a condition fails, update() caches the current head, which the next attempt uses.
+                // The head update is conditional, so it can fail if another writer has changed the head. In that case
+                // update() caches the current head for the next attempt.
                 if (heads.update(partition, plan.update())
                         instanceof ConditionalWriteResult.Applied<PartitionHead> applied) {
                     PartitionHead head = applied.item();
@@ -255,8 +259,8 @@ final class GroupCommitAppender {
         }
 
         /**
-         * Sets the produce result of each appended batch. Call this before the next group commit starts: a producer's
-         * next batch depends on the result of its previous batch.
+         * Sets the produce result of each appended batch. Call this before the next group commit starts. That commit
+         * may contain a producer's next batch, and must know whether the previous batch was appended.
          */
         private void appended(List<PendingBatch> batches, long baseOffset, PartitionHead head) {
             long offset = baseOffset;

@@ -56,26 +56,28 @@ final class PendingBatch {
             Optional<ProduceRequest.Leader> leader) {}
 
     /**
-     * Cached state of this batch's producer. Maintenance moves an idle producer's state from the head into a separate
-     * item. The cache avoids reading that item for each append attempt.
+     * Cached epoch and sequence numbers of this batch's producer. Maintenance offloads idle producers: it moves their
+     * state from the head into separate items. This cache avoids reading the producer's item for each append attempt.
      *
-     * @param validUpTo the high watermark before the item was read. The cache is stale once maintenance moves any
-     *     producer that has appended since then.
+     * @param validUpTo the high watermark before the item was read. If maintenance offloads a producer that wrote at or
+     *     above this offset, the item must be read again.
      */
     private record OffloadedState(long validUpTo, Optional<ProducerState> state) {}
 
     /**
-     * A transaction that the coordinator has confirmed as open. {@code fencingCounter} and {@code highWatermark} come
-     * from the head, read before asking the coordinator. Comparing them with a newer head shows whether the transaction
-     * may have ended since.
+     * A transaction that the coordinator has confirmed as open. It can still end before the batch is appended. To
+     * detect that, this record keeps two values of the head, read before asking the coordinator.
+     *
+     * @param fencingCounter a counter in the head that is incremented to make in-flight appends fail
      */
     private record ConfirmedTransaction(ProducerTransaction transaction, long fencingCounter, long highWatermark) {
         /**
          * Returns whether the transaction may have ended since the coordinator confirmed that it is open.
          *
-         * <p>Ending a transaction increments the head's fencing counter, or stores a new producer epoch in the head.
-         * But maintenance moves idle producers out of the head, which hides their new epoch. So this method also
-         * returns true if maintenance may have moved this producer.
+         * <p>The end of a transaction changes the head in one of two ways. It may increment {@code fencingCounter},
+         * which makes in-flight appends fail. Or it stores a new producer epoch. That epoch is no longer visible if
+         * maintenance has moved the idle producer out of the head. So this method returns true if the counter has
+         * changed, or if the producer may have been moved.
          */
         boolean mayHaveEnded(PartitionHead now) {
             return now.fencing().fencingCounter() != fencingCounter
@@ -134,11 +136,11 @@ final class PendingBatch {
     }
 
     /**
-     * Returns the moment up to which a read of the head counts as stale for this batch. Never use a stale head to
-     * reject the batch or to report a duplicate.
+     * Returns when this batch arrived or, if later, when the coordinator confirmed its transaction. The value is not a
+     * clock time; it comes from a counter that orders events in this process.
      *
-     * <p>The moment is the batch's arrival, or the coordinator's later confirmation of its transaction. It is not a
-     * clock time, but the value of a counter that orders events in this process.
+     * <p>A cached head that was read before then may lack the producer's latest writes. Never use such a head to reject
+     * the batch or to report a duplicate.
      */
     long staleUntil() {
         return staleUntil;
@@ -168,8 +170,9 @@ final class PendingBatch {
     }
 
     /**
-     * Returns whether {@link #offloadedState()} is still up to date. That is the producer's state, cached from the
-     * separate item to which maintenance moves an idle producer. Call this only if the head does not list the producer.
+     * Returns whether this batch's cached copy of its producer's state is up to date. If not, the caller must read the
+     * producer's own item, where maintenance stores the state of an idle producer. Call this only if the head does not
+     * list the producer.
      */
     boolean knowsOffloadedState(PartitionHead head) {
         return head.fencing().offloadedBelow() <= offloaded.validUpTo();
@@ -180,8 +183,8 @@ final class PendingBatch {
     }
 
     /**
-     * Caches the state of this batch's producer, read from the separate item to which maintenance moves an idle
-     * producer.
+     * Caches the state of this batch's producer for later append attempts. The state of an idle producer is in a
+     * separate item, not in the head, so reading it costs extra.
      *
      * @param before the partition head. Read it before the producer's item. Otherwise an outdated state could look up
      *     to date.
@@ -198,8 +201,9 @@ final class PendingBatch {
     /**
      * Returns whether the batch may be appended to this transaction.
      *
-     * <p>A batch is bound to the first transaction that is found open after the batch arrives. Otherwise a delayed
-     * batch could join the next transaction, which has the same epoch in clients before Kafka 4.0.
+     * <p>A delayed batch must not join its producer's next transaction. The epoch cannot prevent that, because clients
+     * before Kafka 4.0 keep one epoch for many transactions. So the batch remembers the first transaction passed with
+     * {@code isCurrent} set, and refuses all others.
      *
      * @param isCurrent whether the transaction was certainly open at some time after the batch arrived
      */
@@ -211,23 +215,24 @@ final class PendingBatch {
     }
 
     /**
-     * Records the coordinator's confirmation that the transaction is open in this partition.
+     * Records the coordinator's confirmation that the transaction is open in this partition. A cached head from before
+     * the confirmation is then too old to justify rejecting this batch.
      *
      * @param before the head, read before asking the coordinator
-     * @param logicalTime the value of this process's event counter, {@code PartitionHeadStore.nextLogicalTime()}, after
-     *     the coordinator's response. Heads that were read earlier count as stale.
+     * @param confirmedAt when the coordinator responded, as a value of the counter that orders head reads in this
+     *     process
      */
-    void transactionConfirmed(ProducerTransaction transaction, PartitionHead before, long logicalTime) {
+    void transactionConfirmed(ProducerTransaction transaction, PartitionHead before, long confirmedAt) {
         confirmed = Optional.of(new ConfirmedTransaction(
                 transaction, before.fencing().fencingCounter(), before.offsets().high()));
-        staleUntil = logicalTime;
+        staleUntil = confirmedAt;
     }
 
     /**
-     * Returns whether Tidemark rejected this batch for reusing a sequence number, and the client sent it again.
+     * Returns whether this batch is the client's retry after a rejection for a reused sequence number.
      *
-     * <p>A batch with a sequence number from an earlier transaction could be a delayed duplicate. The retry proves that
-     * the client still waits for this batch, so Tidemark accepts it.
+     * <p>A batch with a sequence number of an earlier transaction could be new, or a delayed duplicate. To find out,
+     * Tidemark rejects it once. The client retries only if the batch is new, so Tidemark accepts the retry.
      */
     boolean isSentAgain() {
         return isSentAgain;

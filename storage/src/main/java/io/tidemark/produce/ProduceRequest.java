@@ -27,8 +27,10 @@ public record ProduceRequest(
 
     /**
      * Extra request fields for a Tidemark server that appends to an internal topic, such as {@code __consumer_offsets}.
-     * Only one server, the leader, may append to each partition of such a topic. Tidemark assigns the sequence numbers
-     * of the leader's transactional batches.
+     * Only one server, the leader, may append to each partition of such a topic.
+     *
+     * <p>The leader's transactional batches come from Kafka's group coordinator, which always uses sequence number 0.
+     * So the append assigns the real sequence numbers.
      *
      * @param leaderToken fencing token; the append fails if another server now leads the partition
      * @param transaction the batch's transaction; the append fails if it has ended

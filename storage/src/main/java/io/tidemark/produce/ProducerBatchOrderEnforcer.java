@@ -77,7 +77,12 @@ final class ProducerBatchOrderEnforcer {
             return previous.isEmpty() || previous.get().end().isDone();
         }
 
-        /** Returns whether appending this batch right after {@code batches} keeps the producer's order. */
+        /**
+         * Returns whether this batch can join a head update without breaking its producer's order. The producer's
+         * previous batch, if any, must be in that update, or have finished without a retriable error.
+         *
+         * @param batches the batches that are already in the head update
+         */
         boolean mayFollow(List<PendingBatch> batches) {
             if (isFirst()) {
                 return previous.flatMap(before -> before.end().join()).isEmpty();

@@ -62,7 +62,8 @@ public final class RecordProduceService {
     public List<ResultOrError<RecordAppendResult>> produce(ProduceRecordsRequest request) {
         Set<Integer> named = new HashSet<>();
         request.records().forEach(entry -> entry.partition().ifPresent(named::add));
-        // guard() needs a partition only for its error message, so any partition will do.
+        // If the topic lookup throws, PartitionErrorConverter turns the exception into a Kafka error. It needs a
+        // partition only for the error message, so any partition will do.
         int anyPartition = named.isEmpty() ? 0 : Collections.min(named);
         ResultOrError<Topic> topic = PartitionErrorConverter.guard(
                 new TopicPartition(request.topic(), anyPartition), () -> partitions.topic(request.topic(), named));

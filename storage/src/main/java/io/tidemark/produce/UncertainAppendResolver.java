@@ -25,12 +25,15 @@ import java.util.Optional;
  * fails.
  */
 final class UncertainAppendResolver {
-    /** Maximum number of attempts at the head update that stops a delayed append from being applied later. */
+    /**
+     * An append without a response may still be in flight. This class updates the head to make such an append fail. It
+     * tries that update at most this many times.
+     */
     static final int MAX_TRIES = 4;
 
     private static final int PAGES_PER_QUERY = 64;
 
-    /** The search for a batch gives up after this many pages. */
+    /** Maximum number of pages to search for a batch, after the response to its append was lost. */
     private static final int MAX_PAGES = 2_048;
 
     private static final Duration RETRY_PAUSE = Duration.ofMillis(50);

@@ -22,8 +22,9 @@ import org.apache.kafka.common.utils.BufferSupplier;
  */
 public final class BatchValidator {
     /**
-     * Highest configurable limit for the decompressed size of a new batch. It is a quarter of the size that readers
-     * accept. Rewriting a batch can triple its size, and the result must still be readable.
+     * Highest configurable limit for the decompressed size of a new batch. Tidemark may encode the records again, which
+     * can triple the size of tiny records. The batch must stay readable, so this limit is a quarter of the size that
+     * readers accept.
      */
     public static final int HIGHEST_LIMIT_BYTES = StoredBatch.MAX_READ_INFLATED_BYTES / 4;
 

@@ -29,7 +29,10 @@ import java.util.function.UnaryOperator;
 
 /** Reads and writes subscriptions and their cursors. Thread-safe. */
 public final class SubscriptionStore {
-    /** Maximum number of attempts to update a cursor. An attempt fails if a concurrent delivery updates it first. */
+    /**
+     * Maximum number of attempts to update a subscription's stored delivery progress. An attempt fails if a running
+     * delivery updates the progress first.
+     */
     private static final int MAX_TRIES = 50;
 
     private static final int MAX_SENDS = 3;
@@ -182,7 +185,8 @@ public final class SubscriptionStore {
     }
 
     /**
-     * Replaces a cursor with compare-and-set. Retries idempotently if the store does not answer.
+     * Stores a subscription's delivery progress (its cursor), unless the stored cursor has changed since it was read.
+     * Retries if the store does not answer. A retry never applies the change twice.
      *
      * @param expected the stored cursor, as this process has read it; empty to create a new one
      * @throws StoreUnavailableException if the store does not answer; the change may have been applied

@@ -41,7 +41,8 @@ public final class DeletedTopicPurge {
     }
 
     /**
-     * Processes each {@link PendingTopicPurge} until the deadline. A failure for one topic does not stop the purge.
+     * Deletes the items that deleted or half-created topics have left behind, until the deadline passes. If one topic
+     * fails, continues with the next.
      *
      * @param isOver returns whether the deadline has passed
      */

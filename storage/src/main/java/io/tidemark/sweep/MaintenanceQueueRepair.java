@@ -70,7 +70,10 @@ final class MaintenanceQueueRepair {
         }
     }
 
-    /** Remembers which partition or transactional id this queue entry is for. Skips an unreadable entry. */
+    /**
+     * Notes that a partition or transactional id is already in the maintenance queue, to avoid adding it twice. Skips
+     * an unreadable queue entry.
+     */
     private void readEntry(ItemQueryResult.ItemWithKey stored) {
         MaintenanceQueueEntry entry;
         try {

@@ -38,8 +38,10 @@ public final class OrphanObjectSweep {
     public static final Duration SEGMENT_GRACE = Duration.ofHours(24);
 
     /**
-     * Minimum age at which an unreferenced object is deleted, if no other process shares the stores. An append that
-     * takes longer between its upload and its commit may have to upload again.
+     * Minimum age at which an unreferenced object is deleted, if no other process shares the stores.
+     *
+     * <p>An append's object is also unreferenced between its upload and its commit. If that takes longer than this
+     * time, the object may be deleted. The append must then upload it again.
      */
     static final Duration GRACE_OF_ONLY_PROCESS = Duration.ofSeconds(10);
 
@@ -169,8 +171,10 @@ public final class OrphanObjectSweep {
         }
 
         /**
-         * Returns the callback that counts the partitions that the sweep reads. At the beginning of a sweep, also
-         * restores entries of the maintenance queue that a crashed process failed to write.
+         * Returns a callback to run for each partition that the sweep reads. It counts the partitions.
+         *
+         * <p>A process can crash before it schedules maintenance for a partition or transaction. At the beginning of a
+         * sweep, this method and the callback also schedule that missing work.
          */
         private Consumer<ReferencedObjectFinder.CheckedPartition> onChecked(OrphanSweepCursor cursor) {
             if (!cursor.isAtBeginning()) {

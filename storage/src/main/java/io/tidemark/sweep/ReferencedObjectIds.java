@@ -7,10 +7,11 @@ import java.util.function.LongPredicate;
 /**
  * Ids of the objects that are still in use, which the sweep must not delete. Thread-safe.
  *
- * <p>To save memory, only 64 random bits of each id are stored. A collision only keeps an unused object.
+ * <p>To save memory, only 64 random bits of each id are stored. A collision is safe: at worst, an unused object is not
+ * deleted.
  *
- * <p>Objects are spread over 256 key prefixes, and the set tracks a range of these prefixes. A full set makes room by
- * tracking fewer prefixes.
+ * <p>Objects are spread over 256 numbered key prefixes. When the set is full, it drops the ids of its highest prefixes.
+ * It then cannot tell whether objects with these prefixes are in use, so check {@link #covers} before deleting one.
  */
 public final class ReferencedObjectIds {
     /** Maximum number of object ids in a set. Each id needs 8 bytes of memory. */

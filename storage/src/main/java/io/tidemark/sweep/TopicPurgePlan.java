@@ -21,8 +21,8 @@ enum TopicPurgePlan {
      */
     DELETE_ITEMS,
     /**
-     * Delete the topic's items a second time, and then the purge request. Writes that were in flight during the first
-     * deletion have finished by now, so no new items can appear.
+     * Delete the topic's remaining items, and then the purge request. Maintenance has deleted the items once before,
+     * but writes in flight may have created new ones. Those writes have finished by now.
      */
     DELETE_ITEMS_AND_ENTRY;
 
@@ -30,18 +30,20 @@ enum TopicPurgePlan {
     static final Duration SETTLE_TIME = Duration.ofHours(1);
 
     /**
-     * Chooses the action for a pending purge.
+     * Decides what to do with a request to purge a topic, that is, to delete its items.
      *
-     * <p>Read {@code entry} before {@code topic}. Otherwise a topic created between the two reads would lose its items.
+     * <p>The caller must read the request from the store before it reads the topic. Otherwise a topic created between
+     * the two reads would lose its items.
      *
-     * @param topic the topic that now has this name, if any; it may have been recreated with another id
+     * @param topic the topic that now has the name in the request, if any; it may have been recreated with another id
      */
     static TopicPurgePlan of(PendingTopicPurge entry, Optional<Topic> topic, Instant now) {
         boolean settled = !now.isBefore(entry.writtenAt().plus(SETTLE_TIME));
         Optional<Topic> same = topic.filter(found -> found.id().equals(entry.topic()));
         if (same.isPresent() && !same.get().deleting()) {
-            // The topic is in use, but DeleteTopics may have just requested the purge and be about to delete it. So
-            // keep a recent purge request. Otherwise the topic's items would never be deleted.
+            // There is a request to delete this topic's items, but the topic is still in use. DeleteTopics stores such
+            // a request first, and deletes the topic afterwards. So keep a recent request, because DeleteTopics may
+            // still be running. Otherwise the topic's items would never be deleted.
             return settled ? DELETE_ENTRY : WAIT;
         }
         return switch (entry.cause()) {

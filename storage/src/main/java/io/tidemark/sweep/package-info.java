@@ -6,7 +6,8 @@
  *
  * <ol>
  *   <li>Write a cutoff time ({@code objectCutoffMs}) into each partition head. The partition then rejects batches
- *       uploaded before the cutoff. If processes share the stores, the cutoff is at least one hour ago.
+ *       uploaded before the cutoff. If other processes can write too, as on AWS, the cutoff is at least one hour
+ *       ago. This gives their in-flight appends time to commit.
  *   <li>Mark all referenced objects. Read the heads first, then the pages and segments. If any read
  *       fails, delete nothing.
  *   <li>Delete the objects that are older than the cutoff and were not marked.

@@ -55,7 +55,7 @@ final class ProducerIdAllocator {
                 instanceof ConditionalWriteResult.Applied) {
             return first;
         }
-        // Another process created the counter first, so retry the update.
+        // Another process has just created the item that counts producer ids. Try again to reserve ids from it.
         if (items.update(ProducerIdBlock.key(), ProducerIdBlock.take())
                 instanceof ConditionalWriteResult.Applied<Item> applied) {
             return ProducerIdBlock.decode(applied.item());

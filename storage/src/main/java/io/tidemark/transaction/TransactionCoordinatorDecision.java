@@ -5,15 +5,15 @@ import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
 
 /**
- * The transaction coordinator's decision on how a request changes a {@link TransactionItem}. See
- * {@link EndTransactionDecider} for an example.
+ * What the transaction coordinator must do for a request such as EndTxn. For example, it must store a new transaction
+ * state, or reject the request.
  */
 sealed interface TransactionCoordinatorDecision {
 
     /** Replace the stored item of the transactional id with this item. */
     record WriteState(TransactionItem item) implements TransactionCoordinatorDecision {}
 
-    /** Change nothing, because the item already has the requested state. */
+    /** Change nothing, because the transaction is already in the requested state. */
     record AlreadyDone(TransactionItem item) implements TransactionCoordinatorDecision {}
 
     /** Write the missing commit or abort markers of the previous transaction, and then evaluate the request again. */

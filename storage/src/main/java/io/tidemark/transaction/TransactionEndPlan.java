@@ -53,7 +53,8 @@ record TransactionEndPlan(ProducerTransaction transaction, BatchReference.Marker
 
         /**
          * The transaction is not open in this partition, so no marker is needed. But one of its appends may still be in
-         * flight. Increment the head's fencing counter, which makes all appends in flight fail.
+         * flight, and must fail. An append succeeds only if the head's fencing counter is unchanged, so increment that
+         * counter.
          */
         record IncrementFencingCounter(ItemUpdate update) implements Step {}
 
@@ -136,9 +137,9 @@ record TransactionEndPlan(ProducerTransaction transaction, BatchReference.Marker
                 throw new IllegalStateException("cannot commit transaction " + transaction
                         + ": its abort marker is at offset " + markerOffset.get());
             }
-            // An earlier attempt wrote the abort marker, so the last stable offset of that moment is unknown. Store 0,
-            // which means "unknown". The current value may be too high, and would make readers miss other aborted
-            // transactions.
+            // An aborted transaction is stored with the last stable offset at the time of its marker. Readers use that
+            // offset to stop searching for more aborted transactions. Here an earlier attempt wrote the marker, so
+            // store 0 for "unknown". The current offset may be too high, and readers would stop too early.
             return closeAborted(head, markerOffset.get(), 0);
         }
         if (head.transactions().firstOffset(transaction).isEmpty()) {

@@ -24,8 +24,9 @@ final class TransactionExpiryRules {
     static final Duration EXPIRATION = Duration.ofDays(7);
 
     /**
-     * Each use of a transactional id postpones its expiry. The time of the expiry check moves only in steps of this
-     * size. Otherwise a busy producer would flood the maintenance queue with checks for different times.
+     * Maintenance checks whether a transactional id has expired, and each use of the id postpones the expiry. The time
+     * of the check is rounded up, so that it changes only once per day. Otherwise a busy producer would add a new check
+     * to the maintenance queue with every transaction.
      */
     private static final Duration EXPIRY_STEP = Duration.ofDays(1);
 

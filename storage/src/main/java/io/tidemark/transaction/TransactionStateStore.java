@@ -158,6 +158,9 @@ final class TransactionStateStore {
         current.ifPresentOrElse(item -> cache.put(id, item), () -> cache.remove(id));
     }
 
-    /** The remaining results of one query. {@link TransactionStateStore#list} merges several sorted queries. */
+    /**
+     * Cursor over the results of one query: the next item, and the items after it. Listing the transactional ids needs
+     * one query per partition key, and merges these cursors in sorted order.
+     */
     private record MergeInput(ItemQueryResult.ItemWithKey next, ItemIterator rest) {}
 }

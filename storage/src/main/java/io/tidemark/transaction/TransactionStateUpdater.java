@@ -50,8 +50,10 @@ final class TransactionStateUpdater {
     }
 
     /**
-     * Applies {@code rule} to the cached item first, to save a read. The cache may be stale, so a conditional write or
-     * a fresh read must confirm each decision.
+     * Updates the state of a transactional id, and retries after a conflict. To save a read, the first attempt uses the
+     * cached state. The cache may be stale, so a conditional write or a fresh read must confirm the result.
+     *
+     * @param rule decides from the current state what to do, such as writing a new state or rejecting the request
      */
     private ResultOrError<TransactionItem> tryToApply(
             TransactionalId id, Function<Optional<TransactionItem>, TransactionCoordinatorDecision> rule) {
@@ -128,8 +130,8 @@ final class TransactionStateUpdater {
             timeouts.scheduleNow(item.id());
             return item;
         }
-        // Do not return the stored item. A newer producer may have changed it meanwhile, and this client must not get
-        // that producer's epoch.
+        // Build the result from this request's own copy of the transaction state. A newer producer may have changed the
+        // stored state meanwhile, and this client must not get that producer's epoch.
         return item.with(item.next(), prepare.complete());
     }
 

@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
  */
 final class TransactionTimeoutScheduler {
     /**
-     * A new transaction can reuse the timeout check that was scheduled for the producer's previous transaction. That
-     * check must be more than this far in the future. Otherwise it could run before the new transaction is stored.
+     * Minimum time until a scheduled timeout check runs, if the producer's next transaction is to reuse that check. A
+     * check that is due sooner could run before the new transaction is stored, and miss it.
      */
     static final Duration MIN_AHEAD = Duration.ofSeconds(30);
 
@@ -58,12 +58,11 @@ final class TransactionTimeoutScheduler {
     }
 
     /**
-     * Makes sure that a timeout check is still pending. Call this after storing a transaction. If storing was slow, the
-     * scheduled check may have run too early to see the transaction. Without a new check, the transaction might not be
-     * aborted on time.
+     * Schedules another timeout check if the previous one may have run already. Call this after storing a transaction.
+     * If storing was slow, the previous check missed the transaction, which might then not be aborted on time.
      *
-     * <p>The new check gets a later time than the old one, because the time is part of its key. With the same key,
-     * maintenance could mistake it for the finished check and delete it.
+     * <p>Each check is an item in the maintenance queue, and its key contains its due time. The new check gets a later
+     * time, and so a different key. Otherwise maintenance could delete it when it deletes the finished check.
      */
     void rescheduleIfDue(TransactionalId id) {
         Instant latestHandled = environment.clock().instant().plus(MAX_CLOCK_SKEW);

@@ -74,9 +74,10 @@ final class PartitionCreatorTest {
             if (call == GROW_CALLS && stop == Stop.AFTER) {
                 assertThat(error(again)).as(description).isEqualTo(KafkaError.INVALID_PARTITIONS);
             } else {
-                // A partition rejects objects older than objectCutoffMs, because the sweep may delete them. The crash
-                // can leave heads that the topic does not list yet, and the sweep does not update those. So the retry
-                // must bring their objectCutoffMs up to date.
+                // A head must reject appends of objects that are so old that the sweep may have deleted them. Its
+                // objectCutoffMs is the oldest upload time that it accepts. The sweep advances that time only in
+                // partitions that the topic lists. The crashed grow() may have left unlisted heads, so the second
+                // grow() must advance it there.
                 long objectCutoffMs = crashed.now().minusSeconds(300).toEpochMilli();
                 assertThat(crashed.head(given(again).partition(2)).objectCutoffMs())
                         .as(description)

@@ -62,7 +62,10 @@ final class StoreCallScheduler {
         }
     }
 
-    /** Randomly crashes the operation at a store call. After a crash, all its store calls fail. */
+    /**
+     * Decides at random whether the code under test crashes just before or just after a store call. Once it has
+     * crashed, all its later store calls fail.
+     */
     private Optional<Loss> crash(boolean hasCrashed) {
         if (hasCrashed || stops()) {
             return Optional.of(Loss.NO_EFFECT_UNKNOWN);

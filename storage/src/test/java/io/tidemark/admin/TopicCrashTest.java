@@ -29,8 +29,14 @@ final class TopicCrashTest {
     private static final NewTopic REQUEST = request("orders", PARTITIONS);
 
     /**
-     * Number of store calls to create a topic: one write per partition, and 6 more. Two read and write the topic, and
-     * two read the clock. The other two schedule and cancel a task that would clean up after a crash.
+     * Number of store calls to create a topic. The calls are:
+     *
+     * <ul>
+     *   <li>One write for each partition.
+     *   <li>One read and one write of the topic.
+     *   <li>Two calls that ask the store for the current time.
+     *   <li>Two calls that schedule and cancel a task, which would clean up after a crash.
+     * </ul>
      */
     private static final int CREATE_CALLS = 6 + PARTITIONS;
 

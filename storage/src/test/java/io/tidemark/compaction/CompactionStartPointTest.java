@@ -44,8 +44,9 @@ final class CompactionStartPointTest {
     }
 
     /**
-     * Returns where compaction starts after an interruption. The interrupted compaction had read the keys at offsets
-     * 100 to 199, and had rewritten the log up to offset 150.
+     * Returns where compaction starts if an earlier compaction was interrupted. That compaction had read the keys at
+     * offsets 100 to 199, and had rewritten the log up to offset 150. The parameters describe the partition as it is
+     * now.
      */
     private static CompactionStartPoint start(long logStart, long compactedBelow, long rangeEnd) {
         CompactionInput task = task(logStart, compactedBelow);

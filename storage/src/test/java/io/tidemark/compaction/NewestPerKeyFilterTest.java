@@ -14,8 +14,9 @@ final class NewestPerKeyFilterTest {
 
     @ParameterizedTest(name = "offset {0} of key {1}, {2}: {3}")
     @CsvSource({
-        // Compaction has scanned the offsets below 100, and last saw the key "known" at offset 50.
-        // Columns: offset, key, description, expected decision.
+        // In all rows, compaction has scanned the offsets below 100 for the newest record of each key. For the key
+        // "known", that record is at offset 50. Each row is one record: offset, key, description, and whether
+        // compaction must keep it.
         "49, known, value in a fully scanned batch, DROP",
         "50, known, value in a fully scanned batch, KEEP",
         "51, known, value in a fully scanned batch, KEEP",

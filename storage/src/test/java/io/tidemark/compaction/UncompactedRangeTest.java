@@ -27,8 +27,8 @@ final class UncompactedRangeTest {
 
     @ParameterizedTest
     @CsvSource({
-        // Input: start and end of the offsets that may be compacted.
-        // Expected: end offset, clean bytes, dirty bytes.
+        // Input columns: first offset that is not compacted yet; offset that compaction must not reach.
+        // Expected columns: offset at which compaction really stops; bytes already compacted; bytes to compact.
         "0, 30, 30, 0, 600",
         "10, 30, 30, 100, 500",
         "15, 30, 30, 300, 500",

@@ -80,7 +80,7 @@ final class DeliveryEnvironment {
         value(process.subscriptions().put(request(Optional.empty()), 1_000));
     }
 
-    /** Sets how the subscriber's function responds from now on. Its input is the values of the delivered records. */
+    /** Replaces the fake subscriber. It receives the record values of each delivery, and returns the response. */
     void answer(Function<List<String>, Answer> subscriber) {
         function = subscriber;
     }

@@ -120,7 +120,8 @@ final class PartitionDeliveryWorkerTest {
         env.subscribe();
         env.answer(values -> {
             env.log.passes(Duration.ofMinutes(3));
-            // The periodic check for crashed deliveries runs during this slow invocation.
+            // Run the periodic check for crashed deliveries while the subscriber function is still busy. The delivery
+            // must still be retried on time.
             env.process.subscriptions().wakeDue(lost -> {});
             return failed();
         });

@@ -93,8 +93,8 @@ final class FetchTest {
         }
         int twoPages = 32 * fetched(0, 1).sizeBytes();
 
-        // Compared with a 1-byte fetch, a fetch of two pages reads 6 more items. These are the 2 pages, and 4 more
-        // pages as read-ahead.
+        // A fetch estimates how many pages it needs, and reads 4 extra because pages differ in size. So fetching 2
+        // pages of data reads 2 + 4 more items than fetching 1 byte.
         assertThat(itemReads(1, twoPages).returned() - itemReads(1, 1).returned())
                 .isEqualTo(2 + 4);
         assertThat(fetched(15, Integer.MIN_VALUE).batches()).hasSize(1);

@@ -37,7 +37,10 @@ class TimestampLookupTest {
 
     private final LookupTestTopic log = new LookupTestTopic();
 
-    /** Appends five batches of ten records with out-of-order timestamps, and moves them to {@code location}. */
+    /**
+     * Appends five batches of ten records with out-of-order timestamps. The caller chooses whether the batches end up
+     * in the tail, a page or a segment.
+     */
     private void appendFiveBatches(TailPageOrSegment location) {
         log.append(times(1000, 1));
         log.append(times(1005, 1));

@@ -23,10 +23,9 @@ final class CompactionInSeveralRunsTest {
     private static final ProducerEpoch FIRST = new ProducerEpoch(7, (short) 0);
     private static final int SMALL = 100;
 
-    /** Compaction is interrupted each time it has made {@code calls} store calls. */
     @ParameterizedTest
     @CsvSource({"1, 18", "2, 18", "3, 20", "4, 25", "5, 30", "6, 40", "7, 60"})
-    void interruptingCompactionDoesNotChangeItsResult(long seed, int calls) {
+    void interruptingCompactionDoesNotChangeItsResult(long seed, int storeCallsPerRun) {
         CompactedTopicEnvironment one = RandomCompactedLog.filled(seed, 14, 2);
         LimitedCompactionRunner whole = new LimitedCompactionRunner(one);
         assertThat(whole.run(LimitedCompactionRunner.ENDLESS)).isInstanceOf(MaintenanceStepResult.Done.class);
@@ -35,7 +34,7 @@ final class CompactionInSeveralRunsTest {
         long end = other.offsets().merged();
 
         int runs = 1;
-        for (; limited.run(calls) instanceof MaintenanceStepResult.Unfinished; runs++) {
+        for (; limited.run(storeCallsPerRun) instanceof MaintenanceStepResult.Unfinished; runs++) {
             assertThat(other.offsets().cleaned()).isLessThan(end);
             other.assertExact("seed " + seed + ", run " + runs);
         }
@@ -55,14 +54,14 @@ final class CompactionInSeveralRunsTest {
     /** The limits are so low that compaction needs several maintenance runs. */
     @ParameterizedTest
     @CsvSource({"1, 1, 1000000", "2, 12, 100", "3, 17, 1000000", "4, 25, 1000"})
-    void timeAndMemoryLimitsDoNotChangeTheCompactionResult(long seed, int calls, int mapSizeBytes) {
+    void timeAndMemoryLimitsDoNotChangeTheCompactionResult(long seed, int storeCallsPerRun, int mapSizeBytes) {
         CompactedTopicEnvironment one = RandomCompactedLog.filled(seed, 3, 7);
         LimitedCompactionRunner whole = new LimitedCompactionRunner(one);
         whole.runUntilIdle(LimitedCompactionRunner.ENDLESS);
         CompactedTopicEnvironment other = RandomCompactedLog.filled(seed, 3, 7);
         LimitedCompactionRunner limited = new LimitedCompactionRunner(other, mapSizeBytes);
 
-        int runs = limited.runUntilIdle(calls);
+        int runs = limited.runUntilIdle(storeCallsPerRun);
 
         assertThat(runs).isGreaterThan(1);
         assertThat(other.offsets()).isEqualTo(one.offsets());

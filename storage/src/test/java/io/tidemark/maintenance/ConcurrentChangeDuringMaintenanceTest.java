@@ -63,7 +63,10 @@ final class ConcurrentChangeDuringMaintenanceTest {
         }
     }
 
-    /** Maintenance must skip no step except sealing. A concurrent append may seal the tail before maintenance does. */
+    /**
+     * Maintenance skips a step when it hits a write conflict. Concurrent appends may cause this only for sealing,
+     * because an append can seal the tail itself.
+     */
     @ParameterizedTest
     @EnumSource(
             value = ConcurrentChange.class,

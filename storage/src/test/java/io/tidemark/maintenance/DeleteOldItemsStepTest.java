@@ -53,7 +53,7 @@ final class DeleteOldItemsStepTest {
 
         StoreUsage cost = log.costOf(new DeleteOldItemsStep(log.items()));
 
-        // The cleanup may read 2 merged pages, 3 time-index entries, and 1 more item that tells it to stop.
+        // Allowed reads: the 2 merged pages, 3 time-index entries, and 1 item that shows that no more must be deleted.
         assertThat(cost.itemReads().returned()).isLessThanOrEqualTo(2 + 3 + 1);
         assertThat(offsets(log)).isEqualTo(LogWithStoreCallCounter.begins(1, PARTS));
     }

@@ -32,8 +32,8 @@ final class ExpiredMaintenanceRunTest {
     void maintenanceStopsWritingToPartitionsAfterItsTimeLimit(MaintenanceStepConflict conflict) {
         Paused whole = new Paused(conflict, Integer.MAX_VALUE);
         assertThat(whole.run().done()).containsEntry(conflict.step, ConcurrentChangeEnvironment.PARTITIONS);
-        // Each iteration below freezes maintenance at a later read of the clock. All partitions are handled alike, so
-        // the loop ends shortly after the first partition.
+        // The loop freezes maintenance at its 2nd clock read, then at its 3rd, and so on. All partitions are handled
+        // alike, so it is enough to try one partition's share of the reads, plus a few.
         int last = whole.readings / ConcurrentChangeEnvironment.PARTITIONS + 4;
         int tooLate = 0;
         for (int at = 2; at <= last; at++) {

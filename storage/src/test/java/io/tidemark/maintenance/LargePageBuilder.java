@@ -17,7 +17,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Creates pages of about 640 kB for tests of {@code segment.bytes}, which cannot be set below 1 MiB. */
+/**
+ * Creates large pages for tests of {@code segment.bytes}. That setting is at least 1 MiB. Each page has about 640 kB of
+ * batches, so two pages are enough to exceed this minimum.
+ */
 final class LargePageBuilder {
     private static final int PAGE = 16;
 

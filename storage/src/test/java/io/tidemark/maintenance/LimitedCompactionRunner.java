@@ -35,13 +35,13 @@ record LimitedCompactionRunner(CompactedTopicEnvironment compacted, int mapSizeB
     /**
      * Compacts until the compaction ends or reaches its time limit.
      *
-     * @param calls the time limit, as a number of store calls. Each store call advances the test clock by 1 ms.
-     * @param before hook that runs before each store call, with the call's index
+     * @param maxCalls the time limit, as a number of store calls. Each store call advances the test clock by 1 ms.
+     * @param beforeCall hook that runs before each store call, with the call's index
      */
-    MaintenanceStepResult run(FaultInjector watched, int calls, IntConsumer before) {
+    MaintenanceStepResult run(FaultInjector watched, int maxCalls, IntConsumer beforeCall) {
         watched.beforeEach((call, number) -> {
             compacted.passes(CALL);
-            before.accept(number);
+            beforeCall.accept(number);
         });
         CompactLogStep step = new CompactLogStep(new LogCompaction(
                 compacted.items(watched), compacted.objects(watched), compacted.environment(), mapSizeBytes));
@@ -50,7 +50,7 @@ record LimitedCompactionRunner(CompactedTopicEnvironment compacted, int mapSizeB
                 compacted.partition,
                 compacted.head(compacted.partition),
                 compacted.now(),
-                compacted.now().plus(CALL.multipliedBy(calls))));
+                compacted.now().plus(CALL.multipliedBy(maxCalls))));
     }
 
     /** Runs compaction until no work is left, and returns how many runs were needed. Each run must make progress. */
@@ -69,7 +69,7 @@ record LimitedCompactionRunner(CompactedTopicEnvironment compacted, int mapSizeB
     /**
      * Progress of a compaction.
      *
-     * @param cleaned the log is compacted below this offset
+     * @param cleaned the offset below which the log is already compacted
      * @param next the offset at which an unfinished compaction continues; -1 if there is none
      */
     private record Progress(long cleaned, long next) implements Comparable<Progress> {

@@ -23,7 +23,10 @@ final class LogIteratorTest {
 
     private final ConcurrentChangeEnvironment env = new ConcurrentChangeEnvironment();
 
-    /** Appends one page of old records, one page of new records, and a tail of old records. */
+    /**
+     * Appends a page of records that are past their retention time. Then appends a page of current records, and a tail
+     * of expired records.
+     */
     private MaintenanceStepInput appendThreeParts() {
         env.append(ConcurrentChangeEnvironment.CONTESTED, PAGE, 11);
         env.append(ConcurrentChangeEnvironment.CONTESTED, PAGE, 0);

@@ -23,10 +23,7 @@ final class LogWithPendingMaintenance {
     /** The first offset that is not deleted: the second record of the second segment. */
     static final long LOG_START = RECORDS_A_BATCH * BATCHES_A_SEGMENT + 1;
 
-    /**
-     * The first offset that is in a page; the test log has two segments before it. It becomes the log start if
-     * retention deletes both segments.
-     */
+    /** The offset at which the two segments of this test partition end and its pages begin. */
     static final long PAGED = 2L * RECORDS_A_BATCH * BATCHES_A_SEGMENT;
 
     private static final Duration BUDGET = Duration.ofMinutes(10);
@@ -52,7 +49,10 @@ final class LogWithPendingMaintenance {
         env.passes(Duration.ofHours(25));
     }
 
-    /** Appends batches with unordered timestamps. The sixth batch of the log gets the largest timestamp of all. */
+    /**
+     * Appends batches with unordered timestamps. The sixth batch of the log gets the largest timestamp of all. The
+     * constructor later deletes that batch, so lookups must ignore its timestamp.
+     */
     private void append(int count, int daysAgo) {
         long fromMs = SweepEnvironment.START.minus(Duration.ofDays(daysAgo)).toEpochMilli();
         for (int i = 0; i < count; i++) {

@@ -18,8 +18,8 @@ import java.util.Random;
 import java.util.stream.LongStream;
 
 /**
- * A test log that counts store calls. It stores only metadata, so it can be very long. In this class, "part" means a
- * segment or a page. Each part has one batch.
+ * A test log that counts store calls. It writes the items that describe segments and pages, but no records. So even a
+ * very long log is cheap to build. In this class, "part" means a segment or a page. Each part has one batch.
  */
 final class LogWithStoreCallCounter {
     static final int OFFSETS_PER_PART = 10;

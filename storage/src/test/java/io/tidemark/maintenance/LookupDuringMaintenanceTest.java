@@ -68,8 +68,8 @@ final class LookupDuringMaintenanceTest {
     }
 
     /**
-     * Runs one write of maintenance in the middle of a lookup, just before one of the lookup's store calls. Repeats
-     * this for every combination of write and store call.
+     * Maintenance can write to the store between any two reads of a lookup. This test holds back each maintenance
+     * write, starts a lookup, and applies the write before the lookup's n-th read. It does so for every n.
      */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})

@@ -138,7 +138,10 @@ enum MaintenanceStepConflict {
         this.done = done;
     }
 
-    /** Creates three partitions that have work for {@link #step}, but not for earlier maintenance steps. */
+    /**
+     * Creates three partitions that need the maintenance step under test, such as a merge. The steps that run before it
+     * find nothing to do.
+     */
     ConcurrentChangeEnvironment prepared() {
         ConcurrentChangeEnvironment env =
                 new ConcurrentChangeEnvironment(step == MaintenanceStepName.COMPACT ? "compact,delete" : "delete");
@@ -154,7 +157,7 @@ enum MaintenanceStepConflict {
         other.accept(env);
     }
 
-    /** Returns whether the maintenance step has finished its work in the partition on which the two processes raced. */
+    /** Returns whether maintenance has finished its work in the partition that the test changed concurrently. */
     boolean isDone(ConcurrentChangeEnvironment env) {
         boolean removed = step != MaintenanceStepName.REMOVE
                 || env.items().get(LogSegment.key(env.contested, 0)).isEmpty();
@@ -164,7 +167,10 @@ enum MaintenanceStepConflict {
         return removed && compacted && done.test(env.head());
     }
 
-    /** Returns whether {@code call} is the maintenance write that the other process races against. */
+    /**
+     * Returns whether {@code call} is the write with which maintenance commits its work. Only matches the partition
+     * that the test changes concurrently.
+     */
     boolean isCommit(StoreCall call, ConcurrentChangeEnvironment env) {
         String key = PartitionHead.key(env.contested).partitionKey();
         if (this == COMPACT_REMOVED_DATA) {
@@ -175,7 +181,10 @@ enum MaintenanceStepConflict {
                 : call.isHeadUpdate() && call.key().startsWith(key + " ");
     }
 
-    /** Returns whether {@code call} reads the data that the conflicting operation will change. */
+    /**
+     * Returns whether {@code call} is the read on which maintenance bases its work. Only matches the partition that the
+     * test changes concurrently.
+     */
     boolean isRead(StoreCall call, ConcurrentChangeEnvironment env) {
         String key = PartitionHead.key(env.contested).partitionKey();
         return step == MaintenanceStepName.REMOVE

@@ -52,7 +52,8 @@ final class MaintenanceStepConflictTest {
                 assertThat(skipped.topic()).isEqualTo("orders");
                 assertThat(skipped.partition()).isEqualTo(ConcurrentChangeEnvironment.CONTESTED);
             });
-            // The conflict may also make maintenance skip earlier steps, so check only the last skipped step.
+            // The other process's change can also make maintenance skip steps that run before the tested step. So
+            // expect the tested step to be the last skipped step, not the only one.
             assertThat(report.skipped())
                     .as(where)
                     .last()
@@ -144,16 +145,16 @@ final class MaintenanceStepConflictTest {
     }
 
     /**
-     * Returns the fields of the head that a skipped maintenance step must not change. Omits {@code objectCutoffMs},
-     * because the sweep can change that field in the same maintenance run.
+     * Returns the fields of the head that a skipped maintenance step must not change. Omits the field that the sweep
+     * updates ({@code objectCutoffMs}), because the sweep can run even if the step is skipped.
      */
     private static List<Object> withoutObjectCutoff(PartitionHead head) {
         return List.of(head.offsets(), head.sealedMax(), head.tail(), head.producers(), head.sizeBytes());
     }
 
     /**
-     * Returns the stored pages, segments and index entries of the partition with the conflict. Omits items below the
-     * log start, which maintenance may delete.
+     * Returns the pages, segments and index entries of the partition that two processes change concurrently in this
+     * test. Omits items below the log start, which maintenance may delete.
      */
     private static List<ItemQueryResult.ItemWithKey> readItems(ConcurrentChangeEnvironment env) {
         PartitionHead head = env.head();

@@ -208,11 +208,14 @@ final class OffloadIdleProducersStepTest {
         assertLateUpdatesAreRejected(1);
     }
 
-    /** When the append arrives, maintenance has already moved the producer's state out of the head. */
+    /**
+     * An append is delayed on its way to the store. Meanwhile its transaction ends, and maintenance moves the
+     * producer's state from the head into a separate item.
+     */
     @Test
     void delayedAppendIsRejectedAfterItsTransactionHasEnded() {
-        // Delay only the appends, which are every second head update. After each unanswered append, Tidemark sends
-        // another update, which makes sure that the append can no longer succeed.
+        // When an append gets no response, Tidemark cancels it with another head update, and then retries. So the head
+        // updates alternate: append, cancel, append, cancel. Delay only the appends.
         AtomicInteger updates = new AtomicInteger();
         FaultInjector faults = new FaultInjector()
                 .loseIf(call -> call.isHeadUpdate() && updates.getAndIncrement() % 2 == 0
@@ -244,8 +247,8 @@ final class OffloadIdleProducersStepTest {
     }
 
     /**
-     * Appends the batches, and then makes maintenance move all producers out of the head. Uses eight dummy producers,
-     * because the eight newest producers stay in the head.
+     * Appends the batches. Then maintenance moves the state of the test's producers from the head into separate items.
+     * Maintenance always leaves the eight newest producers in the head, so this method adds eight dummy producers.
      */
     private void offloadAll(Bytes... batches) {
         for (Bytes batch : batches) {

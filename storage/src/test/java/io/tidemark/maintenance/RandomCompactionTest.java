@@ -148,10 +148,10 @@ final class RandomCompactionTest {
         }
 
         /**
-         * Runs scheduled maintenance for several days, and checks that no work is left.
+         * Runs scheduled maintenance for several simulated days, and checks that no work is left.
          *
-         * <p>The sweep also adds forgotten partitions to the maintenance queue, which would hide scheduling bugs. So
-         * this method deletes the queue entries that the sweep has added.
+         * <p>As a safety net, the sweep schedules partitions that need maintenance but are missing from the queue. That
+         * would hide scheduling bugs, so this method deletes the queue entries that the sweep adds.
          */
         private void completeWithScheduledRuns() {
             for (int day = 0; day < 6; day++) {

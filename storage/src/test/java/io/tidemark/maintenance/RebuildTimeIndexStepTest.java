@@ -59,7 +59,8 @@ final class RebuildTimeIndexStepTest {
     private static MaintenanceStepResult runWithTimeFor(LogWithStoreCallCounter log, int parts) {
         Instant end = log.env.now().plusSeconds(1);
         int[] readings = {0};
-        // The rebuild reads the clock once at its start, and then once per page.
+        // This clock jumps to the deadline after the given number of pages. It can count them, because the rebuild asks
+        // for the time once at its start and once per page.
         Clock clock = clock(() -> readings[0]++ > parts ? end : log.env.now());
         MaintenanceStepInput job =
                 new MaintenanceStepInput(log.env.topic, log.env.partition, log.head(), log.env.now(), end);
@@ -117,8 +118,9 @@ final class RebuildTimeIndexStepTest {
     }
 
     /**
-     * Records that are deleted during a rebuild can make the new time index stale. Maintenance detects this from the
-     * pages of the deleted records. So it must check the index again before it removes these pages.
+     * The time index needs a rebuild when the record with the largest timestamp is deleted. Here that happens again
+     * during a rebuild, so a second rebuild is needed. Maintenance can detect this only while the page of the deleted
+     * record exists. So it must check before it removes that page.
      */
     @Test
     void timeIndexIsRebuiltAgainIfRecordsAreDeletedDuringRebuild() {
@@ -213,7 +215,7 @@ final class RebuildTimeIndexStepTest {
         LogWithStoreCallCounter log = logWithLargestTimestampFirst();
         log.moveLow(1);
         int runs = 0;
-        // Each attempt times out after three pages. The next attempt starts by rereading the third page.
+        // Each run of the rebuild times out after three pages. The next run resumes at the last of these pages.
         while (runWithTimeFor(log, 3) instanceof MaintenanceStepResult.Unfinished) {
             runs++;
             assertThat(runs).isLessThan(PARTS);

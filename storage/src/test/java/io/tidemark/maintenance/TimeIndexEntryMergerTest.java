@@ -126,8 +126,8 @@ final class TimeIndexEntryMergerTest {
     }
 
     /**
-     * The test merges three pages whose timestamps are far apart. About 300 time index entries of other pages lie
-     * between these timestamps. The merge must not read all of them.
+     * Merging pages also merges their time index entries, so it must find these entries. Here, about 300 entries of
+     * other pages lie between the timestamps of the three merged pages. The merge must not read all 300.
      */
     @Test
     void mergingPagesDoesNotScanTheWholeTimeIndex() {

@@ -143,7 +143,8 @@ class CompactionMatchesKafkaIT {
         pair.compactNothing();
         assertThat(pair.left()).hasSize(5);
 
-        // After this commit, the Kafka broker may compact before the test asks it to. The result is the same.
+        // Committing the transaction unblocks compaction, so Kafka's log cleaner may run before the test triggers it.
+        // This race is harmless: the same records remain in both cases.
         open.end(pair.topic(), true);
         pair.compactBefore(filler);
 

@@ -128,8 +128,8 @@ final class ComparedCompactedTopic {
     }
 
     /**
-     * Asserts that ListOffsets in Tidemark finds the right record for each timestamp. The Kafka broker must find the
-     * same record or none, because it searches only one segment.
+     * Asserts that ListOffsets in Tidemark finds the right record for each timestamp. The Kafka broker searches only
+     * one segment, so it can miss the record. Therefore the broker may return either the same record or none.
      */
     void assertFound(long... timestamps) {
         List<StoredRecord> left = batches(both.compared()).stream()

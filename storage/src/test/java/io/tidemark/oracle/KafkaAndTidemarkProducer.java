@@ -164,7 +164,10 @@ final class KafkaAndTidemarkProducer {
         return header.getLong(RawBatch.BASE_OFFSET) + header.getInt(RawBatch.LAST_OFFSET_DELTA) + 1;
     }
 
-    /** Overwrites the marker's base timestamp, which can differ between Kafka and Tidemark with LogAppendTime. */
+    /**
+     * Returns a copy of a transaction marker with the given base timestamp. With LogAppendTime, this field can differ
+     * between Kafka and Tidemark, so the test overwrites it before comparing their markers.
+     */
     private static Bytes madeAt(Bytes marker, long timeMs) {
         byte[] batch = marker.toByteArray();
         ByteBuffer.wrap(batch).putLong(RawBatch.BASE_TIMESTAMP, timeMs);

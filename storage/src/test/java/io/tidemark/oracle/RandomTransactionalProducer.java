@@ -66,13 +66,14 @@ final class RandomTransactionalProducer {
     }
 
     /**
-     * Sends InitProducerId, sometimes with a stale epoch. Never sends a stale epoch while a transaction is open. Kafka
-     * would then abort the transaction, but Tidemark keeps it open on purpose.
+     * Sends InitProducerId to Kafka and Tidemark, sometimes with a stale epoch. Never sends a stale epoch while a
+     * transaction is open, because the results would differ. Kafka would abort the transaction, but Tidemark keeps it
+     * open on purpose.
      *
-     * @param named whether the request contains a producer id and an epoch
+     * @param includeIdAndEpoch whether the request contains a producer id and an epoch
      */
-    RequestWithAnswers begin(boolean named) {
-        int epochNamed = named ? epoch - (open ? 0 : random.nextInt(2)) : NONE;
+    RequestWithAnswers begin(boolean includeIdAndEpoch) {
+        int epochNamed = includeIdAndEpoch ? epoch - (open ? 0 : random.nextInt(2)) : NONE;
         return ended(
                 "InitProducerId, named " + epochNamed,
                 side -> side.calls()

@@ -111,8 +111,8 @@ class TransactionalProducerMatchesKafkaIT {
         sends(Errors.NONE, 0, 1);
         sends(Errors.NONE, 0, 0);
         ends("same id, epoch 1", 0, true);
-        // The broker rejects epoch 0 only after it has finished the commit, which it does asynchronously. The next line
-        // waits for that: it retries while the response is CONCURRENT_TRANSACTIONS.
+        // The commit above raised the producer epoch from 0 to 1. The broker finishes the commit asynchronously, and
+        // only then rejects the old epoch. The next line waits for that: it retries on CONCURRENT_TRANSACTIONS.
         sends(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, 1, 2);
         sends(Errors.INVALID_PRODUCER_EPOCH, 0, 2);
         sends(Errors.NONE, 1, 0);

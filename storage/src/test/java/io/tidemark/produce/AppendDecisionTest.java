@@ -114,7 +114,8 @@ final class AppendDecisionTest {
         PartitionHead head = head(Map.of());
         PendingBatch batch = transactional(0, 0);
         batch.transactionConfirmed(TRANSACTION, head, ARRIVED);
-        // Ending a transaction can increase a counter in the head, to fence delayed batches. Simulate this increase.
+        // Raise the head's fencingCounter from 0 to 1. Ending a transaction can do this, so that its delayed appends
+        // fail.
         PartitionHead fenced = new PartitionHead(
                 head.offsets(),
                 head.tail(),

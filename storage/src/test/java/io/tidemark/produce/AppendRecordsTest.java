@@ -93,7 +93,7 @@ final class AppendRecordsTest {
         assertThat(value(answers.get(2)).offset()).isEqualTo(1);
     }
 
-    /** Uses more invalid records than one validation can report (10,000). */
+    /** One validation pass reports at most 10,000 invalid records. This test sends 10,001, and then a valid one. */
     @Test
     void validRecordsAreAppendedEvenIfManyOthersAreInvalid() {
         compacted();

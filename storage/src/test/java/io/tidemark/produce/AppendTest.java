@@ -284,7 +284,10 @@ final class AppendTest {
                                 .containsExactly(0, 1));
     }
 
-    /** Simulates the start of a sweep: partition 0 then rejects batches uploaded before the given time. */
+    /**
+     * Makes partition 0 reject batches that were uploaded before the given time. The sweep does this first, because it
+     * may then delete the objects of such batches as unused.
+     */
     private void raiseObjectCutoff(long objectCutoffMs) {
         env.items()
                 .update(

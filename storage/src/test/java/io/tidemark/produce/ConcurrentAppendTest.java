@@ -41,7 +41,8 @@ final class ConcurrentAppendTest {
 
     @Test
     void appendSucceedsDespiteRepeatedHeadUpdateConflicts() {
-        // This update causes a write conflict for any in-flight append.
+        // An append commits only if the head's fencing counter has not changed since the append read it. So
+        // incrementing the counter forces the append to retry.
         ItemUpdate fenceAppends =
                 ItemUpdate.builder().add(PartitionHead.FENCING_COUNTER, 1).build();
         FaultInjector gate = new FaultInjector().beforeEach((call, number) -> {

@@ -68,8 +68,9 @@ final class GroupCommitAppenderTest {
     }
 
     /**
-     * With an object store on this machine, the thread that writes an object also appends the batches of other
-     * requests. That is a separate code path, so it needs its own test.
+     * The response to a head update is lost, and each batch must still be stored exactly once. This test covers the
+     * separate code path for an object store on this machine. There, one thread both stores and appends the batches of
+     * several requests.
      */
     @ParameterizedTest
     @EnumSource(Loss.class)

@@ -62,7 +62,8 @@ final class LostReplyTest {
 
     @Test
     void timedOutAppendIsInvalidatedBeforeItIsRetried() {
-        // A "fence" is an extra head update that stops a timed-out append from taking effect later.
+        // An append that timed out could still take effect later. Tidemark prevents that with an extra head update,
+        // which the descriptions below call "fence".
         for (Bytes batch : List.of(PLAIN, IDEMPOTENT)) {
             assertThat(updates(batch, Loss.NO_EFFECT)).as("append, retry").isEqualTo(2);
             assertThat(updates(batch, Loss.LOST_REPLY))

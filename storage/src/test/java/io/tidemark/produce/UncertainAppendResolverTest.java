@@ -136,7 +136,12 @@ final class UncertainAppendResolverTest {
         return new UncertainAppendResolver(heads, env.environment()).find(partition, own, from);
     }
 
-    /** Appends a one-record batch, unless the head's fencing counter is already above {@code fencingCounter}. */
+    /**
+     * Appends a one-record batch, unless the append was cancelled. Tidemark cancels appends in flight by increasing a
+     * counter in the head.
+     *
+     * @param fencingCounter the value of that counter when the append began
+     */
     private ConditionalWriteResult<PartitionHead> append(BatchReference.InObject reference, long fencingCounter) {
         return new PartitionHeadStore(env.items())
                 .update(

@@ -20,7 +20,8 @@ final class TransactionalBatchRulesTest {
      */
     @ParameterizedTest
     @CsvSource({
-        // Columns: isKnown, epoch/sequence of the batch, transactional, epoch of the open transaction, outcome.
+        // Columns: whether the producer has written before; epoch/sequence of the new batch; whether that batch is
+        // transactional; epoch of the producer's open transaction (- if none); expected outcome.
         "false, 3/0, true,  -, accepted",
         "false, 3/57, true, -, accepted",
         "false, 3/1, false, -, accepted",

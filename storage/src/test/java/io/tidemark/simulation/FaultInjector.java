@@ -30,9 +30,9 @@ public final class FaultInjector implements StoreInterceptor {
         NO_EFFECT_UNKNOWN(0),
         /** The call takes effect, but the process gets an error, because the response is lost. */
         LOST_REPLY(0),
-        /** The call throws, but still takes effect after the next store call. */
+        /** Simulates a delayed request. The store call throws now, but takes effect after the next store call. */
         LATE(1),
-        /** The call throws, but still takes effect after three more store calls. */
+        /** Simulates a long delay. The store call throws now, but takes effect after three more store calls. */
         VERY_LATE(3);
 
         private final int delayCalls;
@@ -216,7 +216,10 @@ public final class FaultInjector implements StoreInterceptor {
         return add((call, number) -> choice.apply(call).map(Fault::new));
     }
 
-    /** Lets a scheduler decide the timing of store calls that throw first and take effect later. */
+    /**
+     * Lets the test decide when delayed store calls take effect. Such a call throws at once, and this injector passes
+     * its action to {@code scheduler}. The call takes effect when the test runs that action.
+     */
     public FaultInjector delayWith(Consumer<Supplier<?>> scheduler) {
         delayer = late -> scheduler.accept(late.action());
         return this;
@@ -309,7 +312,8 @@ public final class FaultInjector implements StoreInterceptor {
             try {
                 Object unused = call.action().get();
             } catch (StoreUnavailableException lostAgain) {
-                // Another FaultInjector in the interceptor chain failed the delayed call. Ignore the failure.
+                // A second FaultInjector made this delayed store call fail again. Ignore that, because the caller
+                // already got an exception when it made the call.
             }
         }
     }

@@ -23,7 +23,10 @@ public record StoreCall(Kind kind, String key) {
         DELETE_OBJECTS
     }
 
-    /** Describes an access to an item. Small objects stored in DynamoDB count as objects, not as items. */
+    /**
+     * Describes a DynamoDB call. If the item holds a small object, describes it like an S3 call: for example, GET
+     * becomes GET_OBJECT.
+     */
     static StoreCall of(Kind kind, ItemKey key) {
         boolean isObject = key.partitionKey().startsWith("D#");
         return new StoreCall(isObject ? ofObject(kind) : kind, key.partitionKey() + " " + key.sortKey());

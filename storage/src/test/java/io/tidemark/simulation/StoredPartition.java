@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The stored head, batches and time index of one partition. {@link #read} fails if maintenance has already deleted a
- * page.
+ * Snapshot of a partition's head, batch references and time index, for assertions in tests. {@link #read} expects all
+ * pages from offset 0 on, so call it before maintenance deletes any page.
  */
 public record StoredPartition(
         PartitionHead head, List<BatchReferenceWithOffset> batches, List<TimeIndexEntry> entries) {

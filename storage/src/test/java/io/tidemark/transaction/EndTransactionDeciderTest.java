@@ -55,7 +55,12 @@ final class EndTransactionDeciderTest {
                 .isEqualTo(decision);
     }
 
-    /** Clients before Kafka 4.0 reuse their epoch across transactions. "7.5" means producer id 7, epoch 5. */
+    /**
+     * Clients before Kafka 4.0 reuse their epoch across transactions.
+     *
+     * <p>Columns: stored transaction state, epoch in the request, commit (true) or abort, expected decision. In the
+     * last column, "7.5" means producer id 7, epoch 5.
+     */
     @ParameterizedTest
     @CsvSource({
         "Ongoing,        5, true,  PrepareCommit 7.5",

@@ -195,8 +195,8 @@ final class OlderClientTest {
     }
 
     /**
-     * Returns a simulated process whose first update of a partition head is held back. Its later store calls fail. The
-     * test lets the update arrive with {@link #applyLateUpdate}.
+     * Returns a simulated process whose first update of a partition head is delayed in the network. The update reaches
+     * the store only when the test calls {@link #applyLateUpdate}. All later store calls of the process fail.
      */
     private Tidemark stallingProcess() {
         FaultInjector faults =

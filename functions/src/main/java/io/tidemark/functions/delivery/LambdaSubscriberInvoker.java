@@ -109,8 +109,8 @@ public final class LambdaSubscriberInvoker implements SubscriberInvoker, AutoClo
     }
 
     /**
-     * Asynchronously invokes the Lambda function that delivers a partition's records to a subscriber. Only logs errors,
-     * because a stored timer retries the start within two minutes.
+     * Asynchronously invokes the Lambda function that delivers a partition's records to a subscriber. If the invocation
+     * fails, this method only logs the error. A retry timer in DynamoDB causes another invocation within two minutes.
      */
     void start(String deliverFunction, SubscribedPartition partition) {
         try {

@@ -63,7 +63,7 @@ public final class FunctionInvocation {
         return deadline;
     }
 
-    /** Returns whether Lambda's timeout is too near to start a write. */
+    /** Returns whether it is too late to start a write, because Lambda could time out before the write ends. */
     public boolean isLate() {
         return deadline.hasPassed(clock);
     }

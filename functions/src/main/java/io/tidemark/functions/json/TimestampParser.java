@@ -16,7 +16,10 @@ public final class TimestampParser {
 
     private static final Pattern RFC_3339 = Pattern.compile("(\\d{4}-\\d{2}-\\d{2})[Tt ](\\d{2}:\\d{2}:\\d{2})"
             + "(?:(\\.\\d{1,9})\\d{0,21})?([Zz]|[+-]\\d{2}:\\d{2})");
-    /** Numbers from this value to {@link #END_OF_SECONDS} are rejected, because they are probably epoch seconds. */
+    /**
+     * Clients sometimes send epoch seconds instead of milliseconds. To catch this mistake, timestamps from this value
+     * up to {@link #END_OF_SECONDS} are rejected. As milliseconds, they would be times before 1974.
+     */
     private static final long FIRST_SECONDS = 1_000_000_000L;
 
     private static final long END_OF_SECONDS = 100_000_000_000L;

@@ -168,7 +168,7 @@ class DeploymentPackageIT {
         call("produce", post(TOPICS + "/measured/partitions/0/records", batch), 200);
         call("produce", post(TOPICS + "/measured/partitions/7/records", batch), 404);
 
-        List<JsonNode> lines = linesAbout("produce", "measured", 2);
+        List<JsonNode> lines = awaitLogs("produce", "measured", 2);
         assertThat(lines).hasSize(2);
         JsonNode stored = lines.get(0);
         assertThat(stored.at("/_aws/CloudWatchMetrics/0/Namespace").textValue()).isEqualTo("Tidemark");
@@ -198,7 +198,7 @@ class DeploymentPackageIT {
 
         call("fetch", get(TOPICS + "/gone/partitions/0/records?offset=0", JSON), 503);
 
-        List<JsonNode> lines = linesAbout("fetch", "gone", 1);
+        List<JsonNode> lines = awaitLogs("fetch", "gone", 1);
         JsonNode fault = lines.get(0);
         assertThat(fault.path("level").textValue()).isIn("WARN", "ERROR");
         assertThat(fault.path("logger").textValue()).startsWith("io.tidemark.");
@@ -321,8 +321,7 @@ class DeploymentPackageIT {
         return response;
     }
 
-    /** Returns the log lines about a topic, after waiting until {@code calls} invocations are logged. */
-    private static List<JsonNode> linesAbout(String handler, String topic, int calls) throws InterruptedException {
+    private static List<JsonNode> awaitLogs(String handler, String topic, int calls) throws InterruptedException {
         return function(handler)
                 .lines(line -> line.contains("\"_aws\"") && line.contains("\"topic\":\"" + topic + "\""), calls)
                 .stream()

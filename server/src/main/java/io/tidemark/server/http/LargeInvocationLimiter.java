@@ -11,7 +11,10 @@ import java.util.function.BooleanSupplier;
  */
 public final class LargeInvocationLimiter {
     private final Semaphore free;
-    /** Checks whether this thread's client has disconnected. Present only during a long poll. */
+    /**
+     * If this thread runs a fetch that waits for new records, holds a check for whether its client has disconnected.
+     * Empty for all other requests.
+     */
     private final ThreadLocal<Optional<BooleanSupplier>> current = ThreadLocal.withInitial(Optional::empty);
 
     public LargeInvocationLimiter(int maxCalls) {
@@ -19,11 +22,11 @@ public final class LargeInvocationLimiter {
     }
 
     /**
-     * Runs {@code call} as soon as it gets one of the limited permits.
+     * Waits for a semaphore permit, and then runs {@code call}. This limits how many large invocations run at once.
      *
-     * <p>A long poll (a fetch that waits for new records) gives its permit back while it sleeps. Other invocations must
-     * keep theirs. All permit holders could be waiting for such an invocation, and then it would never get a permit
-     * again.
+     * <p>A long poll (a fetch that waits for new records) gives its permit back while it sleeps. Other invocations keep
+     * theirs while they sleep, to avoid a deadlock. For example, appends can wait for another append that sleeps before
+     * a retry. If the waiting appends held all permits, the sleeping one could never continue.
      *
      * @param isAbandoned checks whether the client has disconnected; empty unless the call is a long poll
      */
@@ -55,7 +58,8 @@ public final class LargeInvocationLimiter {
             try {
                 sleeper.sleep(duration);
             } finally {
-                // Waiting for a permit cannot deadlock: the invocations that hold permits never wait for this one.
+                // Take back the permit that this fetch released before it slept. This cannot deadlock, because the
+                // invocations that hold permits never wait for this fetch.
                 free.acquireUninterruptibly();
             }
             if (isAbandoned.get().getAsBoolean()) {

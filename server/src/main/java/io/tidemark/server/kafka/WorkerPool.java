@@ -25,7 +25,10 @@ final class WorkerPool extends ThreadPoolExecutor {
         }
     }
 
-    /** Queue whose {@code offer} fails unless an idle thread is waiting. The pool then tries to start a new thread. */
+    /**
+     * Queue that makes the pool start a new thread when all threads are busy. ThreadPoolExecutor grows beyond its core
+     * size only if its queue refuses a task. So {@code offer} refuses a task unless an idle thread takes it at once.
+     */
     private static final class HandOverQueue extends LinkedTransferQueue<Runnable> {
         private static final long serialVersionUID = 1L;
 

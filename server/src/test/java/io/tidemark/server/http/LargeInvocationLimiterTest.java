@@ -30,8 +30,8 @@ final class LargeInvocationLimiterTest {
     }
 
     /**
-     * An append that sleeps before a retry must still count towards the limit on concurrent invocations. Otherwise
-     * requests that wait for this append could use up the limit, and the append could never continue.
+     * Each running invocation holds one of the limiter's permits. An append must keep its permit while it sleeps before
+     * a retry. Otherwise appends that are queued behind it could take all permits, which would cause a deadlock.
      */
     @Test
     void invocationOtherThanLongPollCountsTowardsTheLimitWhileSleeping() throws InterruptedException {

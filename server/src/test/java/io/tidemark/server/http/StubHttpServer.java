@@ -33,8 +33,8 @@ final class StubHttpServer implements AutoCloseable {
     }
 
     /**
-     * Returns the sleeper for long polls. This server runs only one request with a large body at a time. While a long
-     * poll waits in this sleeper, another request can run.
+     * Wraps {@code sleeper} so that a long poll does not block other requests while it sleeps. This is needed because
+     * the server runs only one request with a large body at a time.
      */
     Sleeper pausing(Sleeper sleeper) {
         return largeCalls.pausing(sleeper);

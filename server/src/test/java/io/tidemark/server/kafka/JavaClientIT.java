@@ -182,7 +182,8 @@ final class JavaClientIT {
             assertThat(offset(admin, partition, OffsetSpec.maxTimestamp())).isEqualTo(1);
             assertThat(offset(admin, partition, OffsetSpec.earliest())).isZero();
             assertThat(offset(admin, partition, OffsetSpec.latest())).isEqualTo(3);
-            // Only records in segments count as tiered (KIP-405), and this partition has no segment yet.
+            // The next three lookups are for Kafka's tiered storage (KIP-405). Tidemark reports records as tiered once
+            // they are merged into a segment. This partition has no segment yet.
             assertThat(offset(admin, partition, OffsetSpec.earliestLocal())).isZero();
             assertThat(offset(admin, partition, OffsetSpec.latestTiered())).isEqualTo(-1);
             assertThat(offset(admin, partition, OffsetSpec.earliestPendingUpload()))

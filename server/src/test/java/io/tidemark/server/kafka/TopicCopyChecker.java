@@ -32,7 +32,10 @@ import org.apache.kafka.common.serialization.StringSerializer;
 public final class TopicCopyChecker implements AutoCloseable {
     private static final int PARTITIONS = 4;
 
-    /** Producing pauses while this many records are not copied yet. This limits the backlog on slow machines. */
+    /**
+     * The checker stops producing while the target topic is this many records behind the source topic. This limits the
+     * backlog on slow machines.
+     */
     private static final int MAX_BEHIND = 300;
 
     private final Properties configs = new Properties();

@@ -25,7 +25,6 @@ record S3Bucket(String name, S3Client s3, AwsRequestSender calls, boolean checks
         return calls.call(writing(permission), request, send);
     }
 
-    /** Returns the description of an S3 write for error messages: the IAM permission and the bucket. */
     AwsCall writing(String permission) {
         return new AwsCall(permission, resource(), true);
     }

@@ -39,7 +39,10 @@ final class S3PutIfAbsentOperation {
         this.creationId = creationId;
     }
 
-    /** Returns the S3 metadata for the new object, which contains the random id of this operation. */
+    /**
+     * Returns the S3 metadata for the new object: a random id. If a retry finds that the object exists, this id shows
+     * whether our earlier attempt created it.
+     */
     Map<String, String> metadata() {
         return Map.of(CREATION_ID, creationId);
     }
@@ -114,7 +117,8 @@ final class S3PutIfAbsentOperation {
         if (reply == Reply.CREATED) {
             return true;
         }
-        // The object already exists. It can be ours only if the SDK retried the request.
+        // The object already exists. If we sent the request only once, another writer created the object. If we sent it
+        // again, our earlier attempt may have created it.
         return transmissions.count() > 1 && isOwnObject();
     }
 

@@ -7,10 +7,10 @@ import org.h2.mvstore.MVStoreException;
 import org.h2.mvstore.SingleFileStore;
 
 /**
- * MVStore database file, backed by a {@link CrashSafeFile}.
+ * The file of an H2 MVStore database. It uses a {@link CrashSafeFile}, so a crash cannot leave half-written changes.
  *
- * <p>Changes stay in memory until {@link #flush} writes them atomically. So a failed disk write throws in
- * {@link #flush}, never inside MVStore.
+ * <p>MVStore's own writes only go to memory, so they do not fail on a full or broken disk. {@link #flush} writes them
+ * to disk atomically, and throws if that fails.
  */
 final class CrashSafeMvStoreFile extends SingleFileStore {
 

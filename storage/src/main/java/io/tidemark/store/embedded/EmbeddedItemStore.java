@@ -66,7 +66,6 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
             new ConcurrentWriteBatcher<>(this::commit);
     private volatile boolean closed;
 
-    /** The files of a store on disk. {@code syncObjects} fsyncs the object store before a write is acknowledged. */
     private record Files(CrashSafeMvStoreFile database, Journal journal, Runnable syncObjects) {}
 
     private EmbeddedItemStore(MVStore.Builder builder, Optional<Files> files, Optional<StoreMemoryLimiter> memory) {
@@ -241,11 +240,7 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
         return results;
     }
 
-    /**
-     * Adds the write to {@code changes} if its conditions are true.
-     *
-     * @return supplies the write's result, or throws its exception; call it after the commit
-     */
+    /** Adds a write to the group commit if its conditions hold. Call the returned supplier only after that commit. */
     private static Supplier<ConditionalWriteResult<Item>> evaluate(PendingItemWrite write, PendingItemChanges changes) {
         ConditionalWriteResult<Item> outcome;
         try {

@@ -26,7 +26,11 @@ public final class EmbeddedStore implements AutoCloseable {
     private final ObjectStore objects;
     private final Closeable files;
 
-    /** @param files when closed, releases the object store's files and the directory lock */
+    /**
+     * Wraps two stores that are already open.
+     *
+     * @param files closes the files of the object store, and unlocks the data directory
+     */
     private EmbeddedStore(EmbeddedItemStore items, ObjectStore objects, Closeable files) {
         this.items = items;
         this.objects = objects;

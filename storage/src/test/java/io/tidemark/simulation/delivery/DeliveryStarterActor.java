@@ -13,8 +13,11 @@ import java.util.Random;
 import java.util.function.Supplier;
 
 /**
- * Simulates the two triggers that start delivery to subscriptions: the DynamoDB stream and a periodic check. Also
- * advances the clock, so that some running deliveries lose their lease on a partition. Used by one thread.
+ * Simulates the two triggers that start delivery to subscriptions: the DynamoDB stream and a periodic check. Used by
+ * one thread.
+ *
+ * <p>A running delivery holds a lease, which keeps other processes from delivering the same records. This class also
+ * advances the clock, so that some of these leases expire.
  */
 record DeliveryStarterActor(
         SimulatedProcess process,

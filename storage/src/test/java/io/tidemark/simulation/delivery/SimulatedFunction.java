@@ -51,7 +51,10 @@ final class SimulatedFunction {
         isBroken = broken;
     }
 
-    /** Tells this simulation that the subscription will seek to {@code offset}. Call this method before the seek. */
+    /**
+     * Records that the subscription will seek to {@code offset}, so that {@link #check} does not report earlier records
+     * as skipped. Call this method before the seek.
+     */
     void moved(int partition, long offset) {
         history.add(new Event.Moved(partition, offset));
     }
@@ -91,8 +94,8 @@ final class SimulatedFunction {
     }
 
     /**
-     * Checks that no record was skipped. Before a record is delivered, all earlier records must be handled or
-     * dead-lettered.
+     * Checks that the subscription skipped no record. It may deliver a record only if each earlier record was handled
+     * by the subscriber function, or was dead-lettered. Only a seek may skip records.
      *
      * @param committed offsets of all committed records, by partition
      * @param dead offsets of all dead-lettered records, by partition
@@ -124,7 +127,10 @@ final class SimulatedFunction {
         });
     }
 
-    /** Counts the invocations and seeks in each partition, so that a test can compare two simulations. */
+    /**
+     * Counts, for each partition, how often the subscription delivered records or was moved to another offset. A test
+     * uses these counts to compare two simulations.
+     */
     Map<Integer, Long> calls() {
         return history.stream().collect(Collectors.groupingBy(Event::partition, TreeMap::new, Collectors.counting()));
     }

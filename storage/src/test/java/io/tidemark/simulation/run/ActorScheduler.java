@@ -90,8 +90,8 @@ public final class ActorScheduler {
     }
 
     /**
-     * Runs a store call and returns its result. After the call, runs the test's observer, which can check the stored
-     * data.
+     * Runs a store call and returns its result. After the call, runs the callback that the test passed to the
+     * constructor, for example to check the stored data.
      */
     public <T> T observed(Supplier<T> call) {
         T answer = call.get();

@@ -37,10 +37,10 @@ record LookupClientActor(
     }
 
     /**
-     * Saves the result of a lookup, to check it at the end of the simulation. It must match a full scan of the log as
-     * it was at some moment during the lookup.
+     * Saves the result of an offset lookup, to check it at the end of the simulation. The model keeps a numbered
+     * history of the log's states. The result must match a full scan of some state that existed during the lookup.
      *
-     * @param mark index of the log's state when the lookup started, from {@link PartitionSimulationModel#mark}
+     * @param mark number of the state in which the lookup started, from {@link PartitionSimulationModel#mark}
      */
     static void claim(PartitionSimulationModel model, int mark, long timestamp, OffsetLookupResult answer) {
         model.claimScan("lookup of " + timestamp, mark, answer, state -> scan(model, state, timestamp));

@@ -25,8 +25,10 @@ import java.util.Random;
 import java.util.Set;
 
 /**
- * Simulated client that randomly deletes records or runs maintenance. It advances the clock before each sweep, so that
- * the sweep races with appends in flight.
+ * Simulated client that randomly deletes records or runs maintenance.
+ *
+ * <p>The sweep deletes only old objects, so this client advances the clock before each sweep. Then even the objects of
+ * appends in flight look old, and the sweep races with these appends.
  */
 record MaintenanceActor(
         SimulatedProcess process,

@@ -34,7 +34,8 @@ public final class ModelHistory<M> {
     }
 
     /**
-     * Returns all states that the log was expected to have during a request.
+     * Returns each state that the test's model of the log had while a request ran. The response is correct if it
+     * matches any of them.
      *
      * @param mark the index that {@link #mark} returned before the request
      */

@@ -88,9 +88,10 @@ final class PartitionSimulationModel {
     }
 
     /**
-     * Checks at the end of the simulation that a lookup's result was correct at some moment during the lookup.
+     * Saves a lookup's result, to be checked when the simulation ends. The log can change during a lookup. So the
+     * result must be correct for at least one state that the log had during the lookup.
      *
-     * @param mark start of the lookup, from {@link #mark}
+     * @param mark the value that {@link #mark} returned when the lookup started
      * @param answer the actual result
      * @param scan computes the expected result for a given log state
      */

@@ -106,7 +106,10 @@ public final class SimulatedProcess {
         return faulty;
     }
 
-    /** Returns an executor that simulates a busy thread pool: about half of the tasks never start. */
+    /**
+     * Returns an executor that simulates a busy thread pool. It runs about half of the tasks immediately, and never
+     * starts the others. The code under test must run those tasks itself.
+     */
     Executor executor() {
         return host.executor();
     }

@@ -21,7 +21,7 @@ import java.util.Set;
  * change, and a transaction must never lose a partition from its list.
  */
 final class CoordinatorItemCheck {
-    /** Maintenance need not abort a transaction that is younger than this, even if its timeout has passed. */
+    /** The test expects maintenance to abort a timed-out transaction only if it has been open at least this long. */
     private static final Duration ABORT_GRACE_PERIOD = Duration.ofSeconds(4);
 
     private final Map<ProducerTransaction, Boolean> decisions = new HashMap<>();

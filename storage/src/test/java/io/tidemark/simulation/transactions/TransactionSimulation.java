@@ -35,7 +35,7 @@ final class TransactionSimulation {
      */
     private static final int[] FAULTS_ONE_IN = {0, 80, 40, 15};
 
-    /** Limits how far the clock of a simulated process can be off: this number times {@link #stepMs} milliseconds. */
+    /** Maximum clock skew of a simulated process, in simulation steps. One step counts as {@link #stepMs} ms. */
     private static final int MAX_SKEW_STEPS = 8;
 
     private static final int MAX_PARTITIONS = 4;
@@ -48,7 +48,7 @@ final class TransactionSimulation {
     private static final int MANY_CALLS = 40;
     private static final Duration MINUTE = Duration.ofMinutes(1);
 
-    /** Durations by which the clock may jump forward. The longest one makes idle producers expire. */
+    /** Durations by which the simulated clock may jump forward. The longest jump makes idle producers expire. */
     private static final List<Duration> JUMPS =
             List.of(MINUTE, Duration.ofMinutes(20), Duration.ofHours(2), Duration.ofHours(25));
 

@@ -40,7 +40,9 @@ final class TransactionSimulationModel {
     private final int readOneIn;
 
     /**
-     * @param readOneIn how often a partition change is verified with {@link #readCommitted}; 4 means one time in four
+     * Creates a model that checks a random sample of partition changes with a READ_COMMITTED fetch.
+     *
+     * @param readOneIn the sampling rate; 4 means one fetch for every four changes, on average
      */
     TransactionSimulationModel(TopicEnvironment env, WrittenKeyRecorder written, Random random, int readOneIn) {
         this.env = env;

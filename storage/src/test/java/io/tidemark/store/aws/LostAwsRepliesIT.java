@@ -90,9 +90,11 @@ class LostAwsRepliesIT {
     }
 
     /**
-     * Returns how many head updates one append needs if its first update has this fault. If the outcome of that update
-     * is unknown, an extra update stops it from taking effect later. If the first update was not applied, the retry is
-     * one more update.
+     * Returns the expected number of head updates for an append whose first update has this fault.
+     *
+     * <p>If the writer cannot tell whether the first update succeeded, it sends a second one. That makes the first
+     * update fail if it arrives late. If the first update was not applied, the writer also sends a retry. So the result
+     * is 1, 2 or 3.
      */
     private static int headUpdates(AwsConnectionFault fault) {
         int rejecting = fault == AwsConnectionFault.NONE || fault == AwsConnectionFault.THROTTLED ? 0 : 1;

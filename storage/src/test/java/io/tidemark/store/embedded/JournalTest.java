@@ -101,8 +101,9 @@ class JournalTest {
     }
 
     /**
-     * The journal is cleared, and the power fails during the next write. That write never reaches the first sector of
-     * the file, where an old entry was stored. After a restart, the journal must not return the old entry.
+     * After the journal (a write-ahead log) is cleared, new entries overwrite the same file. Here the power fails
+     * during such a write, before the file's first sector is overwritten. The cleared entry that was in that sector
+     * must not come back after a restart.
      */
     @Test
     void powerLossDuringOverwriteDoesNotRestoreClearedEntries() throws IOException {

@@ -80,8 +80,8 @@ class KilledStoreProcessTest {
                 assertThat(stored).as("seed %s, thread %s", SEED, thread).isGreaterThanOrEqualTo(count);
                 ItemValue.Sequence names =
                         (ItemValue.Sequence) item.attribute("names").orElseThrow();
-                // The killed process adds each object's name to this list, and then removes the oldest name. So each
-                // kill between these two steps can leave one extra name.
+                // The killed process kept a list of the newest objects that it wrote. For each object, it added the
+                // name and then removed the oldest name. Each kill between these two steps can leave one extra name.
                 assertThat(names.values())
                         .hasSizeBetween((int) Math.min(stored, Appender.KEPT_NAMES), Appender.KEPT_NAMES + KILLS);
                 for (ItemValue name : names.values()) {

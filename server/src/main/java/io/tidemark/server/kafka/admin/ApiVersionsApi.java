@@ -29,8 +29,8 @@ public final class ApiVersionsApi {
             Map.of("transaction.version", (short) 2, "group.version", (short) 1, "streams.version", (short) 1);
 
     /**
-     * Clients with an older ApiVersions version fail if the response lists a feature with minimum level 0. See
-     * KAFKA-17492.
+     * First version of ApiVersions whose response may list a feature with minimum level 0. Clients that use an earlier
+     * version fail on such a response. See KAFKA-17492.
      */
     private static final int FIRST_VERSION_WITH_LEVEL_0 = 4;
 

@@ -32,8 +32,9 @@ public record BrokerSettings(
     }
 
     /**
-     * Returns whether this server can coordinate consumer groups. It must either be the only server on its stores, or
-     * advertise an address at which others reach it.
+     * Returns whether this server can coordinate consumer groups. Servers that share a table and a bucket send clients
+     * to each other, because each group has one coordinator. So such a server needs an advertised address. A server
+     * that runs alone needs none.
      */
     public boolean hasGroups() {
         return isAlone || advertised.isPresent();

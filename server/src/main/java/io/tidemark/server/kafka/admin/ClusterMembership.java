@@ -160,8 +160,8 @@ public final class ClusterMembership implements AutoCloseable {
     }
 
     /**
-     * Sets the callback for when this server recovers from missed heartbeats. The callback runs before the server
-     * coordinates consumer groups again.
+     * Sets the callback for when this server recovers from missed heartbeats. Other servers may have taken over its
+     * consumer groups meanwhile. So the callback runs before this server answers requests for groups again.
      */
     public void onHeartbeatResumed(Runnable action) {
         onHeartbeatResumed = action;

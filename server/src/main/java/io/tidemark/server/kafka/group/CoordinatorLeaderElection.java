@@ -94,8 +94,9 @@ final class CoordinatorLeaderElection {
     }
 
     /**
-     * Returns the live leader of a partition, if any. This server reports itself as leader only after it has loaded the
-     * partition. Otherwise clients would connect too early, and their asynchronous offset commits would fail.
+     * Returns the running server that leads a partition of {@code __consumer_offsets}, if any. This server reports
+     * itself only after it has loaded the consumer groups from that partition. Otherwise clients would connect too
+     * early, and their asynchronous offset commits would fail.
      */
     Optional<Broker> leader(int partition) {
         if (elected.contains(partition)) {

@@ -61,8 +61,9 @@ final class CoordinatorLogWriter implements PartitionWriter {
     }
 
     /**
-     * Remembers which transaction an offset commit belongs to. Kafka's group coordinator later passes the returned
-     * guard to {@code append}, which uses it to find the transaction. Must run inside {@link #inTransaction}.
+     * Remembers which transaction an offset commit belongs to, and returns a {@link VerificationGuard} as the lookup
+     * key. Kafka's group coordinator later passes this key to {@code append}, which needs the transaction to write the
+     * offsets. Must run inside {@link #inTransaction}.
      */
     @Override
     public CompletableFuture<VerificationGuard> maybeStartTransactionVerification(
@@ -77,8 +78,8 @@ final class CoordinatorLogWriter implements PartitionWriter {
         OffsetsTopicPartitionState partition = leaderElection.partition(tp.partition());
         MutableRecordBatch batch = records.batchIterator().next();
         if (batch.isControlBatch()) {
-            // The group coordinator wants to write a transaction marker. But it learned of the transaction's end from a
-            // marker in this log (see TransactionEndNotifier). So do not append a second one.
+            // Do not append this transaction marker: __consumer_offsets already has one. Tidemark wrote it when the
+            // transaction ended, and TransactionEndNotifier informed the group coordinator only afterwards.
             partition.openTransactions().remove(batch.producerId());
             return partition.written(1);
         }
@@ -95,8 +96,8 @@ final class CoordinatorLogWriter implements PartitionWriter {
             return refused(partition, refused.details(), count);
         }
         if (isFirst) {
-            // TransactionEndNotifier reads this log to find the markers that end open transactions. No earlier
-            // transaction is open, so it can skip everything before this batch.
+            // TransactionEndNotifier scans this partition for the commit or abort markers of open transactions. No
+            // transaction was open before this batch, so the next scan can start at this batch.
             partition.markersReadTo(((ResultOrError.Success<BatchAppendResult>) appended)
                     .value()
                     .baseOffset());

@@ -42,7 +42,10 @@ final class CoordinatorMetadataUpdater {
         isUsed = true;
     }
 
-    /** Reloads the list of topics if a consumer group request has arrived since the last call of this method. */
+    /**
+     * Reloads the group coordinator's list of topics, but only if a group request has arrived since the previous call.
+     * This saves store reads while no client uses consumer groups.
+     */
     void refreshIfUsed() {
         if (isUsed) {
             isUsed = false;
@@ -51,10 +54,11 @@ final class CoordinatorMetadataUpdater {
     }
 
     /**
-     * Refreshes the coordinator's topic list if this topic is not in it.
+     * Reloads the group coordinator's list of topics if this topic is not in it.
      *
-     * <p>Call this before reading or committing offsets. Otherwise a recreated topic could inherit the offsets of the
-     * deleted topic, because transactional commits have no topic id.
+     * <p>Call this before reading or committing offsets, because the topic may have been deleted and recreated. The
+     * reload makes the coordinator drop the offsets of the deleted topic. Otherwise the new topic could inherit them,
+     * because offsets committed in a transaction identify their topic only by name.
      */
     void add(Topic topic) {
         if (!known.containsKey(topic.id())) {

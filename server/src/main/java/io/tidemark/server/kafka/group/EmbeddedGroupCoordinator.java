@@ -47,7 +47,9 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
     private static final Duration TOPIC_REFRESH_INTERVAL = Duration.ofSeconds(2);
 
     /**
-     * How often the log is polled for new transaction markers. It is also polled when a client reads committed offsets.
+     * How often {@code __consumer_offsets} is polled for new transaction markers. Offsets that were committed in a
+     * transaction take effect only when the coordinator sees the marker. A client that reads committed offsets also
+     * triggers a poll.
      */
     private static final Duration MARKER_POLL_INTERVAL = Duration.ofSeconds(10);
 
@@ -118,8 +120,8 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
     }
 
     /**
-     * Takes over leaderless {@code __consumer_offsets} partitions. If no other server can share the stores, leaders
-     * never change, so only the first call does anything.
+     * Takes over leaderless {@code __consumer_offsets} partitions. In a single-server setup, leaders never change, so
+     * only the first call does anything.
      */
     private void runElection() {
         if (!hasLooked || servers.hasOthers()) {

@@ -94,8 +94,8 @@ final class OffsetsTopicPartitionState {
      *
      * @param load id of this load attempt, from {@link #markUnloaded}
      * @param logEnd the log offset at which the replay ended
-     * @param lastOffset the offset that the coordinator expects for its next record. The coordinator counts offsets
-     *     itself, so this can differ from {@code logEnd}.
+     * @param lastOffset the offset that the coordinator expects for its next record. It can differ from
+     *     {@code logEnd}: the coordinator keeps its own count, as if it were the partition's only writer.
      * @param whenDone tells the coordinator that the load is complete. Must run before the coordinator receives a
      *     transaction marker.
      */

@@ -34,14 +34,18 @@ final class TransactionEndNotifier {
      */
     void run(OffsetsTopicPartitionState partition) {
         if (!runIfLoaded(partition)) {
-            // The error tells the client whether to retry here or to look for another coordinator.
+            // If this server is the elected group coordinator, it is still loading, and the client should retry.
+            // Otherwise the client must look up the coordinator again.
             throw leaderElection.isElected(partition)
                     ? new CoordinatorLoadInProgressException("The coordinator of this group is starting.")
                     : new NotCoordinatorException("Another server coordinates this group.");
         }
     }
 
-    /** Passes new transaction markers to the group coordinator. Returns false if the partition is not loaded. */
+    /**
+     * Passes new transaction markers from a {@code __consumer_offsets} partition to the group coordinator. Does nothing
+     * and returns false if the coordinator has not loaded that partition.
+     */
     boolean runIfLoaded(OffsetsTopicPartitionState partition) {
         // Without the lock, markers could reach the coordinator out of order, or race with a partition reload.
         synchronized (partition) {

@@ -38,7 +38,10 @@ final class UnchangedOffsetCommitFilter {
     /** Ids of the group members that use the new consumer protocol (KIP-848). */
     private final LruCache<String, Boolean> modernMembers = new LruCache<>(MAX_COMMITS);
 
-    /** Remembers that this member uses the new consumer protocol (KIP-848). Called for each of its heartbeats. */
+    /**
+     * Remembers that this group member uses the new consumer protocol (KIP-848). Called for each of its heartbeats. The
+     * filter skips its membership check for such members, because that check uses the classic protocol.
+     */
     void heartbeat(String memberId) {
         modernMembers.put(memberId, true);
     }

@@ -29,8 +29,8 @@ public record ClientRequestContext(RequestContext context, BooleanSupplier isOpe
     }
 
     /**
-     * Throws a retriable error if the client may have disconnected. Otherwise its old request could change its next
-     * transaction.
+     * Throws a retriable error if the client may have disconnected. Such a client may already have reconnected and
+     * begun a new transaction. A request from the old connection must not change that transaction.
      */
     public void checkMayChangeTransaction() {
         if (!mayChangeTransaction()) {

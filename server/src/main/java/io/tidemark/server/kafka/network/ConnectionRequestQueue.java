@@ -105,7 +105,8 @@ final class ConnectionRequestQueue {
      * @param receiving the request that is being received
      */
     boolean isStalled(Optional<NetworkReceive> receiving, long nowMs, long maxMs) {
-        // The client is not stalled while its request waits for the server to allocate memory.
+        // The server cannot read a request until it has allocated memory for it. That delay is not the client's fault,
+        // so treat such a request as not started.
         int received = receiving
                 .filter(NetworkReceive::memoryAllocated)
                 .map(NetworkReceive::bytesRead)

@@ -189,7 +189,8 @@ public final class NetworkThread implements Runnable, AutoCloseable {
                 channel.channelMetadataRegistry().clientInformation(),
                 false);
         AbstractRequest request = context.parseRequest(receive.payload()).request;
-        // An ApiVersions request with an unknown version is not rejected here: Kafka parses it as version 0.
+        // A newer client may send ApiVersions in a version that this server does not know, and still needs a response.
+        // Kafka's parser treats such a request as version 0, so it passes this check.
         boolean isServed = served.isServed(header.apiKey(), request.version());
         if (!isServed) {
             throw new InvalidRequestException(header.apiKey() + " version " + header.apiVersion() + " is unsupported");

@@ -32,8 +32,9 @@ public final class RequestHandlerRegistry {
      * Creates a registry without handlers.
      *
      * @param workers runs the handlers that block
-     * @param isHeartbeatOverdue returns whether this server is late in telling other servers that it is alive. It may
-     *     then have been paused and missed a client's disconnect, so it must not change transactions.
+     * @param isHeartbeatOverdue returns whether this server's heartbeat to the other servers is late, for example after
+     *     a pause. Its clients may then have moved to another server and started new transactions. Their old requests
+     *     must not affect those, so this server rejects requests that change a transaction.
      */
     public RequestHandlerRegistry(Executor workers, BooleanSupplier isHeartbeatOverdue) {
         this.workers = workers;

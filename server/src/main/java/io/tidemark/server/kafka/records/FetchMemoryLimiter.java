@@ -26,8 +26,9 @@ final class FetchMemoryLimiter {
     private static final int SPARE_BYTES = 1 << 20;
 
     /**
-     * Holds one buffer that Fetch responses reuse, for speed. The buffer must never go back to {@link #POOL}. Otherwise
-     * the pool would free its memory whenever no response uses it, and then allocate it again.
+     * Holds one buffer that Fetch responses reuse, for speed. Never release this buffer to {@link #POOL}. The pool
+     * frees a 16 MiB chunk when none of its buffers is in use. Keeping one buffer avoids freeing and allocating that
+     * chunk again and again.
      */
     private static final Queue<ByteBuffer> SPARE =
             new ConcurrentLinkedQueue<>(List.of(POOL.directBuffer(SPARE_BYTES).nioBuffer(0, SPARE_BYTES)));

@@ -110,11 +110,11 @@ final class NewRecordsWatcher {
     }
 
     /**
-     * Returns a future that completes as soon as one of a fetch's partitions changes, for example by an append.
+     * Lets a fetch wait for new records. The returned future completes when one of the fetch's partitions changes.
      *
-     * @param seen the partitions of the fetch, with their offsets when the fetch read them
-     * @param changes how often these partitions had changed before that read, from {@link #startWatching}. If they have
-     *     changed since then, the future completes at once.
+     * @param seen the partitions, with the offsets that the fetch saw when it read them
+     * @param changes the change count that {@link #startWatching} returned before the fetch read the partitions. If the
+     *     count is different now, the fetch may have missed an append, so the future completes at once.
      */
     CompletableFuture<Boolean> nextChange(Map<TopicPartition, PartitionOffsets> seen, long changes) {
         CompletableFuture<Boolean> change = new CompletableFuture<>();

@@ -34,7 +34,10 @@ final class PendingFetch {
     /** If there is no free memory for the records, a fetch tries again after this time. */
     private static final Duration MEMORY_PAUSE = Duration.ofMillis(20);
 
-    /** A small prefetch may run on the network thread. More batches than this would block that thread for too long. */
+    /**
+     * Limit for reading a consumer's next records in advance on the network thread. If the last fetch returned more
+     * batches, a worker thread reads instead, so the network thread stays responsive.
+     */
     private static final int MAX_BATCHES_OF_CHEAP_READ = 128;
 
     private final Tidemark tidemark;

@@ -115,8 +115,8 @@ final class ProduceQueue {
                 new CompletableFuture<>();
 
         /**
-         * Completes when the order of this group's batches is fixed, which can be before they are stored. The
-         * connection's next group of requests starts only then, so it cannot overtake this one.
+         * Keeps the Produce requests of a connection in order. Completes when later batches can no longer overtake the
+         * batches of these requests. That can be before they are stored. The connection's next append starts only then.
          */
         private final CompletableFuture<Boolean> queued = new CompletableFuture<>();
 

@@ -36,7 +36,10 @@ final class FetchRequestConverterTest {
         assertThat(records(9, 9).sizeInBytes()).isZero();
     }
 
-    /** Builds a Fetch response for an offset range without data, and returns its {@code records} field. */
+    /**
+     * Returns the {@code records} field of the response to a fetch that found no batches. The fetch searched from
+     * {@code offset} up to {@code nextOffset}.
+     */
     private static MemoryRecords records(long offset, long nextOffset) {
         FetchTopic topic = new FetchTopic()
                 .setTopic("t")

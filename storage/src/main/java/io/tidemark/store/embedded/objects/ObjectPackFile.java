@@ -211,12 +211,15 @@ final class ObjectPackFile implements Closeable {
         return bytes;
     }
 
-    /** Marks this file as unused. Call this after all its objects were copied to other files. */
+    /**
+     * Marks this file as unused, so that the object store can delete it. Call this only after all its objects were
+     * copied to other files.
+     */
     void setUnused() {
         usedBytes = 0;
     }
 
-    /** Truncates the file to 0 bytes, and then deletes it. */
+    /** Deletes the file. Empties and fsyncs it first, so that its objects cannot reappear if the deletion fails. */
     void remove() throws IOException {
         file.setLength(0);
         file.sync();

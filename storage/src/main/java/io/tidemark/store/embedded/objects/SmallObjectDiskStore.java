@@ -140,7 +140,7 @@ final class SmallObjectDiskStore implements Closeable {
         }
     }
 
-    /** Adds objects to the newest file. If an object exists, the new copy replaces it in the index. */
+    /** Appends objects to the newest file. If a key already exists, reads return the new content from now on. */
     private void add(Map<String, Bytes> contents) throws IOException {
         if (contents.isEmpty()) {
             return;
@@ -156,7 +156,8 @@ final class SmallObjectDiskStore implements Closeable {
             throw new IOException("the store is closed");
         }
         if (newest.isPresent()) {
-            // Discard partial writes first: open() tolerates them only in the newest file.
+            // A failed write may have left incomplete data at the end of the current file. Remove it before starting
+            // the next file: at startup, only the newest file may end with incomplete data.
             newest.get().removeUnsynced();
             newest = Optional.empty();
         }
@@ -191,7 +192,7 @@ final class SmallObjectDiskStore implements Closeable {
         Map<ObjectPackFile, List<PackedObject>> byFile = objects.stream().collect(groupingBy(PackedObject::file));
         for (Map.Entry<ObjectPackFile, List<PackedObject>> entry : byFile.entrySet()) {
             entry.getKey().delete(entry.getValue());
-            // keep the index entry if it already points to a newer copy of the object
+            // A key can have a newer copy elsewhere on disk. Forget the key only if its current copy was deleted.
             for (PackedObject object : entry.getValue()) {
                 if (index.get(object.key()).equals(Optional.of(object))) {
                     index.remove(object.key());
@@ -214,7 +215,7 @@ final class SmallObjectDiskStore implements Closeable {
         }
     }
 
-    /** Copies all objects of a file to the newest file. */
+    /** Copies a file's live objects to the newest file, so that the old file can be removed. */
     private void moveObjects(ObjectPackFile file) throws IOException {
         if (newest.filter(file::equals).isPresent()) {
             startFile();
@@ -251,7 +252,7 @@ final class SmallObjectDiskStore implements Closeable {
                 if (current.equals(object)) {
                     throw unavailable(Effect.NONE, Kind.OUTAGE, "cannot read object " + key, e);
                 }
-                // another thread has moved or deleted the object during the read, so retry with the current index entry
+                // Another thread has moved or deleted the object during the read. Retry at its new location, if any.
                 object = current;
             }
         }

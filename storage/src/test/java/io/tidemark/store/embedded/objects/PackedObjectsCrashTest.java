@@ -42,7 +42,10 @@ class PackedObjectsCrashTest {
     /** The expected content of the store after each put or delete. */
     private final List<Map<String, Bytes>> states = new ArrayList<>(List.of(Map.of()));
 
-    /** For each put or delete, the objects that the store contains if that operation succeeds. */
+    /**
+     * Element i is what the store would contain if put or delete number i succeeded. The test allows these objects
+     * after a crash, because even a failed put may have reached the disk.
+     */
     private final List<Map<String, Bytes>> attempts = new ArrayList<>();
 
     @Test
@@ -160,7 +163,8 @@ class PackedObjectsCrashTest {
             }
         }
         for (Map.Entry<String, byte[]> file : contents.byFile.entrySet()) {
-            // This test models a just created or deleted file as empty. After a crash, it may or may not exist.
+            // A file that was created or deleted just before a crash may or may not exist afterwards. The test records
+            // such files as empty, so it decides at random whether to restore an empty file.
             if (file.getValue().length > 0 || random.nextBoolean()) {
                 Files.write(crashed.resolve(file.getKey()), file.getValue());
             }
