@@ -24,8 +24,8 @@ final class MaintenanceSettingsTest {
         assertRefused(MONTH.plus(MILLI), HOUR, 1, "merge.max.age is PT720H0.001S");
         assertRefused(HOUR, HOUR.minus(MILLI), 1, "sweep grace is PT59M59.999S");
         assertRefused(HOUR, MONTH.plus(MILLI), 1, "sweep grace is PT720H0.001S");
-        assertRefused(HOUR, HOUR, 0, "parallel partitions is 0");
-        assertRefused(HOUR, HOUR, 17, "parallel partitions is 17");
+        assertRefused(HOUR, HOUR, 0, "the number of parallel partitions is 0");
+        assertRefused(HOUR, HOUR, 17, "the number of parallel partitions is 17");
     }
 
     private static void assertRefused(Duration mergeMaxAge, Duration sweepGrace, int parallel, String message) {
