@@ -120,12 +120,21 @@ final class ProducerBatchOrderEnforcer {
                 CompletableFuture<?> unused = previous.get().end().whenComplete((error, failure) -> remove(this));
             }
             own.ready().complete(true);
-            own.end()
-                    .complete(refusal.filter(error -> error.error().retriable())
-                            .map(error -> new KafkaErrorDetails(
-                                    error.error(),
-                                    "An earlier batch of this producer has failed, so this one was not appended. Send"
-                                            + " both again.")));
+            own.end().complete(refusal.flatMap(this::errorForNextBatch));
+        }
+
+        /**
+         * Decides whether the next batch must fail because this one has failed. The next batch must not overtake a
+         * retry of this batch, or an earlier batch that is not appended yet.
+         */
+        private Optional<KafkaErrorDetails> errorForNextBatch(KafkaErrorDetails failure) {
+            boolean isRetriable = failure.error().retriable();
+            if (!isRetriable && mayFollow(List.of())) {
+                return Optional.empty();
+            }
+            return Optional.of(new KafkaErrorDetails(
+                    isRetriable ? failure.error() : KafkaError.REQUEST_TIMED_OUT,
+                    "An earlier batch of this producer has failed, so this one was not appended. Send both again."));
         }
 
         /**

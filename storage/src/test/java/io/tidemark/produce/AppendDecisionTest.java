@@ -220,7 +220,7 @@ final class AppendDecisionTest {
     }
 
     /** Returns a batch with 3 records. */
-    private static PendingBatch pending(Optional<ProducerIdAndSequence> idAndSequence, boolean transactional) {
+    static PendingBatch pending(Optional<ProducerIdAndSequence> idAndSequence, boolean transactional) {
         TopicName name = new TopicName("orders");
         TopicId id = TopicId.parse("0f8fad5b-d9cb-469f-a165-70867728950e");
         Topic topic = new Topic(name, id, 1, TopicConfig.DEFAULTS, Instant.EPOCH, false);
