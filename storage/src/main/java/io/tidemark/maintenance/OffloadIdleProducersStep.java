@@ -94,8 +94,9 @@ final class OffloadIdleProducersStep implements MaintenanceStep {
     }
 
     /**
-     * Scans the producer states that were moved out of the head, and deletes the expired ones. Stops when maintenance
-     * runs out of time. Returns the earliest expiration time of the unexpired states that it saw.
+     * Scans the producer states that were moved out of the head, and deletes the expired ones.
+     *
+     * @return when the next state expires; the current time if maintenance ran out of time during the scan
      */
     private Optional<Instant> readAndDelete(MaintenanceStepInput job) {
         Optional<Instant> next = Optional.empty();
@@ -115,7 +116,7 @@ final class OffloadIdleProducersStep implements MaintenanceStep {
                 expired.clear();
             }
         }
-        return next;
+        return stored.hasNext() ? Optional.of(job.now()) : next;
     }
 
     private void delete(PartitionId partition, List<OffloadedProducerItem> expired) {

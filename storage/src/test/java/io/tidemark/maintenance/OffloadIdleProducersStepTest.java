@@ -156,6 +156,20 @@ final class OffloadIdleProducersStepTest {
     }
 
     @Test
+    void deletionOfExpiredProducersIsRescheduledIfTimeRunsOut() {
+        offloadAll(idempotent(idAndSequence(5, 0, 0), "a", 1));
+        heads.passes(OffloadIdleProducersStep.EXPIRATION);
+
+        MaintenanceStepResult result =
+                step.run(new MaintenanceStepInput(heads.topic, heads.partition, heads.head(), heads.now(), Instant.EPOCH));
+
+        assertThat(result).isEqualTo(MaintenanceStepResult.idleUntil(heads.now().plus(Duration.ofHours(1))));
+        heads.passes(Duration.ofHours(1));
+        heads.runAll(step);
+        assertThat(offloaded()).isEmpty();
+    }
+
+    @Test
     void expiredProducerStateIsNotDeletedIfUpdatedConcurrently() {
         offloadAll(idempotent(idAndSequence(5, 0, 0), "a", 1));
         heads.passes(OffloadIdleProducersStep.EXPIRATION);
