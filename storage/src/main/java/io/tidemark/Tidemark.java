@@ -256,7 +256,7 @@ public final class Tidemark {
         return deleteRecords.delete(request);
     }
 
-    /** Returns the registry of Kafka-protocol servers. */
+    /** Returns the registry of the Tidemark servers that use these stores and serve Kafka clients. */
     public ServerRegistry servers() {
         return servers;
     }

@@ -16,7 +16,7 @@ import java.time.Duration;
  */
 public record TidemarkSettings(
         MaintenanceSettings maintenance, Duration maxTransactionTimeout, long cacheBytes, boolean sealsInBackground) {
-    /** Default settings. The batch cache is off, because a short-lived process gains little from it. */
+    /** Default settings. New batches are not cached for readers, because a short-lived process would gain little. */
     public static final TidemarkSettings DEFAULT =
             new TidemarkSettings(MaintenanceSettings.USUAL, TransactionCoordinator.DEFAULT_MAX_TIMEOUT, 0, false);
 

@@ -105,10 +105,11 @@ final class PartitionCreator {
     /**
      * Creates the head of a new partition.
      *
-     * <p>A head rejects appends of objects that are too old, because the sweep may have deleted them. If an earlier
-     * attempt has already created the head, this method only moves that time limit forward.
+     * <p>A head has a minimum creation time for appended objects, because the sweep may have deleted older ones. A
+     * failed attempt may have left a head behind, whose minimum is stale by now. In that case, this method only raises
+     * the minimum.
      *
-     * @param objectCutoffMs the time limit: objects created before it are too old
+     * @param objectCutoffMs the minimum creation time, in epoch milliseconds
      */
     private void putHead(PartitionId partition, long objectCutoffMs) {
         ItemKey key = PartitionHead.key(partition);
@@ -134,8 +135,9 @@ final class PartitionCreator {
             for (int i = current.partitionCount(); i < grown.partitionCount(); i++) {
                 subscriptions.createCursor(subscription, grown.partition(i), () -> 0);
                 if (!subscription.paused()) {
-                    // A failed attempt to add this partition may have stored its delivery state as paused. If the user
-                    // has resumed the subscription since then, that did not include this partition. So resume it now.
+                    // The subscription is active, but delivery in this partition may still be paused. This happens if
+                    // an earlier attempt to add the partition failed while the subscription was paused. Resuming the
+                    // subscription then skipped the partition, because it was not part of the topic yet.
                     subscriptions.resume(subscription, grown.partition(i));
                 }
                 subscriptions.wake(grown.partition(i));

@@ -58,7 +58,11 @@ public final class TopicAdmin {
         return TopicName.parse(request.name()).then(TopicAdmin::changeable).then(name -> createInternal(request));
     }
 
-    /** Returns the name if clients may change this topic. Returns INVALID_TOPIC_EXCEPTION for internal topics. */
+    /**
+     * Checks that clients may change this topic.
+     *
+     * @return the given name, or INVALID_TOPIC_EXCEPTION for an internal topic
+     */
     private static ResultOrError<TopicName> changeable(TopicName name) {
         return name.isInternal()
                 ? ResultOrError.failure(
@@ -101,11 +105,11 @@ public final class TopicAdmin {
     }
 
     /**
-     * Forces concurrent requests that add partitions to this topic ({@link #grow}) to retry. Call this method after
-     * storing a subscription.
+     * Makes sure that partitions being added right now do not miss a new subscription. Call this method after storing
+     * the subscription.
      *
-     * <p>A subscription needs a cursor (its delivery position) in every partition. A request that started earlier may
-     * not know the subscription. Without the retry, it would add partitions that lack this cursor.
+     * <p>A subscription needs a stored delivery position in every partition. A running {@link #grow} call may not know
+     * the new subscription, and would add partitions without this position. So this method forces such calls to retry.
      *
      * @return the topic with its current number of partitions, or UNKNOWN_TOPIC_OR_PARTITION
      */

@@ -37,7 +37,7 @@ final class TopicByIdFinder {
         this.clock = clock;
     }
 
-    /** Remembers the name of a topic that was read from the store, and returns the topic. */
+    /** Caches the topic's name under its id, so that a lookup by id need not list all topics. Returns the topic. */
     Topic add(Topic topic) {
         names.put(topic.id(), topic.name());
         return topic;
@@ -57,7 +57,7 @@ final class TopicByIdFinder {
                         KafkaError.UNKNOWN_TOPIC_ID, "There is no topic with the id " + id + "."));
     }
 
-    /** Returns the topic with this name, if it still has this id. Returns empty if another topic has the name now. */
+    /** Looks up a topic by name. Returns empty if it was deleted, or was created again and so has another id. */
     private Optional<Topic> current(TopicId id, TopicName name) {
         Optional<Topic> cached =
                 cache.cachedOrRead(name).filter(topic -> topic.id().equals(id));

@@ -35,17 +35,16 @@ final class TopicCreator {
     static final int MAX_TRIES = 5;
 
     /**
-     * Timeout for creating a topic. Must stay well below one hour. After one hour, maintenance assumes that the
-     * creation crashed, and may delete the new partitions.
+     * Timeout for creating a topic. Maintenance treats a creation that is unfinished after one hour as crashed, and may
+     * delete its partitions. So this timeout must stay well below one hour.
      */
     static final Duration MAX_TIME = Duration.ofMinutes(15);
 
     /**
-     * Allowed clock skew between the process that creates a partition and the processes that append to it.
+     * A new partition accepts batches from objects that are dated up to this long before the partition was created.
      *
-     * <p>A partition rejects batches in old objects, because the sweep may have deleted these objects. But a writer
-     * with a slow clock makes new objects look old. So a new partition accepts objects dated up to this long before its
-     * own creation.
+     * <p>It rejects older objects, because the sweep may have deleted them. The margin allows for clock skew: if a
+     * writer's clock is behind, its new objects look old.
      */
     static final Duration OBJECT_CUTOFF_MARGIN = Duration.ofMinutes(5);
 
@@ -160,8 +159,8 @@ final class TopicCreator {
     }
 
     /**
-     * Deletes the request that tells maintenance to clean up if the topic's creation crashes. Call this after the
-     * creation succeeded. A failure is harmless, because maintenance never purges a topic that is in use.
+     * Cancels the cleanup of a topic that was created successfully. Each creation first schedules this cleanup, in case
+     * it crashes. If cancelling fails, no data is lost: maintenance never cleans up a topic that is in use.
      */
     private void removePurgeEntry(PendingTopicPurge entry) {
         try {

@@ -26,8 +26,9 @@ public enum AuditRule {
             "Reads of these offsets return KAFKA_STORAGE_ERROR. Restore the table to a time before the problem, or"
                     + " delete the records up to the end of the gap."),
     /**
-     * No page or segment lies beyond the end that the head records for pages or for segments. One extra page and one
-     * extra segment are allowed, directly at that end. Sealing and merging write them before they update the head.
+     * The head stores two offsets: where the segments end, and where the pages end. No segment or page may begin above
+     * its end offset. One may begin exactly there, because merging and sealing write their item before they update the
+     * head.
      */
     NO_UNEXPECTED_ITEM(
             "A page or segment exists that the head does not include. Readers ignore it, but a later seal or merge may"

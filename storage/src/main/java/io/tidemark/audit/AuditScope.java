@@ -8,8 +8,8 @@ import java.util.Set;
  * Says which data an audit checks, and how thoroughly.
  *
  * @param deep whether to read and check every batch, instead of only checking that its object exists
- * @param maxOrphanAge how long an unused object may wait for the sweep to delete it; one day more for a segment. The
- *     audit reports an older unused object only if the last sweep is also older than this limit.
+ * @param maxOrphanAge used to detect that the sweep no longer runs. The audit reports an unused object if both the
+ *     object and the last sweep are older than this. An unused segment may be one day older.
  * @param topics the topics to check; if empty, all stored data is checked
  */
 public record AuditScope(boolean deep, Duration maxOrphanAge, Set<TopicName> topics) {

@@ -35,8 +35,8 @@ record BatchAudit(
     }
 
     /**
-     * Checks that an object contains this batch. A deep audit reads and checks the whole batch. Other audits read only
-     * its last byte, to see whether the object is long enough.
+     * Checks that the object that a batch reference points to really contains the batch. With the {@code deep} option,
+     * reads and checks the whole batch. Otherwise reads only its last byte, to see whether the object is long enough.
      */
     private void checkObject(BatchReferenceWithOffset batch, BatchReference.InObject reference, String where) {
         String key = reference.object().objectKey();

@@ -73,7 +73,7 @@ public final class DataIntegrityAudit {
         ItemKey key = TopicItem.key(name);
         Item item = items.get(key).orElseThrow(() -> missing(name));
         decodeTopic(new ItemQueryResult.ItemWithKey(key, item), findings).ifPresent(topic -> {
-            // topics "a.b" and "a_b" have the same item key, so the item may belong to the other topic
+            // Item keys replace "." with "_". So a lookup of the topic "a.b" can return the topic "a_b".
             if (!topic.name().equals(name) || topic.deleting()) {
                 throw missing(name);
             }
@@ -155,13 +155,10 @@ public final class DataIntegrityAudit {
                 .ifPresent(audited -> new PartitionAudit(objects, items, audited, findings).check());
     }
 
-    /**
-     * Returns whether the partition's data was moved or deleted since the head {@code before} was read. Ignores
-     * appends.
-     */
-    private boolean hasChanged(PartitionId partition, Optional<Item> before) {
+    /** Returns whether data was sealed, merged or deleted since {@code earlierHead} was read. Ignores appends. */
+    private boolean hasChanged(PartitionId partition, Optional<Item> earlierHead) {
         Optional<Item> now = items.get(PartitionHead.key(partition));
-        return !now.map(DataIntegrityAudit::movedOffsets).equals(before.map(DataIntegrityAudit::movedOffsets));
+        return !now.map(DataIntegrityAudit::movedOffsets).equals(earlierHead.map(DataIntegrityAudit::movedOffsets));
     }
 
     private static List<Optional<ItemValue>> movedOffsets(Item head) {

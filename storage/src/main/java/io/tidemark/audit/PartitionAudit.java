@@ -146,8 +146,10 @@ record PartitionAudit(
     }
 
     /**
-     * Reports stored segments that the head does not include yet. A merge writes its segment before it updates the
-     * head. So one such segment is allowed, if it begins at the first unmerged offset and ends before the tail.
+     * Reports segments that are stored for offsets that the head says are not merged yet.
+     *
+     * <p>An unfinished merge can leave one such segment, because it writes the segment before it updates the head. So a
+     * segment is not reported if it begins at the first unmerged offset and ends before the tail.
      */
     private void checkSegmentsAhead() {
         long merged = partition.offsets().merged();
@@ -159,8 +161,10 @@ record PartitionAudit(
     }
 
     /**
-     * Reports stored pages that the head does not include yet. Sealing writes its page before it updates the head. So
-     * one such page is allowed, if it begins with the same batches as the tail.
+     * Reports pages that are stored for offsets that the head says are not sealed yet.
+     *
+     * <p>Unfinished sealing can leave one such page, because it writes the page before it updates the head. So a page
+     * is not reported if it begins with the same batches as the tail.
      */
     private void checkPagesAhead() {
         long sealed = partition.offsets().sealed();

@@ -25,9 +25,11 @@ final class TimeIndexAudit {
 
     private final List<TimeIndexEntry> byOffset;
     /**
-     * Lets {@link #check} stop early. Each time-index entry claims that the batches before it have no timestamp above
-     * its {@code previousMaxMs}. Element i is the lowest such limit in {@link #byOffset} from index i on. A batch
-     * within that limit cannot contradict any of those entries.
+     * Lets the audit avoid comparing each batch with every later entry of the time index.
+     *
+     * <p>Each entry states a maximum timestamp for the batches before it. This array holds the lowest of these values
+     * from each entry to the last. For example, entries with 500, 900, 700 give 500, 700, 700. A batch with timestamp
+     * 600 then needs no check against the last two entries.
      */
     private final long[] lowestPreviousMax;
 

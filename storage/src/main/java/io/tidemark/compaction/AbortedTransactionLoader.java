@@ -37,9 +37,10 @@ final class AbortedTransactionLoader {
     }
 
     /**
-     * Loads the aborted transactions that overlap the offset range from {@code from} to {@code to}.
+     * Loads the aborted transactions that overlap the given offset range. Stops early if there are too many to keep in
+     * memory.
      *
-     * @return the offset up to which loading is complete: {@code to}, or less if {@link #MAX_LOADED} was reached
+     * @return the offset up to which all aborted transactions are loaded: {@code to}, or less after an early stop
      */
     private long load(long from, long to) {
         ItemIterator entries = new ItemIterator(items, AbortedTransaction.from(partition, from, ITEMS_PER_QUERY));
@@ -47,8 +48,9 @@ final class AbortedTransactionLoader {
             ItemQueryResult.ItemWithKey entry = entries.next();
             AbortedTransaction aborted = AbortedTransaction.decode(entry.key(), entry.item());
             loaded.add(aborted);
-            // Each aborted transaction stores a lower bound, stableOffset: no transaction that is aborted later starts
-            // below it. We read in abort order, so we now have all aborted transactions that start below this bound.
+            // Check whether we can stop reading. We read the transactions in the order in which they were aborted. All
+            // transactions that were aborted after this one start at or above its stableOffset. So we already have
+            // every aborted transaction that starts below that offset.
             long stableOffset = aborted.stableOffset();
             boolean isFull = loaded.size() >= MAX_LOADED && stableOffset > from;
             if (stableOffset >= to || isFull) {

@@ -84,8 +84,9 @@ final class CompactionPass {
     }
 
     /**
-     * Collects the record keys of the segments that are not compacted yet. Stops when the key table is full or the
-     * deadline passes. Checks the deadline only after a segment, so that every compaction makes progress.
+     * Builds a map from each record key to its newest offset, for the segments that are not compacted yet. Stops when
+     * the map is full or the deadline passes. Checks the deadline only after a segment, so that every compaction makes
+     * progress.
      */
     private void readKeys(KeyOffsetTableBuilder keys, long from, AbortedTransactionLoader aborted, Instant until) {
         CompactionTransactionTracker transactions = aborted.newTracker(Set.of());

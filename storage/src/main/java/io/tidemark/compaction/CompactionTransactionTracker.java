@@ -28,7 +28,8 @@ final class CompactionTransactionTracker {
     /**
      * Creates a tracker that starts at the offset where compaction starts reading.
      *
-     * @param openProducers ids of the producers that have an open transaction at this offset
+     * @param known the aborted transactions, whose batches compaction can remove
+     * @param openProducers ids of the producers that have an open transaction at the start offset
      */
     CompactionTransactionTracker(List<AbortedTransaction> known, Set<Long> openProducers) {
         this.openProducers = new HashSet<>(openProducers);
@@ -47,9 +48,9 @@ final class CompactionTransactionTracker {
     }
 
     /**
-     * Remembers that compaction has read a batch of a transaction, and so must keep that transaction's marker. Call
-     * this for every data batch, even for one that is being removed. Only a later compaction, which finds no batch of
-     * the transaction, may remove the marker.
+     * Remembers that this batch's transaction still has data, so that its commit or abort marker is kept. A marker must
+     * outlive all batches of its transaction. So call this for every data batch, even for one that compaction is about
+     * to remove. A later compaction can then remove the marker.
      */
     void addBatch(StoredBatch batch) {
         if (batch.isTransactional()) {

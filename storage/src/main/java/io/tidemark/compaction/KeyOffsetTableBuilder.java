@@ -18,8 +18,8 @@ final class KeyOffsetTableBuilder {
     private boolean isFull;
 
     /**
-     * Creates an empty map for the record keys at the offsets {@code from} to {@code end - 1}. If the map reaches
-     * {@code maxSizeBytes}, it covers fewer offsets; {@link #end()} then returns where it stopped.
+     * Starts an empty map from each record key to its newest offset, for compaction. The map will cover the offsets
+     * {@code from} to {@code end - 1}, or fewer if it reaches {@code maxSizeBytes}.
      */
     KeyOffsetTableBuilder(long from, long end, int maxSizeBytes) {
         this.newestOffsets = new KeyOffsetTable(end - from, maxSizeBytes);
@@ -35,12 +35,18 @@ final class KeyOffsetTableBuilder {
         return isFull;
     }
 
-    /** Returns the exclusive end of the offset range whose record keys are collected. */
+    /**
+     * Returns the offset at which compaction's key-to-offset map ends. Records from this offset on are left for the
+     * next compaction.
+     */
     long end() {
         return end;
     }
 
-    /** Stops collecting keys at {@code offset}, exclusive. Called when compaction runs out of time. */
+    /**
+     * Limits compaction's key-to-offset map to the records below {@code offset}. Called when compaction has no time
+     * left to read more records.
+     */
     void endAt(long offset) {
         end = Math.min(end, offset);
     }

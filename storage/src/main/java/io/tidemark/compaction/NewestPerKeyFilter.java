@@ -11,7 +11,8 @@ import java.util.Optional;
  * Decides which records of a batch survive compaction, like Kafka's {@code Cleaner.shouldRetainRecord}. Does no I/O.
  *
  * <p>Compaction first scans a range of the log to find the newest record of each key. This filter then drops the older
- * records. It keeps a tombstone until the expiry time in its batch, the delete horizon (KIP-534).
+ * records. It also drops expired tombstones. Their expiry time is stored in the batch header, and is called the delete
+ * horizon (KIP-534).
  *
  * @param keys the newest offset of each key that the scan found
  * @param scanEnd the exclusive end offset of the scan. Records from there on are always kept.

@@ -10,7 +10,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Removes outdated records from batches during one compaction. Batches must arrive in offset order. Used by one thread.
+ * Removes records from batches during one compaction: older values of a key, aborted records, and expired tombstones
+ * and markers. Batches must arrive in offset order. Used by one thread.
  *
  * <p>Based on Kafka's {@code Cleaner.cleanInto}, but never keeps empty batches. Kafka needs them to remember producer
  * sequence numbers; Tidemark stores those in the head.
@@ -24,7 +25,7 @@ final class OutdatedRecordRemover {
     private final Set<Long> keptMarkers = new HashSet<>();
 
     /**
-     * Creates a remover for one compaction.
+     * Prepares to remove records during one compaction.
      *
      * @param deleteRetention {@code delete.retention.ms}: how long to keep tombstones, and the markers of transactions
      *     that have no records left
@@ -50,8 +51,8 @@ final class OutdatedRecordRemover {
     }
 
     /**
-     * Returns the batch without its outdated records, or empty if no record remains. If nothing in the batch changes,
-     * returns the same object.
+     * Compacts one batch: drops older values of a key, aborted records, and expired tombstones and markers. Returns
+     * empty if no record remains, and the same instance if nothing changes.
      */
     Optional<StoredBatch> apply(StoredBatch batch) {
         if (batch.isControl()) {

@@ -27,11 +27,11 @@ record UncompactedRange(long from, long to, long cleanSizeBytes, long dirtySizeB
      *
      * @param segments all segments of the partition from the log start on, without gaps
      * @param from the first offset that is not compacted yet
-     * @param before compaction must stop before this offset: the end of the segments, or the last stable offset if that
-     *     is lower
+     * @param endOffset compaction must stop before this offset. It is the end of the last segment, or the last stable
+     *     offset if that is lower.
      */
     static UncompactedRange of(
-            List<SegmentStatistics> segments, long from, long before, TopicConfig config, Instant now) {
+            List<SegmentStatistics> segments, long from, long endOffset, TopicConfig config, Instant now) {
         long cleanSizeBytes = 0;
         long dirtySizeBytes = 0;
         long to = from;
@@ -39,7 +39,7 @@ record UncompactedRange(long from, long to, long cleanSizeBytes, long dirtySizeB
         for (SegmentStatistics segment : segments) {
             boolean isDirty = segment.lastOffset() >= from;
             blockedUntil = isDirty ? blockedUntil(segment, config.minCompactionLag(), now) : Optional.empty();
-            if (segment.lastOffset() >= before || blockedUntil.isPresent()) {
+            if (segment.lastOffset() >= endOffset || blockedUntil.isPresent()) {
                 break;
             }
             cleanSizeBytes += segment.beginOffset() < from ? segment.sizeBytes() : 0;

@@ -41,7 +41,7 @@ public final class ConcurrentWriteBatcher<Q, R> {
     public record CommitLimits<Q>(int parallel, ToIntFunction<Q> size, int maxSize) {}
 
     /**
-     * Creates a batcher.
+     * Creates a batcher, which combines the write requests of several threads into one commit.
      *
      * @param waiter waits until the given future is complete
      * @param commit commits a group of requests, and returns one result supplier per request, in order. A supplier that
@@ -56,7 +56,10 @@ public final class ConcurrentWriteBatcher<Q, R> {
         this.commit = commit;
     }
 
-    /** Creates a batcher that runs one commit at a time, with no limit on the requests per commit. */
+    /**
+     * Creates a batcher that passes all waiting write requests to one call of {@code commit}. These calls never
+     * overlap.
+     */
     public ConcurrentWriteBatcher(Function<List<Q>, List<Supplier<R>>> commit) {
         this(new CommitLimits<>(1, request -> 0, 0), CompletableFuture::join, commit);
     }
@@ -64,8 +67,8 @@ public final class ConcurrentWriteBatcher<Q, R> {
     /**
      * A request whose thread waits for its result.
      *
-     * @param signal completes with the result of the request. An empty value tells the waiting thread to commit the
-     *     next group itself.
+     * @param signal completes with the result of the request. An empty value means that no other thread will commit the
+     *     request. The waiting thread must then commit it, together with other queued requests.
      */
     private record Waiting<Q, R>(Q request, CompletableFuture<Optional<Supplier<R>>> signal) {}
 
@@ -78,7 +81,10 @@ public final class ConcurrentWriteBatcher<Q, R> {
         return own.signal().join().orElseGet(() -> commitGroup(own)).get();
     }
 
-    /** Blocks until another thread has committed the request, or until it is this thread's turn to commit. */
+    /**
+     * Queues a write request if the maximum number of commits is already running; otherwise returns at once. After
+     * queuing, blocks until another thread has committed the request, or has told this thread to commit it.
+     */
     private Waiting<Q, R> enter(Q request) {
         Waiting<Q, R> own = new Waiting<>(request, new CompletableFuture<>());
         synchronized (queue) {
@@ -93,7 +99,6 @@ public final class ConcurrentWriteBatcher<Q, R> {
         return own;
     }
 
-    /** Commits the caller's request together with the waiting requests. Returns the result of the caller's request. */
     private Supplier<R> commitGroup(Waiting<Q, R> own) {
         List<Waiting<Q, R>> group = takeGroup(own);
         List<Supplier<R>> results;

@@ -10,7 +10,8 @@ import java.util.Optional;
 /**
  * A record to send to a subscriber.
  *
- * @param source the partition that the record came from; for a dead letter, its original partition
+ * @param source the partition that the record came from. If the subscriber reads a dead-letter topic, this is the
+ *     partition where the record was originally written.
  * @param sourceOffset the record's offset in {@code source}
  * @param record the record as stored in the subscribed topic
  */
@@ -19,13 +20,18 @@ public record DeliveredRecord(
     /** Size of the JSON of a record without topic name, key, value and headers; rounded up. */
     private static final int FIELDS_BYTES = 250;
 
-    /** A header value is a JSON array of numbers. One byte takes up to 5 characters: {@code "-128,"}. */
+    /**
+     * Maximum JSON size of one byte of a header value. Each byte is sent as a number in an array, and the longest is
+     * {@code "-128,"}.
+     */
     private static final int HEADER_BYTE_BYTES = 5;
 
     /** Maximum JSON size of one character of a header name. The longest form is a Unicode escape. */
     private static final int NAME_CHAR_BYTES = 6;
 
-    /** Returns an upper limit for the size of this record in the JSON payload that is sent to the function. */
+    /**
+     * Returns an upper limit for the size of this record in the JSON payload that is sent to the subscriber function.
+     */
     public long maxJsonBytes() {
         long bytes = FIELDS_BYTES + 2L * source.topic().value().length();
         bytes += base64Bytes(record.key()) + base64Bytes(record.value());

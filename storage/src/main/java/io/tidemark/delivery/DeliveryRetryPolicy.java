@@ -22,8 +22,8 @@ import java.util.Optional;
  */
 record DeliveryRetryPolicy(Subscription subscription) {
     /**
-     * Maximum number of consecutive records sent to the dead-letter topic. At this limit, the function itself is
-     * probably broken. If one more record fails, delivery blocks and keeps retrying that record.
+     * Maximum number of consecutive records sent to the dead-letter topic. At this limit, the subscriber function
+     * itself is probably broken. If one more record fails, delivery blocks and keeps retrying that record.
      */
     static final int MAX_DEAD_IN_A_ROW = 10;
 
@@ -46,10 +46,11 @@ record DeliveryRetryPolicy(Subscription subscription) {
     private static final int MAX_ERROR_LENGTH = 200;
 
     /**
-     * What to store before delivery continues.
+     * What to store after an attempt to deliver records to a subscriber.
      *
-     * @param cursor the new cursor
-     * @param deadLetter the record to store as a dead letter, if any. It must be stored before the cursor.
+     * @param cursor the subscription's new delivery progress in the partition
+     * @param deadLetter the record to append to the dead-letter topic, if any. Store it before the cursor. Otherwise a
+     *     crash in between would skip the record.
      */
     record Decision(SubscriptionCursor cursor, Optional<DeliveredRecord> deadLetter) {
         private static Decision goOn(SubscriptionCursor cursor) {
@@ -69,8 +70,8 @@ record DeliveryRetryPolicy(Subscription subscription) {
     }
 
     /**
-     * Decides what to do with a record that is too large to send to the function. The record does not count towards
-     * {@link #MAX_DEAD_IN_A_ROW}, because the function has not failed.
+     * Decides what to do with a record that is too large to send to the subscriber function. The record does not count
+     * towards {@link #MAX_DEAD_IN_A_ROW}, because the function has not failed.
      */
     Decision forTooLarge(SubscriptionCursor cursor, DeliveredRecord record, Instant now) {
         String error = "the record at offset " + record.record().offset() + " is too large for an event";

@@ -9,7 +9,8 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * Stores and reads {@link DeliveryRetryTimer}s, the timers that trigger a check for undelivered records. Thread-safe.
+ * Stores and reads {@link DeliveryRetryTimer}s. Each timer triggers a check for records that a subscriber has not
+ * received yet. Thread-safe.
  *
  * <p>A process skips writing a retry timer that it has already stored. This is safe, because a retry timer is never
  * deleted before its scheduled time.

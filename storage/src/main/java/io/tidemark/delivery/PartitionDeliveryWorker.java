@@ -148,8 +148,8 @@ final class PartitionDeliveryWorker {
         }
 
         /**
-         * Sends the next records to the subscribed function, and returns the new cursor. Returns empty if delivery must
-         * stop for now.
+         * Sends the next records to the subscribed function, and returns the new delivery position (cursor). Returns
+         * empty if delivery must stop for now.
          *
          * @param cursor the cursor as it was last read; another process may have changed it since
          */
@@ -208,7 +208,7 @@ final class PartitionDeliveryWorker {
             return reader.fetch().fetch(request, partition);
         }
 
-        /** Moves the cursor to the log start, because the records below it were deleted before they were delivered. */
+        /** Skips records that were deleted before their delivery: moves the delivery position to the log start. */
         private Optional<SubscriptionCursor> skipTo(long logStart, SubscriptionCursor cursor) {
             long skipped = Math.max(0, logStart - cursor.next());
             LOG.warn(
@@ -276,7 +276,8 @@ final class PartitionDeliveryWorker {
          * Releases this worker's lease, if it has one, so that another worker can deliver the partition's records. The
          * lease is stored in the cursor, together with the delivery position.
          *
-         * @return the current cursor if another process has changed it meanwhile; otherwise empty, and delivery stops
+         * @return empty if this worker can stop. If another process has changed the cursor meanwhile, returns the
+         *     changed cursor, so that the worker can decide again.
          */
         private Optional<SubscriptionCursor> releaseLease(SubscriptionCursor cursor) {
             boolean hasLease =

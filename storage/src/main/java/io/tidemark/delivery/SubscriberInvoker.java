@@ -11,8 +11,8 @@ public interface SubscriberInvoker {
     Duration CALL_LIMIT = Duration.ofMinutes(5);
 
     /**
-     * How long to wait for a function's response. Must exceed {@link #CALL_LIMIT}. Otherwise the next invocation could
-     * overlap with one that is still running.
+     * How long to wait for a subscribed function's response. Must exceed the function's maximum run time,
+     * {@link #CALL_LIMIT}. Otherwise the next invocation could overlap with one that is still running.
      */
     Duration CALL_TIMEOUT = CALL_LIMIT.plusSeconds(10);
 

@@ -18,9 +18,11 @@ import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 
 /**
- * Creates subscriptions. First stores the subscription, then a cursor for each partition, and finally starts delivery
- * in all partitions. If a process crashes during these steps, the client can repeat its request to complete the
- * subscription. Thread-safe.
+ * Creates subscriptions. Thread-safe.
+ *
+ * <p>First stores the subscription. Then stores a delivery position (cursor) for each partition. Finally starts
+ * delivery in all partitions. After a crash between these steps, the client can repeat its request to complete the
+ * subscription.
  */
 final class SubscriptionCreator {
     /**
@@ -160,8 +162,8 @@ final class SubscriptionCreator {
                     "Another request has created or deleted this subscription. Try again.");
         }
         Subscription stored = saved.get();
-        // Force any concurrent CreatePartitions request to retry. Otherwise it could miss this subscription, and its
-        // new partitions would get no cursors.
+        // Force any concurrent CreatePartitions request to retry. Otherwise it could miss this subscription, and the
+        // subscriber would get no records from the new partitions.
         return topics.restartGrowth(topic).map(current -> {
             forEachPartition(
                     current,

@@ -90,7 +90,8 @@ public final class SubscriptionService {
     /**
      * Creates a subscription, or changes its settings. Idempotent: after a crash, a retry completes the creation.
      *
-     * @param maxPartitions how many partitions all subscriptions together may have
+     * @param maxPartitions limit on the total number of subscribed partitions. For example, two subscriptions to a
+     *     topic with 3 partitions count as 6.
      */
     public ResultOrError<Subscription> put(SubscriptionRequest request, int maxPartitions) {
         return creation.put(request, maxPartitions);

@@ -1,6 +1,7 @@
 /**
- * Delivers the records of topics to functions. {@link io.tidemark.delivery.DeliveryStarter} finds partitions with
- * undelivered records, and {@link io.tidemark.delivery.PartitionDeliveryWorker} calls the function for one of them.
+ * Implements subscriptions: passes the records of a topic to a user's function, such as a Lambda function.
+ * {@link io.tidemark.delivery.DeliveryStarter} finds partitions with undelivered records.
+ * {@link io.tidemark.delivery.PartitionDeliveryWorker} delivers the records of one partition.
  * {@link io.tidemark.delivery.SubscriptionService} is the entry point.
  *
  * <p>Each subscription has a cursor in each partition. A delivery takes a lease on the cursor, invokes the function,

@@ -15,7 +15,8 @@ import io.tidemark.topic.PartitionId;
  * @param markerOffset the offset of the abort marker
  * @param firstOffset the offset of the transaction's first record. It may be below the log start, if this record was
  *     deleted.
- * @param stableOffset lower bound for the {@code firstOffset} of all transactions that are aborted later; 0 if unknown
+ * @param stableOffset transactions that are aborted later have no records below this offset. So a reader that stops
+ *     before it need not load them. 0 if unknown.
  */
 public record AbortedTransaction(long markerOffset, long producerId, long firstOffset, long stableOffset) {
     private static final String PREFIX = "A#";

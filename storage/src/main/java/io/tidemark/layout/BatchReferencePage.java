@@ -46,16 +46,16 @@ public record BatchReferencePage(long baseOffset, List<BatchReference> reference
         return ItemRangeQuery.descending(PartitionItemKeys.partitionKey(partition), sortKey(0), sortKey(offset), 1);
     }
 
-    /** Returns the query for the pages that begin at or above {@code from}, and below {@code before}. */
-    public static ItemRangeQuery between(PartitionId partition, long from, long before, int limit) {
+    /** Returns the query for the pages that begin in the range {@code [startOffset, endOffset)}. */
+    public static ItemRangeQuery between(PartitionId partition, long startOffset, long endOffset, int limit) {
         return ItemRangeQuery.ascending(
-                PartitionItemKeys.partitionKey(partition), sortKey(from), sortKey(before - 1), limit);
+                PartitionItemKeys.partitionKey(partition), sortKey(startOffset), sortKey(endOffset - 1), limit);
     }
 
-    /** Returns the query for the pages that begin below {@code before}, in descending order. */
-    public static ItemRangeQuery below(PartitionId partition, long before, int limit) {
+    /** Returns the query for the pages that begin below {@code endOffset}, in descending order. */
+    public static ItemRangeQuery below(PartitionId partition, long endOffset, int limit) {
         return ItemRangeQuery.descending(
-                PartitionItemKeys.partitionKey(partition), sortKey(0), sortKey(before - 1), limit);
+                PartitionItemKeys.partitionKey(partition), sortKey(0), sortKey(endOffset - 1), limit);
     }
 
     public List<BatchReferenceWithOffset> referencesWithOffsets() {

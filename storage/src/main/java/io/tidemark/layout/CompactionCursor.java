@@ -48,8 +48,8 @@ public record CompactionCursor(long cleaned, long mappedTo, long next, Set<Long>
     }
 
     /**
-     * Returns the condition that the stored cursor belongs to the same compaction as this cursor. The condition fails
-     * if another process has started a new compaction.
+     * Returns the write condition that the stored checkpoint belongs to the same compaction as this checkpoint. The
+     * condition fails if another process has started a compaction from a different offset.
      */
     public ItemCondition samePassCondition() {
         return ItemCondition.equal(CLEANED, ItemValue.of(cleaned));

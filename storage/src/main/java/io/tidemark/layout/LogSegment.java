@@ -88,10 +88,10 @@ public record LogSegment(
         return ItemRangeQuery.descending(PartitionItemKeys.partitionKey(partition), sortKey(0), sortKey(offset), 1);
     }
 
-    /** Returns the query for the segments that begin at or above {@code from}, and below {@code before}. */
-    public static ItemRangeQuery between(PartitionId partition, long from, long before, int limit) {
+    /** Returns the query for the segments that begin in the range {@code [startOffset, endOffset)}. */
+    public static ItemRangeQuery between(PartitionId partition, long startOffset, long endOffset, int limit) {
         return ItemRangeQuery.ascending(
-                PartitionItemKeys.partitionKey(partition), sortKey(from), sortKey(before - 1), limit);
+                PartitionItemKeys.partitionKey(partition), sortKey(startOffset), sortKey(endOffset - 1), limit);
     }
 
     /**

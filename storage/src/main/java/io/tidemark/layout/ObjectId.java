@@ -122,10 +122,7 @@ public record ObjectId(Bytes bytes) {
         return Byte.toUnsignedInt(bytes.at(SIZE_BYTES - 1));
     }
 
-    /**
-     * Returns the key prefix {@code data/<hex>} for a number from {@link #prefixNumber}. The prefix has no trailing
-     * slash.
-     */
+    /** Returns the object key prefix for a number from 0 to 255. For example, 10 gives {@code data/0a}. */
     public static String keyPrefix(int prefixNumber) {
         return KEY_PREFIX + HexFormat.of().toHexDigits((byte) prefixNumber);
     }

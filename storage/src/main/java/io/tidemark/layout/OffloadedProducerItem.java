@@ -29,7 +29,10 @@ public record OffloadedProducerItem(long producerId, ProducerState state, Instan
         return new ItemKey(PartitionItemKeys.partitionKey(partition), PREFIX + PartitionItemKeys.sortable(producerId));
     }
 
-    /** Returns the query for all idle producers that were moved out of this partition's head. */
+    /**
+     * Returns the query for the stored states of a partition's idle producers. Maintenance moves these states from the
+     * head into separate items, so that the head stays small.
+     */
     public static ItemRangeQuery range(PartitionId partition, int limit) {
         return ItemRangeQuery.ascending(
                 PartitionItemKeys.partitionKey(partition),

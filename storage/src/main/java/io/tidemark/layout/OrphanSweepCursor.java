@@ -13,7 +13,7 @@ import java.util.List;
  * the sort key {@code sweep}.
  *
  * <p>The sweep keeps the ids of referenced objects in memory. If they do not all fit, it checks one range of key
- * prefixes at a time. The key prefixes are numbered from 0; see {@link ObjectId#prefixNumber}.
+ * prefixes at a time. The prefixes of the object keys are {@code data/00} to {@code data/ff}, stored here as 0 to 255.
  *
  * <p>A lost or stale cursor is harmless: maintenance always reloads the referenced ids before it deletes anything.
  *
@@ -47,8 +47,9 @@ public record OrphanSweepCursor(Instant begunAt, int fromPrefix, int toPrefix, S
     }
 
     /**
-     * Returns a copy of this cursor with a new end for its range of key prefixes. The sweep checks the objects of one
-     * range at a time. It shortens the range if the ids of the referenced objects do not fit in memory.
+     * Returns a copy of this cursor that covers fewer object keys. The sweep needs this if the ids of the referenced
+     * objects do not fit in memory. Key prefixes are hexadecimal numbers: with 0x80, the range ends before {@code
+     * data/80}.
      *
      * @param prefixNumber the new end of the range, exclusive
      */
@@ -61,9 +62,9 @@ public record OrphanSweepCursor(Instant begunAt, int fromPrefix, int toPrefix, S
     }
 
     /**
-     * Returns the cursor for the key prefixes that the sweep has not checked yet. The sweep checks one range of
-     * prefixes at a time, and calls this after each range. If no prefixes remain, the returned cursor marks the sweep
-     * as finished.
+     * Returns the cursor from which the sweep continues after it has checked one range of object keys. For example,
+     * after {@code data/00} to {@code data/7f}, it continues with {@code data/80} to {@code data/ff}. After the last
+     * range, the returned cursor marks the sweep as finished.
      */
     public OrphanSweepCursor afterGroup() {
         return toPrefix == ObjectId.PREFIX_COUNT
@@ -75,7 +76,10 @@ public record OrphanSweepCursor(Instant begunAt, int fromPrefix, int toPrefix, S
         return KEY;
     }
 
-    /** Returns conditions that are true only while the stored cursor is the same as this cursor. */
+    /**
+     * Returns write conditions that fail if another maintenance run has advanced the sweep since this cursor was read.
+     * They keep two runs from overwriting each other's progress.
+     */
     public List<ItemCondition> unchangedConditions() {
         return List.of(
                 ItemFormatVersion.currentCondition(),

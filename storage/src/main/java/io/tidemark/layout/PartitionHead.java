@@ -17,7 +17,7 @@ import java.util.Optional;
  * conditional update of its head.
  *
  * @param tail references to the newest batches, in offset order and without gaps. The first of these batches begins at
- *     {@link Offsets#sealed}.
+ *     the offset where the pages end ({@link Offsets#sealed}).
  * @param fencing values that an append checks, so that a stale append cannot commit
  * @param sizeBytes total size of all batches. Can be too high, because compaction does not reduce this value.
  * @param producers the state of each idempotent producer, by producer id

@@ -26,7 +26,9 @@ public final class PartitionItemKeys {
         return PREFIX + partition.topic() + SEPARATOR + partition.partition();
     }
 
-    /** Returns the partition to which this partition key belongs. Returns empty for keys of other items. */
+    /**
+     * Parses a DynamoDB partition key, and returns the topic partition that it names. Returns empty if it names none.
+     */
     static Optional<PartitionId> partitionOf(String partitionKey) {
         if (!partitionKey.startsWith(PREFIX)) {
             return Optional.empty();

@@ -34,14 +34,20 @@ public record PartitionMaintenanceTask(TopicName topic, PartitionId partition, I
     private static final String SEPARATOR = "#";
     private static final String TOPIC = "topic";
 
-    /** Creates a queue entry whose due time is rounded up to a multiple of {@link #STEP}. */
+    /**
+     * Creates a maintenance queue entry for a partition. Its due time is {@code time}, rounded up to a multiple of
+     * {@link #STEP}.
+     */
     public static PartitionMaintenanceTask notBefore(TopicName topic, PartitionId partition, Instant time) {
         long toNextMs = STEP.toMillis() - 1;
         long roundedUpMs = Math.min(time.toEpochMilli(), Long.MAX_VALUE - toNextMs) + toNextMs;
         return notAfter(topic, partition, Instant.ofEpochMilli(roundedUpMs));
     }
 
-    /** Creates a queue entry whose due time is rounded down to a multiple of {@link #STEP}. */
+    /**
+     * Creates a maintenance queue entry for a partition. Its due time is {@code time}, rounded down to a multiple of
+     * {@link #STEP}.
+     */
     public static PartitionMaintenanceTask notAfter(TopicName topic, PartitionId partition, Instant time) {
         long stepMs = STEP.toMillis();
         long steps = Math.max(0, Math.floorDiv(time.toEpochMilli(), stepMs));
@@ -50,8 +56,8 @@ public record PartitionMaintenanceTask(TopicName topic, PartitionId partition, I
 
     @Override
     public ItemKey key() {
-        // All processes must compute the same shard. UUID.hashCode() is the same in all Java versions, but the hash
-        // code of a Java record such as PartitionId may differ.
+        // All processes must put a partition into the same shard of the maintenance queue. UUID.hashCode() is the same
+        // in all Java versions, but the hash code of a Java record such as PartitionId may differ.
         int shard = Math.floorMod(31 * partition.topic().value().hashCode() + partition.partition(), SHARDS);
         return new ItemKey(
                 PARTITION_KEY_PREFIX + shard,

@@ -36,8 +36,8 @@ public record PendingTopicPurge(TopicId topic, TopicName name, int partitionCoun
     /** Why the topic may have orphaned items. Stored as the constant's name in lower case. */
     public enum Cause {
         /**
-         * A process is creating the topic, or has crashed while creating it. After the topic is created, the process
-         * deletes this item.
+         * A process is creating the topic, or has crashed while creating it. If the creation succeeds, the process
+         * cancels the pending cleanup.
          */
         CREATING,
         /** The topic is being deleted. */

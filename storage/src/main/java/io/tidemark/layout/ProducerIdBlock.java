@@ -13,7 +13,7 @@ import io.tidemark.store.ItemValue;
  * partition key {@code N} and the sort key {@code producer-ids}.
  */
 public record ProducerIdBlock(long end) {
-    /** Number of ids in a block. Kafka uses the same number. */
+    /** Number of producer ids that a process reserves at once. Kafka uses the same number. */
     public static final int SIZE = 1_000;
 
     private static final ItemKey KEY = new ItemKey("N", "producer-ids");
@@ -24,7 +24,7 @@ public record ProducerIdBlock(long end) {
         return new ProducerIdBlock(SIZE);
     }
 
-    /** Returns the first id of the block. */
+    /** Returns the lowest producer id in this range. */
     public long begin() {
         return end - SIZE;
     }

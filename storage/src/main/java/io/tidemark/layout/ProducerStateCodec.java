@@ -40,7 +40,10 @@ public final class ProducerStateCodec {
         return AttributePath.of(NEWEST_OFFSETS, name(producerId));
     }
 
-    /** Encodes a producer id in Base64, without leading zero bytes. */
+    /**
+     * Returns the map key under which the head stores a producer's state. To keep the head small, this is the producer
+     * id in Base64, without leading zero bytes.
+     */
     static String name(long producerId) {
         byte[] bytes = ByteBuffer.allocate(Long.BYTES).putLong(producerId).array();
         int zeros = Math.min(Long.numberOfLeadingZeros(producerId) / Byte.SIZE, Long.BYTES - 1);
@@ -50,7 +53,7 @@ public final class ProducerStateCodec {
     }
 
     /**
-     * Parses the text that {@link #name} returns.
+     * Decodes a producer id from Base64. This is the reverse of {@link #name}.
      *
      * @throws IllegalArgumentException if the text is invalid
      */

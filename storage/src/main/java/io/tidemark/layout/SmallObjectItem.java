@@ -34,7 +34,7 @@ public final class SmallObjectItem {
                 .map(id -> new ItemKey(PARTITION_KEY_PREFIX + id.prefixNumber() / SHARDS, sortKey(objectKey)));
     }
 
-    /** Converts an item key back to the object key. */
+    /** Returns the key of the object that is stored in the item with this key. */
     public static String objectKey(ItemKey key) {
         return ObjectId.KEY_PREFIX + key.sortKey();
     }

@@ -59,7 +59,10 @@ public record SubscriptionCursor(
         ACTIVE,
         /** A user has paused the subscription. */
         PAUSED,
-        /** The function keeps failing on one record, which blocks delivery. The record is retried every 15 minutes. */
+        /**
+         * Delivery is blocked, because the subscriber's function keeps failing on one record. The record is retried
+         * every 15 minutes.
+         */
         WAITING;
 
         private String stored() {
@@ -135,8 +138,8 @@ public record SubscriptionCursor(
     }
 
     /**
-     * Returns the end of the offsets that can be delivered now, exclusive. Normally this is the last stable offset. A
-     * subscription that redelivers dead letters may stop earlier, at the end of the requested range ({@link #until}).
+     * Returns the offset before which delivery must stop for now. Normally this is the last stable offset. When a user
+     * asks to redeliver dead letters, that request sets an end offset ({@link #until}). Then the lower offset applies.
      */
     public long end(PartitionHead head) {
         return Math.min(head.lastStableOffset(), until.orElse(Long.MAX_VALUE));
@@ -173,7 +176,9 @@ public record SubscriptionCursor(
         return new SubscriptionCursor(subscription, next, state, lease, attempts, totals, until, newRevision);
     }
 
-    /** Returns conditions that are true only while no process has changed the stored cursor. */
+    /**
+     * Returns the conditions for a compare-and-set write. They fail if the stored cursor differs from this revision.
+     */
     public List<ItemCondition> unchangedConditions() {
         return List.of(ItemFormatVersion.currentCondition(), ItemCondition.equal(REVISION, ItemValue.of(revision)));
     }

@@ -10,8 +10,8 @@ import io.tidemark.topic.PartitionId;
 import java.util.List;
 
 /**
- * An entry of the time index, which tells a timestamp search where to start reading. Its sort key is
- * {@code I<index version>#<timestamp>}.
+ * An entry of the time index, which tells a timestamp search where to start reading. Each entry points to a batch that
+ * has a higher timestamp than the batches before it. Its sort key is {@code I<index version>#<timestamp>}.
  *
  * <p>Example: {@code fromOffset} is 10, {@code offset} is 20 and {@code previousMaxMs} is 500. This guarantees that
  * <b>offsets 10 to 19 have no timestamp above 500.</b> A search for 501 can skip them.
@@ -19,8 +19,8 @@ import java.util.List;
  * <p>The guarantee never expires, so a delayed write of an old entry is harmless. A missing entry only makes searches
  * slower.
  *
- * @param timestampMs the largest timestamp of the page or segment that contains {@code offset}; 0 or above. A
- *     search uses the first entry where this is at or after the requested time.
+ * @param timestampMs the largest timestamp of the page or segment that contains {@code offset}; 0 or above. A search
+ *     for 501 uses the first entry whose {@code timestampMs} is at least 501.
  * @param offset the base offset of the first batch with a timestamp above {@code previousMaxMs}
  * @param previousMaxMs the largest timestamp of the batches before this page or segment
  * @param fromOffset the first offset for which the guarantee is valid

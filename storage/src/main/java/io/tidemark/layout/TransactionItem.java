@@ -83,7 +83,8 @@ public record TransactionItem(
     }
 
     /**
-     * Returns one query per shard. Together, the queries find all transactional ids.
+     * Returns the queries that together find all transactional ids. The ids are spread over several DynamoDB partition
+     * keys, and each key needs its own query.
      *
      * @param limit maximum number of items that one query returns
      */
@@ -94,7 +95,7 @@ public record TransactionItem(
                 .toList();
     }
 
-    /** Returns conditions that are true only while no process has changed the stored item. */
+    /** Returns the write conditions for optimistic locking. They fail if the stored item is no longer this version. */
     public List<ItemCondition> unchangedConditions() {
         return List.of(ItemFormatVersion.currentCondition(), ItemCondition.equal(REVISION, ItemValue.of(revision)));
     }

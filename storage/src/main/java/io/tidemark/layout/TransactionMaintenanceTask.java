@@ -19,7 +19,8 @@ public record TransactionMaintenanceTask(TransactionalId id, Instant at) impleme
 
     @Override
     public ItemKey key() {
-        // All processes must compute the same shard. String.hashCode() is the same in all Java versions.
+        // The maintenance queue is spread over several partition keys (shards). All processes must choose the same
+        // shard for a transactional id. String.hashCode() is safe for this: it is the same in all Java versions.
         int shard = Math.floorMod(id.value().hashCode(), PartitionMaintenanceTask.SHARDS);
         return new ItemKey(
                 PartitionMaintenanceTask.PARTITION_KEY_PREFIX + shard,

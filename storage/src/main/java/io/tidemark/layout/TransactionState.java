@@ -63,7 +63,7 @@ public sealed interface TransactionState {
      * the missing markers.
      *
      * @param transaction the producer id and epoch of the transaction. The {@link TransactionItem} already contains the
-     *     next epoch.
+     *     next epoch, because ending a transaction bumps the epoch.
      */
     record Prepare(
             ProducerEpoch transaction, boolean committed, Instant startedAt, Set<PartitionInTransaction> partitions)

@@ -102,8 +102,8 @@ record FetchBatchCollector(FetchRequest request, PartitionSnapshot snapshot) {
             }
             if (chosen.isEmpty()) {
                 chosen.add(range);
-                // If the read starts in a block of a segment, most of that block may be before the fetch offset. So
-                // that block does not count toward the size limit.
+                // A segment block has many batches. Those before the fetch offset are read, but not returned. So do not
+                // count the first block toward the size limit. Otherwise the response could be far too small.
                 left -= range.isBlock() ? 0 : range.sizeBytes();
             } else if (range.isBlock() || range.sizeBytes() <= left) {
                 chosen.add(range.cutTo(left));

@@ -101,7 +101,11 @@ public record FetchedBatches(
                 abortedTransactions);
     }
 
-    /** Returns a copy without batches. The next fetch must start at {@code offset} again. */
+    /**
+     * Returns a copy without batches, for when they exceed the size limit of the fetch.
+     *
+     * @param offset where this fetch started; the next fetch must start there again
+     */
     FetchedBatches withoutBatches(long offset) {
         return new FetchedBatches(highWatermark, lastStableOffset, logStartOffset, offset, List.of(), List.of());
     }

@@ -111,7 +111,8 @@ public final class PartitionStatusReader {
                 ? Optional.empty()
                 : Optional.of((state.nextSequence() - 1) & Integer.MAX_VALUE);
         Instant lastAppend = now.truncatedTo(ChronoUnit.MINUTES).minus(Duration.ofMinutes(state.idleMinutes(now)));
-        // A transaction with an abort marker has ended, even if the partition head still lists it as open.
+        // An abort takes two head updates: one appends the marker, and a later one removes the transaction from the
+        // head. Between the two, do not report the transaction as open.
         Optional<Long> transactionStart = head.transactions()
                 .openOf(producerId)
                 .filter(open -> open.producer().equals(producer)

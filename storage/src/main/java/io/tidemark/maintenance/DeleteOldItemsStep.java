@@ -110,8 +110,8 @@ final class DeleteOldItemsStep implements MaintenanceStep {
     /**
      * Deletes the obsolete entries of the time index: those at or below the log start offset.
      *
-     * <p>The index is sorted by timestamp, not by offset. So the scan cannot stop at the first entry that it keeps. It
-     * continues until it keeps an entry that is newer than all records that were just deleted.
+     * <p>The index is sorted by timestamp, not by offset, so obsolete and valid entries can be mixed. The scan
+     * therefore stops only at a valid entry whose timestamp is later than all the deleted records.
      */
     private void removeIndexEntries(PartitionId partition, PartitionHead head, Removed removed) {
         int limit = Math.min(removed.count() + 1, ITEMS_PER_QUERY);

@@ -27,9 +27,9 @@ final class MaintenanceQueue {
     private static final int MAX_PARTITIONS = 100;
 
     /**
-     * Maximum number of entries that one maintenance run reads from each shard of its queue. An entry names a partition
-     * or a transaction to check. After the run has taken {@link #MAX_PARTITIONS} partitions, it continues reading only
-     * to find transactions.
+     * Maximum number of entries that one maintenance run reads from each shard of its queue. The queue mixes partitions
+     * and transactions. This limit is above {@link #MAX_PARTITIONS}, so that a run also finds transactions behind a
+     * backlog of partitions.
      */
     private static final int MAX_READ = 1_000;
 
@@ -41,7 +41,7 @@ final class MaintenanceQueue {
 
     /**
      * Returns the queue entries that are due, oldest first. If an entry or a whole shard of the queue cannot be read,
-     * adds this failure to the report, and continues with the next one.
+     * adds the error to {@code failures}, and continues with the next one.
      */
     List<MaintenanceQueueEntry> due(Instant now, MaintenanceFailureLog failures) {
         List<MaintenanceQueueEntry> due = new ArrayList<>();
@@ -92,7 +92,10 @@ final class MaintenanceQueue {
         replaceBy(entry, next.map(time -> new TransactionMaintenanceTask(entry.id(), time)));
     }
 
-    /** Reschedules an unfinished partition, so that the next maintenance run handles other waiting partitions first. */
+    /**
+     * Moves a partition back in the queue after its maintenance has failed or was not finished. The next maintenance
+     * run then handles other waiting partitions first.
+     */
     void postpone(PartitionMaintenanceTask entry, Instant now) {
         PartitionMaintenanceTask later = PartitionMaintenanceTask.notAfter(entry.topic(), entry.partition(), now);
         if (later.at().isAfter(entry.at())) {

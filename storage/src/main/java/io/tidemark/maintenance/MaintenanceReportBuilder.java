@@ -40,7 +40,10 @@ final class MaintenanceReportBuilder {
         swept = Optional.of(result);
     }
 
-    /** Tracks the time of the oldest unmerged batch across all partitions. */
+    /**
+     * Records since when a partition's batches have waited to be merged into a segment. The report shows the longest
+     * wait of all partitions.
+     */
     synchronized void unmergedSince(Instant time) {
         if (oldestUnmerged.isEmpty() || time.isBefore(oldestUnmerged.get())) {
             oldestUnmerged = Optional.of(time);

@@ -35,7 +35,7 @@ import java.util.Optional;
  * Maintenance step that copies the batches of many {@link BatchReferencePage}s into one {@link LogSegment}. Readers
  * then need fewer requests. Thread-safe.
  *
- * <p>The merge takes effect when this step advances the {@code merged} offset in the partition head.
+ * <p>The head stores the offset at which the segments end. This step commits a merge by advancing that offset.
  */
 final class MergePagesStep implements MaintenanceStep {
     private static final int PAGES_PER_QUERY = 100;

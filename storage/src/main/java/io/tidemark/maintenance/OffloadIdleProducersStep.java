@@ -96,7 +96,7 @@ final class OffloadIdleProducersStep implements MaintenanceStep {
     /**
      * Scans the producer states that were moved out of the head, and deletes the expired ones.
      *
-     * @return when the next state expires; the current time if maintenance ran out of time during the scan
+     * @return when to scan again. Normally this is when the next state expires. If the scan ran out of time, it is now.
      */
     private Optional<Instant> readAndDelete(MaintenanceStepInput job) {
         Optional<Instant> next = Optional.empty();

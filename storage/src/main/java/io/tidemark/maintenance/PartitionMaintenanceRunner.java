@@ -84,7 +84,8 @@ final class PartitionMaintenanceRunner {
     private void maintain(PartitionMaintenanceTask entry, MaintenanceReportBuilder report) {
         Optional<MaintenanceStepInput> job = read(entry);
         if (job.isEmpty()) {
-            // The topic was deleted, so only remove the queue entry. The PURGE step deletes the partition's data.
+            // The topic was deleted, so remove the partition from the maintenance queue. A separate cleanup of deleted
+            // topics removes its data.
             queue.replace(entry, Optional.empty());
             return;
         }
@@ -92,8 +93,8 @@ final class PartitionMaintenanceRunner {
         if (!result.finished()) {
             queue.postpone(entry, time.start());
         } else if (runsAllSteps) {
-            // If an operator ran only some steps, leave the partition queued. Otherwise the other steps might never
-            // run.
+            // Reschedule or dequeue the partition only after all maintenance steps ran. If an operator selected only
+            // some steps, the partition must stay queued for the others.
             queue.replace(entry, result.next());
         }
     }

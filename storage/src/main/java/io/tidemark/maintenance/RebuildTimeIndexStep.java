@@ -30,8 +30,10 @@ import org.slf4j.LoggerFactory;
  * example, after a record dated 2100, pages with normal timestamps get no entry. Once that record is deleted, lookups
  * in these pages would be slow.
  *
- * <p>So this step runs before the record with the largest timestamp is deleted. It also runs if there is no index. It
- * does not run when compaction removes that record, because detecting this would take a full scan.
+ * <p>So this step runs when the log start has passed the record with the largest timestamp. It runs before maintenance
+ * deletes that record's data. It also runs if there is no index.
+ *
+ * <p>Compaction can remove that record, too. This causes no rebuild, because detecting it would take a full scan.
  */
 final class RebuildTimeIndexStep implements MaintenanceStep {
     /** Maximum number of attempts to switch to the new time index. A concurrent seal makes an attempt fail. */
@@ -74,7 +76,8 @@ final class RebuildTimeIndexStep implements MaintenanceStep {
             if (outcome instanceof ConditionalWriteResult.Applied<PartitionHead> applied) {
                 log("time index rebuilt", job, builder, start);
                 deleteEntriesBefore(job.partition(), builder.newVersion());
-                // Another rebuild may be needed, because the log start may have moved in the meantime.
+                // More records may have been deleted while the time index was rebuilt. So tell maintenance that the
+                // index may need another rebuild.
                 return new MaintenanceStepResult.Done(applied.item(), true);
             }
             head = ((ConditionalWriteResult.ConditionFailed<PartitionHead>) outcome)

@@ -75,7 +75,7 @@ final class RetentionStep implements MaintenanceStep {
         LogIterator<SegmentOrPage> parts = parts(job);
         while (parts.hasNext()) {
             SegmentOrPage part = parts.next();
-            // compare the age with the limit: the sum of timestamp and limit could overflow
+            // Compare the age with retention.ms. Adding retention.ms to the timestamp instead could overflow.
             long ageMs = job.now().toEpochMilli() - timeMs(part);
             if (ageMs <= limit.toMillis()) {
                 return new TimePlan(low, expiry(part, limit));

@@ -88,8 +88,8 @@ final class TimeIndexBuilder {
     }
 
     /**
-     * Returns the head update that activates the new time index. The update fails if the index was rebuilt
-     * concurrently, or if a page was added since the last {@link #extendTo}.
+     * Returns the head update that makes time lookups use the rebuilt index. The update fails if another process has
+     * rebuilt the index first. It also fails if the partition has a new page that this builder has not indexed yet.
      */
     ItemUpdate switchToNewVersion(PartitionHead head) {
         long sealed = head.offsets().sealed();

@@ -40,8 +40,8 @@ final class TimeIndexEntryMerger {
                 new TimeIndexEntry(highest.timestampMs(), lowest.offset(), lowest.previousMaxMs(), lowest.fromOffset());
         if (items.put(key(partition, version, highest), replacement.encode(), List.of(highest.unchangedCondition()))
                 instanceof ConditionalWriteResult.ConditionFailed) {
-            // Another process changed the entry that we tried to overwrite with the combined entry. The combined entry
-            // is not stored, so lookups still need all old entries.
+            // Another process has changed the highest index entry, so we could not overwrite it with the replacement.
+            // Do not delete the other entries: without the replacement, time lookups still need them.
             return;
         }
         for (TimeIndexEntry entry : entries.subList(0, entries.size() - 1)) {
@@ -50,8 +50,9 @@ final class TimeIndexEntryMerger {
     }
 
     /**
-     * Returns the time-index entries that point into the merged pages, lowest timestamp first. The list may be
-     * incomplete. That is harmless: a missed entry stays in the index and is still valid.
+     * Returns the time-index entries that point into the pages that were just merged into a segment. The lowest
+     * timestamp comes first. The list may be incomplete. That is harmless: a missed entry stays in the index and is
+     * still valid.
      */
     private List<TimeIndexEntry> entries(PartitionId partition, PartitionHead head, List<BatchReferencePage> merged) {
         long version = head.sealedMax().indexVersion();

@@ -38,8 +38,8 @@ final class TopicAndObjectCleanup {
 
     /**
      * Number of upcoming maintenance runs that sweep even if no sweep is due. These extra sweeps free space soon after
-     * a topic deletion or a merge. One is not enough, because a sweep skips recently written objects. Extra sweeps run
-     * only if this process is the only user of the stores.
+     * a topic deletion or a merge. One extra sweep is not enough, because a sweep skips recently written objects. Extra
+     * sweeps run only if this process is the only user of the stores.
      */
     private volatile int sweepsLeft;
 

@@ -19,9 +19,10 @@ import java.util.stream.Collectors;
  * <p>Load the partition head first, then this list, then the segments and pages. Otherwise, aborted records could be
  * returned as committed.
  *
- * <p>Maintenance can delete the item of an aborted transaction during a read, so this list can miss the transaction.
- * Such a read must fail and be retried. If the abort marker is in the tail, {@link #checkTail} notices the missing
- * item. Otherwise, maintenance has already deleted the marker's segment or page, so the reader fails to load it.
+ * <p>Each aborted transaction is stored in its own item. Maintenance can delete that item during a read, so this list
+ * can miss the transaction. Such a read must fail and be retried. If the abort marker is in the tail, {@link
+ * #checkTail} notices the missing item. Otherwise, maintenance has already deleted the marker's segment or page, so the
+ * reader fails to load it.
  *
  * @param transactions the aborted transactions that end at or above the reader's offset and begin below {@code end}, in
  *     the order of their markers
@@ -43,9 +44,9 @@ public record AbortedTransactionList(List<AbortedTransaction> transactions, long
             stored.nextPage().forEach(entry -> found.add(AbortedTransaction.decode(entry.key(), entry.item())));
             if (stored.hasNextPage() && !found.isEmpty()) {
                 AbortedTransaction last = found.get(found.size() - 1);
-                // Try to avoid more queries. Each aborted transaction stores a stableOffset: no transaction that is
-                // aborted later begins below it. So the transactions loaded so far are enough if the reader stops at
-                // that offset.
+                // More aborted transactions may be stored, but the reader may not need them. No transaction that was
+                // aborted after the last loaded one begins below last.stableOffset(). So the list is complete up to
+                // that offset. Let the reader stop there, instead of querying the rest.
                 if (last.stableOffset() > offset) {
                     checkTail(head, found, offset, last.markerOffset());
                     return new AbortedTransactionList(found, Math.min(lastStable, last.stableOffset()));
@@ -57,8 +58,9 @@ public record AbortedTransactionList(List<AbortedTransaction> transactions, long
     }
 
     /**
-     * Checks that the reader has loaded an aborted transaction for each abort marker in the tail. Checks only markers
-     * in the given offset range. A transaction can be missing if maintenance deleted its item after the head was read.
+     * Keeps a READ_COMMITTED reader from returning aborted records. Each abort marker in the tail must belong to one of
+     * the aborted transactions that were loaded. Checks only markers in the given offset range. A transaction can be
+     * missing if maintenance deleted its item after the head was read.
      *
      * <p>An abort that is still in progress may have no item yet. This is safe, because the reader stops before the
      * records of that transaction.

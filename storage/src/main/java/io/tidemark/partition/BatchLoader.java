@@ -19,7 +19,10 @@ public final class BatchLoader {
     /** Approximate maximum size of one ranged GET. Larger reads are split into parallel requests. */
     private static final int RANGE_SIZE_BYTES = 1 << 20;
 
-    /** Maximum bytes to load at once; see {@link #chunks}. A single {@link BatchByteRange} may exceed this limit. */
+    /**
+     * Maximum size of a chunk: a group of batches that are loaded into memory together. A single batch or segment block
+     * is never split, so it may exceed this limit.
+     */
     static final int CHUNK_SIZE_BYTES = 8 << 20;
 
     private static final int BASE_OFFSET_SIZE_BYTES = Long.BYTES;
@@ -59,7 +62,8 @@ public final class BatchLoader {
     /**
      * Reads all batches in these {@link BatchByteRange}s, in order.
      *
-     * @throws StalePartitionHeadException if an object does not exist any more, because maintenance has compacted or deleted it
+     * @throws StalePartitionHeadException if an object does not exist any more, because maintenance has compacted or
+     *     deleted it
      */
     public List<StoredBatch> load(List<BatchByteRange> ranges) {
         List<List<BatchByteRange>> groups = adjacent(ranges);
@@ -84,7 +88,8 @@ public final class BatchLoader {
     }
 
     /**
-     * Groups {@link BatchByteRange}s that are contiguous in the same object, so that each group needs only one ranged GET.
+     * Groups {@link BatchByteRange}s that are contiguous in the same object, so that each group needs only one ranged
+     * GET.
      */
     private static List<List<BatchByteRange>> adjacent(List<BatchByteRange> ranges) {
         List<List<BatchByteRange>> groups = new ArrayList<>();

@@ -25,7 +25,10 @@ import java.util.NoSuchElementException;
 public final class LogIterator<T extends SegmentOrPage> implements Iterator<T> {
     private static final int ITEMS_PER_QUERY = 64;
 
-    /** Number of pages that a query reads in addition to the estimated number, because pages differ in size. */
+    /**
+     * The iterator estimates how many pages hold the bytes that the caller wants. It loads this many extra pages,
+     * because pages differ in size.
+     */
     private static final int SPARE_PAGES = 4;
 
     private final ItemStore items;
@@ -35,15 +38,15 @@ public final class LogIterator<T extends SegmentOrPage> implements Iterator<T> {
     private final Iterator<BatchReferenceWithOffset> tail;
     private Iterator<ItemQueryResult.ItemWithKey> entries = Collections.emptyIterator();
 
-    /** End (exclusive) of the offsets that the current DynamoDB query covers. From there on, a new query is needed. */
+    /** Segments and pages are loaded with DynamoDB queries. This is the first offset that needs a new query. */
     private long entriesEnd;
 
-    /** Number of segments or pages left until the current DynamoDB query reaches its item limit. */
+    /** How many more segments or pages the iterator may take from its last DynamoDB query. At 0, it queries again. */
     private int entriesLeft;
 
     private long next;
 
-    /** Size of the batches that the caller expects to read; 0 if it is unknown. */
+    /** How many bytes the caller expects to read, or 0 if unknown. Decides how many pages one query loads. */
     private long expectedBytes;
 
     /** Size of the batches in the last page that was read; 0 before the first page. */

@@ -21,7 +21,10 @@ import org.slf4j.LoggerFactory;
  * missing entry.
  */
 final class MaintenanceScheduler {
-    /** Delay between an append and maintenance. Maintenance seals a short tail only after it has reached this age. */
+    /**
+     * How long after an append maintenance should visit the partition. An earlier visit could not seal a short tail,
+     * because maintenance waits until the tail is this old.
+     */
     private static final Duration DELAY = Duration.ofMinutes(10);
 
     private static final int MAX_REMEMBERED = 1_000;

@@ -25,15 +25,18 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /**
- * Moves ("offloads") the state of each idle producer from the {@link PartitionHead} to its own item, an {@link
- * OffloadedProducerItem}. Otherwise the head would grow with every client restart. Thread-safe.
+ * Moves ("offloads") the state of each idle producer from the {@link PartitionHead} to its own item, an
+ * {@link OffloadedProducerItem}. Otherwise the head would grow with every client restart. Thread-safe.
  *
- * <p>The producer's next append reads that item. Before this append commits, another process may write a newer state to
- * the item. To reveal this race, the head stores an offset above the last batch of every moved producer ({@link
- * PartitionHead.Fencing#offloadedBelow}). The append checks this offset when it commits.
+ * <p>The producer's next append reads that item, but the state can become stale before the append commits. Another
+ * process may append for the same producer, and then move the newer state out of the head.
+ *
+ * <p>To detect this race, the head stores an offset above the last batch of every moved producer
+ * ({@link PartitionHead.Fencing#offloadedBelow}). The append does not commit if this offset has passed the high
+ * watermark that it saw earlier.
  */
 public final class OffloadedProducerStore {
-    /** Idle producers are moved out of the head when it holds more than this many producers. */
+    /** If the head holds more producers than this, the state of idle producers moves to separate items. */
     public static final int OFFLOAD_IDLE_ABOVE = 8;
 
     /**

@@ -24,12 +24,15 @@ public final class PartitionErrorConverter {
         return guard(partition, answer, ResultOrError::failure);
     }
 
-    /** Returns the supplier's result. If the supplier throws, {@code refused} builds a result from the Kafka error. */
-    public static <A> A guard(TopicPartition partition, Supplier<A> answer, Function<KafkaErrorDetails, A> refused) {
+    /**
+     * Returns the supplier's result. If the supplier throws, converts the exception to a Kafka error, and returns what
+     * {@code onError} builds from it.
+     */
+    public static <A> A guard(TopicPartition partition, Supplier<A> answer, Function<KafkaErrorDetails, A> onError) {
         try {
             return answer.get();
         } catch (RuntimeException e) {
-            return refused.apply(refusal(partition, e));
+            return onError.apply(refusal(partition, e));
         }
     }
 

@@ -37,8 +37,8 @@ public final class PartitionHeadStore {
     /**
      * A partition head in the cache.
      *
-     * @param requestedAt shows how fresh the head is. This process numbers its reads and updates of heads in increasing
-     *     order. This is the number of the request that returned the head.
+     * @param requestedAt value of a counter that this process increases before each request to read or update heads. A
+     *     higher value means that the head was requested later.
      */
     public record CachedHead(PartitionHead head, long requestedAt) {
         /**
@@ -68,11 +68,12 @@ public final class PartitionHeadStore {
     }
 
     /**
-     * Returns a lower bound for the creation time of new objects.
+     * Returns a lower bound for creation times. New objects must get a later time, even if this process's clock is
+     * behind.
      *
-     * <p>The sweep deletes old objects that are unused. So each head stores a time, and appends of older objects are
-     * rejected. This method returns the latest such time that this process has seen. New objects get a later creation
-     * time, even if this process's clock is behind.
+     * <p>The sweep deletes unused objects that were created before a certain time, the cutoff. It first stores the
+     * cutoff in each head. The partition then rejects appends of older objects, because they may be deleted. This
+     * method returns the latest cutoff that this process has seen in any head.
      */
     public long highestObjectCutoffMs() {
         return highestObjectCutoffMs.get();
@@ -136,8 +137,9 @@ public final class PartitionHeadStore {
     /**
      * Updates a head if the conditions of the update are true.
      *
-     * @param update must contain the condition {@link io.tidemark.layout.ItemFormatVersion#currentCondition}.
-     *     Otherwise, the update could create a head for a deleted partition.
+     * @param update must require that the head exists, with
+     *     {@link io.tidemark.layout.ItemFormatVersion#currentCondition}. Otherwise, the update could create a head for
+     *     a deleted partition.
      */
     public ConditionalWriteResult<PartitionHead> update(PartitionId partition, ItemUpdate update) {
         ItemKey key = PartitionHead.key(partition);
@@ -170,7 +172,7 @@ public final class PartitionHeadStore {
         if (cachedHigh == receivedHigh) {
             return received.requestedAt() > cached.requestedAt() ? received : cached;
         }
-        // The head with the larger high watermark contains all changes of the other head.
+        // The high watermark never decreases. So the version of the head with the larger high watermark is newer.
         PartitionHead newer = receivedHigh > cachedHigh ? received.head() : cached.head();
         return new CachedHead(newer, Math.max(cached.requestedAt(), received.requestedAt()));
     }

@@ -19,7 +19,11 @@ public final class RecentObjectCache implements ObjectStore {
     private final ObjectStore objects;
     private final LruCache<String, Bytes> recent;
 
-    /** @param maxBytes maximum size of all objects in memory together; with 0, none are kept */
+    /**
+     * Creates a cache in front of an object store.
+     *
+     * @param maxBytes maximum size of all objects in memory together; with 0, none are kept
+     */
     public RecentObjectCache(ObjectStore objects, long maxBytes) {
         this.objects = objects;
         this.recent = new LruCache<>(maxBytes, Bytes::size);

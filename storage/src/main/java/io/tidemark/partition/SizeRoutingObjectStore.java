@@ -48,7 +48,8 @@ public final class SizeRoutingObjectStore implements ObjectStore {
     }
 
     /**
-     * Combines the two stores. Returns {@code objects} itself if it is already a {@code SizeRoutingObjectStore}.
+     * Returns a store that keeps small batch objects in {@code items} (DynamoDB), and all others in {@code objects}
+     * (S3). Returns {@code objects} itself if it is already such a store.
      *
      * @param executor runs the requests of {@link #getAll} and {@link #delete} in parallel
      */
@@ -117,8 +118,8 @@ public final class SizeRoutingObjectStore implements ObjectStore {
     }
 
     /**
-     * Reads the byte ranges, in parallel unless {@link #isLocal} is true. Reads of small objects are batched, up to
-     * {@link ItemStore#MAX_KEYS} per request.
+     * Reads the byte ranges in parallel. One DynamoDB request reads up to {@link ItemStore#MAX_KEYS} small objects. If
+     * the objects are on this machine, reads them one by one instead.
      */
     @Override
     public List<Optional<Bytes>> getAll(List<ObjectRange> ranges) {

@@ -94,7 +94,7 @@ public final class TailWriter {
         }
         environment.runInBackground(() -> {
             try {
-                // Check again: the tail may have been sealed while this task was waiting.
+                // Check that the tail is still long. It may have been sealed before this background task started.
                 PartitionHead newest =
                         heads.cached(partition).map(CachedHead::head).orElse(head);
                 if (newest.tail().size() >= SEAL_LENGTH) {

@@ -27,8 +27,10 @@ public final class TopicPartitionLookup {
     public record ResolvedPartition(Topic topic, PartitionId id) {}
 
     /**
-     * Returns the topic, or UNKNOWN_TOPIC_OR_PARTITION if it does not exist. If the cached topic does not have all
-     * these partitions, reads the topic from the store. The topic may have got more partitions since it was cached.
+     * Returns the topic, or UNKNOWN_TOPIC_OR_PARTITION if it does not exist.
+     *
+     * @param partitions the partitions that the caller wants to use. If the cached topic lacks one, the topic is read
+     *     again, because the partition may be new.
      */
     public ResultOrError<Topic> topic(TopicName name, Collection<Integer> partitions) {
         Optional<Topic> cached = topics.cachedOrRead(name);
@@ -57,8 +59,8 @@ public final class TopicPartitionLookup {
     }
 
     /**
-     * Returns a partition if clients may write to it. Otherwise returns an error, see
-     * {@link #findWritable(Topic, int)}.
+     * Returns a partition if clients may write to it. Returns INVALID_TOPIC_EXCEPTION for Kafka's internal topics, and
+     * UNKNOWN_TOPIC_OR_PARTITION if the partition does not exist.
      */
     public ResultOrError<ResolvedPartition> findWritable(TopicPartition partition) {
         return topic(partition.topic(), List.of(partition.partition()))

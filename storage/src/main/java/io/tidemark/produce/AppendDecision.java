@@ -26,9 +26,9 @@ sealed interface AppendDecision {
     /**
      * Retriable error for a batch that reuses a sequence number of an earlier transaction.
      *
-     * <p>Such a batch is either new (KafkaJS can reuse numbers) or a delayed duplicate. To find out which, Tidemark
-     * first rejects it with this error. A client retries only a batch that it still waits for. So if the batch arrives
-     * again, Tidemark appends it as new.
+     * <p>Such a batch may be a delayed duplicate. It may also be new, because KafkaJS can reuse numbers. Tidemark
+     * returns this error to find out which. The client does not retry a delayed duplicate, because it no longer waits
+     * for that response. So if the client does retry, the batch is new, and Tidemark appends it.
      */
     KafkaErrorDetails USED_SEQUENCE = new KafkaErrorDetails(
             KafkaError.NOT_LEADER_OR_FOLLOWER,
@@ -63,8 +63,9 @@ sealed interface AppendDecision {
             Optional<ProducerTransaction> begun) {
 
         /**
-         * Returns the producer's state after appending {@code newest}.
+         * Returns the state that the producer has after the append.
          *
+         * @param newest the batch that is appended
          * @param minute the time of the append, from {@link ProducerState#minuteOf}
          */
         ProducerState after(ProducerState.Batch newest, int minute) {
@@ -85,11 +86,14 @@ sealed interface AppendDecision {
         /** Read the head again, because the cached one may be stale. */
         NEWER_HEAD,
         /**
-         * Look for the producer's state in a separate item, because it is not in the head. The state of an idle
-         * producer moves to such an item ({@link io.tidemark.layout.OffloadedProducerItem}).
+         * The head has no state for this producer. The state of an idle producer moves from the head to its own item
+         * ({@link io.tidemark.layout.OffloadedProducerItem}). The caller must look for that item.
          */
         OFFLOADED_STATE,
-        /** Add this partition to the producer's transaction, or verify that it was added. */
+        /**
+         * A transactional batch can be appended only if the partition is part of the transaction. The caller must ask
+         * the transaction coordinator to add the partition, or to confirm that it was added.
+         */
         TRANSACTION,
         /** Store the batch again, because its object is so old that maintenance may have deleted it as an orphan. */
         NEW_OBJECT,
@@ -166,7 +170,8 @@ sealed interface AppendDecision {
      * Detects a batch that reuses a sequence number of an earlier transaction. Such a batch looks like a duplicate, but
      * may have new records: KafkaJS reuses numbers after a lost response.
      *
-     * @return the producer's new sequence state, in case the caller appends the batch; empty if no number is reused
+     * @return empty if no number is reused. Otherwise, the producer's next sequence number and recent batches. The head
+     *     must store these if the batch is appended as new.
      */
     private static Optional<SequenceRules.Verdict.Next> reuse(
             ProducerState known, PendingBatch batch, PartitionHead head) {

@@ -37,10 +37,10 @@ final class AppendPlan {
     private boolean needsExactOffsets;
 
     /**
-     * A producer's last batch in this plan.
+     * A producer's last batch among the batches that one head update appends.
      *
-     * @param count how many batches the producer has in this plan
-     * @param offsetsBefore how many records come before the batch in this plan
+     * @param count how many batches the producer has in the update
+     * @param offsetsBefore how many records come before the batch in the update
      * @param after the producer's state after the batch
      * @param head the partition head before the batch
      */
@@ -51,7 +51,11 @@ final class AppendPlan {
         }
     }
 
-    /** @param maxPerProducer maximum number of batches of one producer */
+    /**
+     * Starts an empty list of batches that one head update will append.
+     *
+     * @param maxPerProducer maximum number of batches of one producer
+     */
     AppendPlan(CachedHead seen, Instant now, int maxPerProducer) {
         this.seen = seen;
         this.minute = ProducerState.minuteOf(now);
@@ -64,12 +68,14 @@ final class AppendPlan {
         return batches;
     }
 
-    /** Returns the number of records in all batches. */
     long recordCount() {
         return recordCount;
     }
 
-    /** Returns whether the plan has reached its batch limit, either in total or for the producer of this batch. */
+    /**
+     * Returns whether the planned head update has no room for this batch. An update has a limit on its batches in
+     * total, and a limit per producer.
+     */
     boolean isFullFor(PendingBatch batch) {
         return batches.size() == room
                 || newestOf(batch)
@@ -78,7 +84,8 @@ final class AppendPlan {
     }
 
     /**
-     * Adds a batch to the plan. Returns false if the batch cannot be appended now, for example if it is out of order.
+     * Adds a batch to the planned head update. Returns false if the batch cannot be appended now, for example if it is
+     * out of order.
      */
     boolean add(PendingBatch batch) {
         Optional<ProducerEntry> newest = newestOf(batch);
@@ -123,16 +130,16 @@ final class AppendPlan {
         producers.put(producerId, new ProducerEntry(count, change, recordCount, after, head));
     }
 
-    /** Returns the head update that appends all batches. */
     ItemUpdate update() {
         producers.forEach((id, newest) -> update.set(
                         PartitionHead.producer(id), ItemValue.of(ProducerStateCodec.pack(newest.after())))
                 .setFrom(PartitionHead.producerOffset(id), PartitionHead.HIGH, newest.offsetsBefore()));
         long high = seen.head().offsets().high();
         if (mayBeOffloaded) {
-            // A producer of these batches was not in the head when the head was read. Since then, it may have appended
-            // through another process. Maintenance may then have moved its state into a separate item. Fail if that is
-            // possible. Otherwise this append would ignore the producer's stored sequence numbers.
+            // The head had no sequence numbers for one of the producers when it was read. Since then, that producer may
+            // have appended through another process, and become idle. Maintenance moves the sequence numbers of idle
+            // producers out of the head, so this append would miss them. Make the update fail if that may have
+            // happened.
             update.when(ItemCondition.atMost(PartitionHead.OFFLOADED_BELOW, high));
         }
         if (needsExactOffsets) {
@@ -140,8 +147,9 @@ final class AppendPlan {
             // These offsets were computed from the high watermark. So fail if another append has moved it.
             update.when(ItemCondition.atMost(PartitionHead.HIGH, high));
         }
-        // Each partition of __consumer_offsets has a leader: the only server that may append to it. Fail if another
-        // server has become the leader. All these batches come from the same leader, so check only the first.
+        // Each partition of __consumer_offsets has a leader: the only server that may append to it. Make the update
+        // fail if another server has become the leader. All batches of one update come from the same leader, so check
+        // only the first batch.
         batches.get(0)
                 .leaderToken()
                 .ifPresent(leaderToken ->

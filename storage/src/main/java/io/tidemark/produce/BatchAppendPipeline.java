@@ -67,8 +67,8 @@ final class BatchAppendPipeline {
     private final RuntimeEnvironment environment;
 
     /**
-     * Batches that were rejected once, and whose retry will be accepted. They reuse a sequence number of an earlier
-     * transaction, so they could be delayed duplicates. A retry by the client proves that the batch is new.
+     * Batches that were rejected once because they could be delayed duplicates: an earlier transaction used the same
+     * sequence number. If the client retries such a batch, that proves it is new, so the retry is accepted.
      */
     private final LruCache<UsedSequence, Boolean> usedSequences = new LruCache<>(MAX_USED_SEQUENCES);
 
@@ -93,7 +93,7 @@ final class BatchAppendPipeline {
         this.objects = new BatchObjectWriter(objects, heads, environment, this::appendTogether);
     }
 
-    /** Appends batches in this order. When this method returns, each batch has a result. */
+    /** Appends the batches in list order. When this method returns, each batch has a result. */
     void run(List<PendingBatch> batches) {
         for (PendingBatch batch : batches) {
             if (usedSequences.get(UsedSequence.of(batch)).isPresent()) {
@@ -234,8 +234,9 @@ final class BatchAppendPipeline {
     }
 
     /**
-     * Saves head updates by appending the batches of several requests that share one object. This is best effort: one
-     * attempt, and only for the first batch's partition. Each request's own thread appends the batches that remain.
+     * Appends the batches of concurrent requests together, after they were stored in one object. This saves head
+     * updates. Tries only once, and only for the first batch's partition. Any batch that remains is appended later by
+     * the thread of its own request.
      */
     private void appendTogether(List<PendingBatch> stored) {
         PartitionId partition = stored.get(0).partition();
@@ -327,15 +328,14 @@ final class BatchAppendPipeline {
         }
     }
 
-    /** Schedules maintenance for a new tail, and seals a long tail. Acts once per head update, not per batch. */
     private void finishAppend(Outcome.Appended appended, PendingBatch batch) {
         if (appended.added() == 0) {
             return;
         }
         TopicName topic = batch.name().topic();
         if (isLate(batch)) {
-            // The request's deadline has passed, so do not seal the tail. But if the tail was empty before, maintenance
-            // must be scheduled now: later appends will not do it.
+            // The request's deadline has passed, so do not seal the tail. Still schedule maintenance if the tail was
+            // empty, because only the first append to a tail does that.
             tails.scheduleIfBegun(topic, batch.partition(), appended.head(), appended.added());
         } else {
             tails.appended(topic, batch.partition(), appended.head(), appended.added());

@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
  */
 final class BatchObjectWriter {
     /**
-     * Maximum number of concurrent object writes on AWS. A local store gets only one write at a time. More requests
-     * then share each object, which saves fsyncs.
+     * Maximum number of objects that this writer uploads at the same time on AWS. Further produce requests wait, and
+     * then share an object. For a store on this machine the limit is 1 instead, which saves fsyncs.
      */
     private static final int MAX_PARALLEL = 3;
 
@@ -49,8 +49,8 @@ final class BatchObjectWriter {
     /**
      * Creates the writer.
      *
-     * @param appendTogether appends the batches of several requests to the log, after they were stored in one object.
-     *     Called only if the object store is on this machine, never for S3.
+     * @param appendTogether commits batches to their partitions. The writer calls it after storing several requests in
+     *     one object on this machine. In all other cases, including S3, each request commits its own batches.
      */
     BatchObjectWriter(
             ObjectStore objects,
@@ -101,9 +101,9 @@ final class BatchObjectWriter {
     /**
      * Returns a new object id, which contains the object's creation time.
      *
-     * <p>The sweep may have deleted old objects, so each partition rejects appends of objects created before a certain
-     * time. If our clock is behind, even a new object could be rejected. So the id gets a time after every such limit
-     * that this process has seen.
+     * <p>Each partition has a minimum creation time for appended objects, because the sweep may have deleted older
+     * ones. If our clock is behind, even a new object could be too old. In that case, the id gets a later time: just
+     * after the highest minimum that this process has seen.
      */
     private ObjectId newId() {
         long timeMs = Math.max(environment.clock().millis(), heads.highestObjectCutoffMs() + 1);

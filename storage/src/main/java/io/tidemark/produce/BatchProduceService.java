@@ -102,11 +102,11 @@ public final class BatchProduceService {
     }
 
     /**
-     * Rejects a transactional batch without a transactional id.
+     * Rejects a transactional batch without a transactional id, and a batch that misuses a reserved producer id.
      *
-     * <p>Also rejects a producer id of 2^62 or more, unless the request has an {@code Idempotency-Key}. Tidemark
-     * derives such ids from that header. A partition accepts only one batch per such id, and would drop later batches
-     * as duplicates.
+     * <p>Producer ids of 2^62 or more are reserved for requests with an {@code Idempotency-Key}. A partition accepts
+     * only one batch for each reserved id. If a normal producer used such an id, its later batches would be dropped as
+     * duplicates.
      */
     static ResultOrError<ValidatedBatch> checkProducer(
             Optional<String> transactionalId, boolean hasIdempotencyKey, ValidatedBatch batch) {
@@ -128,8 +128,10 @@ public final class BatchProduceService {
     }
 
     /**
-     * Queues the valid batches behind earlier batches of the same sender, to keep their order. Appends nothing yet.
+     * Puts the valid batches into a queue, so that they cannot overtake the client's earlier batches. Appends nothing
+     * yet.
      *
+     * @param source identifies the client, for example by its connection
      * @return a supplier that appends the batches, and returns the results in request order. Always call it. Otherwise
      *     later batches keep waiting for these.
      */

@@ -61,7 +61,7 @@ final class GroupCommitAppender {
         this.environment = environment;
     }
 
-    /** What happened to a batch. */
+    /** The result of trying to append one batch to its partition. */
     sealed interface Outcome {
 
         /**
@@ -120,8 +120,8 @@ final class GroupCommitAppender {
     }
 
     /**
-     * Makes one attempt to append batches of one partition, with a single head update. The caller has already collected
-     * the batches of several requests, so they do not wait for a group commit.
+     * Makes one attempt to append batches of one partition, with a single head update. Unlike {@link #append}, does not
+     * queue them to be combined with other requests. The caller has already combined the batches of several requests.
      *
      * @return the outcome by batch. A batch without an entry was not appended.
      */
@@ -141,9 +141,9 @@ final class GroupCommitAppender {
          * Maximum number of batches per producer in one head update. Drops to 1 after a write conflict, to make another
          * conflict less likely.
          *
-         * <p>The head stores the offsets of each producer's recent batches. For a single batch, the item store computes
-         * the offset during the update. For several, we must compute offsets in advance, so the update fails if any
-         * other append commits first.
+         * <p>The head stores the offsets of each producer's recent batches. If an update adds one batch of a producer,
+         * the item store computes that offset itself. If it adds several, we must compute their offsets from the head
+         * that we last saw. Such an update fails if any other append commits first.
          */
         private int maxPerProducer = ProducerState.MAX_BATCHES;
 

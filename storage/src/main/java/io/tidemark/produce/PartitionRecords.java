@@ -37,12 +37,13 @@ final class PartitionRecords {
     }
 
     /**
-     * Rejects the records that {@code refusal} lists as invalid, so that the append can be retried without them.
+     * Rejects the invalid records after a failed append, so that the append can be retried without them.
      *
-     * @return false, without changing anything, if {@code refusal} lists no records or all records
+     * @param appendError the error of the failed append, which lists the invalid records
+     * @return false, without changing anything, if the error lists no records or all records
      */
-    boolean rejectInvalid(KafkaErrorDetails refusal) {
-        Map<Integer, RecordError> errors = errors(refusal);
+    boolean rejectInvalid(KafkaErrorDetails appendError) {
+        Map<Integer, RecordError> errors = errors(appendError);
         if (errors.isEmpty() || errors.size() == indexedRecords.size()) {
             return false;
         }
@@ -63,7 +64,8 @@ final class PartitionRecords {
     /**
      * Returns the result of each record, keyed by its index in the request.
      *
-     * @param storedTimestamps for a duplicate request, maps each offset to the timestamp of the stored record
+     * @param storedTimestamps used if the client has retried a request whose records were already stored. Maps their
+     *     offsets to their original timestamps.
      */
     Map<Integer, ResultOrError<RecordAppendResult>> answers(
             ResultOrError<BatchAppendResult> produced, ResultOrError<Map<Long, Long>> storedTimestamps) {
@@ -97,8 +99,8 @@ final class PartitionRecords {
         }));
     }
 
-    private static Map<Integer, RecordError> errors(KafkaErrorDetails refusal) {
-        return refusal.recordErrors().stream()
+    private static Map<Integer, RecordError> errors(KafkaErrorDetails appendError) {
+        return appendError.recordErrors().stream()
                 .collect(toMap(RecordError::batchIndex, error -> error, (first, second) -> first));
     }
 }

@@ -56,17 +56,20 @@ final class PendingBatch {
             Optional<ProduceRequest.Leader> leader) {}
 
     /**
-     * Cached epoch and sequence numbers of this batch's producer. Maintenance offloads idle producers: it moves their
-     * state from the head into separate items. This cache avoids reading the producer's item for each append attempt.
+     * Cached epoch and sequence numbers of this batch's producer.
      *
-     * @param validUpTo the high watermark before the item was read. If maintenance offloads a producer that wrote at or
-     *     above this offset, the item must be read again.
+     * <p>Maintenance moves the state of an idle producer from the head into a separate item ("offloading"). This cache
+     * avoids reading that item again for each append attempt.
+     *
+     * @param validUpTo the high watermark just before the item was read. The cache becomes stale when maintenance
+     *     offloads any producer that wrote at or above this offset.
      */
     private record OffloadedState(long validUpTo, Optional<ProducerState> state) {}
 
     /**
      * A transaction that the coordinator has confirmed as open. It can still end before the batch is appended. To
-     * detect that, this record keeps two values of the head, read before asking the coordinator.
+     * detect that, {@code fencingCounter} and {@code highWatermark} are copied from the head before asking the
+     * coordinator. They are later compared with the current head.
      *
      * @param fencingCounter a counter in the head that is incremented to make in-flight appends fail
      */
@@ -74,10 +77,12 @@ final class PendingBatch {
         /**
          * Returns whether the transaction may have ended since the coordinator confirmed that it is open.
          *
-         * <p>The end of a transaction changes the head in one of two ways. It may increment {@code fencingCounter},
-         * which makes in-flight appends fail. Or it stores a new producer epoch. That epoch is no longer visible if
-         * maintenance has moved the idle producer out of the head. So this method returns true if the counter has
-         * changed, or if the producer may have been moved.
+         * <p>One sign is a changed {@code fencingCounter}. Ending a transaction can increment this counter in the head,
+         * so that delayed appends fail.
+         *
+         * <p>Ending a transaction can instead store a new producer epoch in the head. But maintenance moves idle
+         * producers out of the head, which would hide the new epoch. So this method also returns true if the producer
+         * may have been moved.
          */
         boolean mayHaveEnded(PartitionHead now) {
             return now.fencing().fencingCounter() != fencingCounter
@@ -86,9 +91,10 @@ final class PendingBatch {
     }
 
     /**
-     * The first batch of a transaction in a partition.
+     * The first batch of a transaction in a partition. Before it is appended, the transaction coordinator must confirm
+     * that the transaction is open.
      *
-     * @param head the partition head, read before the call to the transaction coordinator
+     * @param head the partition head, read before asking the coordinator
      */
     record BegunTransaction(PendingBatch batch, PartitionHead head) {
         ProducerEpoch producer() {
@@ -130,17 +136,22 @@ final class PendingBatch {
         return client.deadline();
     }
 
-    /** Returns the fencing token of the server that appends to an internal topic. Empty for a client's batch. */
+    /**
+     * Returns the leader id of the server that writes this batch to an internal topic. The append is rejected if the
+     * partition has another leader by now. Empty for a client's batch.
+     */
     Optional<String> leaderToken() {
         return client.leader().map(ProduceRequest.Leader::leaderToken);
     }
 
     /**
-     * Returns when this batch arrived or, if later, when the coordinator confirmed its transaction. The value is not a
-     * clock time; it comes from a counter that orders events in this process.
+     * Returns the moment up to which cached heads count as stale for this batch.
      *
-     * <p>A cached head that was read before then may lack the producer's latest writes. Never use such a head to reject
-     * the batch or to report a duplicate.
+     * <p>A head that was read before the batch arrived may lack the producer's latest writes. So may a head that was
+     * read before the coordinator confirmed the batch's transaction. Never use such a head to reject the batch or to
+     * report a duplicate.
+     *
+     * @return the later of these two moments, as a value of a counter that orders events in this process
      */
     long staleUntil() {
         return staleUntil;
@@ -170,9 +181,10 @@ final class PendingBatch {
     }
 
     /**
-     * Returns whether this batch's cached copy of its producer's state is up to date. If not, the caller must read the
-     * producer's own item, where maintenance stores the state of an idle producer. Call this only if the head does not
-     * list the producer.
+     * Returns whether the producer state that this batch has cached is still up to date.
+     *
+     * <p>Call this only if the head has no state for the producer. Maintenance may then have moved the state to a
+     * separate item, because the producer was idle. If the result is false, the caller must read that item.
      */
     boolean knowsOffloadedState(PartitionHead head) {
         return head.fencing().offloadedBelow() <= offloaded.validUpTo();
@@ -193,7 +205,10 @@ final class PendingBatch {
         offloaded = new OffloadedState(before.offsets().high(), state);
     }
 
-    /** Returns the transaction that the coordinator confirmed as open; empty if it may have ended by now. */
+    /**
+     * Returns this batch's transaction, if the transaction coordinator has already confirmed that it is open. Returns
+     * empty if there is no confirmation yet, or if the transaction may have ended since then.
+     */
     Optional<ProducerTransaction> confirmedTransaction(PartitionHead head) {
         return confirmed.filter(before -> !before.mayHaveEnded(head)).map(ConfirmedTransaction::transaction);
     }
@@ -202,10 +217,11 @@ final class PendingBatch {
      * Returns whether the batch may be appended to this transaction.
      *
      * <p>A delayed batch must not join its producer's next transaction. The epoch cannot prevent that, because clients
-     * before Kafka 4.0 keep one epoch for many transactions. So the batch remembers the first transaction passed with
-     * {@code isCurrent} set, and refuses all others.
+     * before Kafka 4.0 keep one epoch for many transactions. So the batch remembers the first transaction that it finds
+     * open, and refuses all others.
      *
-     * @param isCurrent whether the transaction was certainly open at some time after the batch arrived
+     * @param isCurrent true if the transaction was certainly open after the batch arrived. If false, the transaction
+     *     comes from a cached head that may be stale, so the batch does not remember it.
      */
     boolean mayJoin(ProducerTransaction transaction, boolean isCurrent) {
         if (firstMet.isEmpty() && isCurrent) {
@@ -215,12 +231,12 @@ final class PendingBatch {
     }
 
     /**
-     * Records the coordinator's confirmation that the transaction is open in this partition. A cached head from before
-     * the confirmation is then too old to justify rejecting this batch.
+     * Remembers that the coordinator has confirmed this batch's transaction as open in this partition. Heads that were
+     * cached earlier may be stale, so they must not be used to reject this batch.
      *
      * @param before the head, read before asking the coordinator
-     * @param confirmedAt when the coordinator responded, as a value of the counter that orders head reads in this
-     *     process
+     * @param confirmedAt when the coordinator responded. This is not a clock time, but a value of a counter that orders
+     *     events in this process.
      */
     void transactionConfirmed(ProducerTransaction transaction, PartitionHead before, long confirmedAt) {
         confirmed = Optional.of(new ConfirmedTransaction(
@@ -229,10 +245,11 @@ final class PendingBatch {
     }
 
     /**
-     * Returns whether this batch is the client's retry after a rejection for a reused sequence number.
+     * Returns whether Tidemark has rejected this batch once on purpose, and the client has sent it again.
      *
-     * <p>A batch with a sequence number of an earlier transaction could be new, or a delayed duplicate. To find out,
-     * Tidemark rejects it once. The client retries only if the batch is new, so Tidemark accepts the retry.
+     * <p>Some clients reuse a sequence number from an earlier transaction. Their new batch then looks like a delayed
+     * duplicate. To tell the two apart, Tidemark rejects the batch once. No client waits for a delayed duplicate, so
+     * only a new batch is retried. Tidemark accepts that retry.
      */
     boolean isSentAgain() {
         return isSentAgain;
@@ -274,7 +291,7 @@ final class PendingBatch {
         answer(ResultOrError.failure(outcomeUnknown ? BatchAppendResult.OUTCOME_UNKNOWN : error));
     }
 
-    /** Runs an action for this batch. If the action throws an exception, the batch fails. */
+    /** Runs one step of appending this batch. If the step throws, the client gets an error for this batch. */
     void guard(Runnable action) {
         ResultOrError<Boolean> done = PartitionErrorConverter.guard(name, () -> {
             action.run();
@@ -286,7 +303,10 @@ final class PendingBatch {
         }
     }
 
-    /** Returns whether the batch has a producer id, and no earlier batch of this producer is pending. */
+    /**
+     * Returns whether this batch is first in its producer's queue of batches that wait to be appended. Returns false
+     * for a batch without a producer id.
+     */
     boolean isFirstOfProducer() {
         return content.producer().isPresent()
                 && queuePosition

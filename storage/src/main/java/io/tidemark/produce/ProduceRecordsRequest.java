@@ -64,7 +64,10 @@ public record ProduceRecordsRequest(
         return new ProduceRecordsRequest(topic, records, producer, transactionalId, key, deadline);
     }
 
-    /** Returns whether a record has neither a partition nor a key. */
+    /**
+     * Returns whether any record has neither a partition nor a key. A retry could send such a record to another
+     * partition, where it would not be detected as a duplicate.
+     */
     boolean leavesPartitionOpen() {
         return records.stream()
                 .anyMatch(entry ->

@@ -18,7 +18,7 @@ final class ProducerBatchOrderEnforcer {
     private final Map<Sender, QueuePosition> last = new HashMap<>();
 
     /**
-     * Key of a queue: each sender has one queue per partition.
+     * Identifies one producer on one partition. Batches with the same sender must be appended in arrival order.
      *
      * @param id the producer id, or the request's source (such as a connection) if the batch has no producer id
      */
@@ -30,6 +30,8 @@ final class ProducerBatchOrderEnforcer {
      *
      * @param source where the request came from, such as a connection. Batches without a producer id are ordered per
      *     source. If the source is empty, they are not ordered.
+     * @param logicalTime when the request arrived, as a number that orders the events of this process. It is used to
+     *     recognize cached heads that are older than the request.
      */
     synchronized void enter(List<PendingBatch> batches, Optional<Object> source, long logicalTime) {
         for (PendingBatch batch : batches) {
@@ -54,14 +56,14 @@ final class ProducerBatchOrderEnforcer {
     }
 
     /**
-     * Signals a batch's progress to the next batch in the queue.
+     * The progress of one batch. The same producer's next batch for the partition waits for these futures.
      *
      * @param ready completes when the batch is ready to commit, or has finished
      * @param end completes when the batch has finished, with its retriable error, if any
      */
     private record BatchFutures(CompletableFuture<Boolean> ready, CompletableFuture<Optional<KafkaErrorDetails>> end) {}
 
-    /** A batch's position in the queue of its {@link Sender}. */
+    /** A batch's position in a queue that keeps one producer's batches for one partition in arrival order. */
     final class QueuePosition {
         private final Sender sender;
         private final Optional<BatchFutures> previous;
@@ -72,7 +74,7 @@ final class ProducerBatchOrderEnforcer {
             this.previous = previous;
         }
 
-        /** Returns whether the previous batch in the queue, if any, has finished. */
+        /** Returns false while the producer's previous batch for this partition is still in progress. */
         boolean isFirst() {
             return previous.isEmpty() || previous.get().end().isDone();
         }
@@ -93,14 +95,17 @@ final class ProducerBatchOrderEnforcer {
                             queuePosition.own.end() == previous.get().end());
         }
 
-        /** Waits until the previous batch is also ready to commit, so that both can share one head update. */
+        /**
+         * Waits until the producer's previous batch for this partition is also ready to commit. Then one head update
+         * can append both batches.
+         */
         void followPrevious(Consumer<CompletableFuture<?>> waiter) {
             previous.map(BatchFutures::ready).ifPresent(waiter);
             own.ready().complete(true);
         }
 
         /**
-         * Waits until the previous batch in the queue has finished.
+         * Waits until the producer's previous batch for this partition is appended or has failed.
          *
          * @return the previous batch's retriable error, if any. The caller must then fail this batch too, to keep the
          *     order when the client retries.
@@ -110,13 +115,14 @@ final class ProducerBatchOrderEnforcer {
             return previous.flatMap(before -> before.end().join());
         }
 
-        /** Marks this batch as finished, which unblocks the next batch in the queue. Idempotent. */
+        /** Marks this batch as finished, so that the producer's next batch stops waiting. Safe to call twice. */
         void leave(Optional<KafkaErrorDetails> refusal) {
             if (isFirst()) {
                 remove(this);
             } else {
-                // This batch has finished before the previous one. Keep it in the queue until the previous one finishes
-                // too. Otherwise a new batch could find the queue empty, and overtake the previous batch.
+                // This batch has finished before the producer's previous batch. Keep it in the producer's queue until
+                // both have finished. Otherwise a new batch could find the queue empty, and overtake the previous
+                // batch.
                 CompletableFuture<?> unused = previous.get().end().whenComplete((error, failure) -> remove(this));
             }
             own.ready().complete(true);
@@ -124,8 +130,9 @@ final class ProducerBatchOrderEnforcer {
         }
 
         /**
-         * Decides whether the next batch must fail because this one has failed. The next batch must not overtake a
-         * retry of this batch, or an earlier batch that is not appended yet.
+         * Returns the error for the producer's next batch, after this batch has failed. Returns empty if the next batch
+         * may still be appended. It must not overtake a retry of this batch, or an earlier batch that is not yet
+         * appended.
          */
         private Optional<KafkaErrorDetails> errorForNextBatch(KafkaErrorDetails failure) {
             boolean isRetriable = failure.error().retriable();

@@ -26,8 +26,8 @@ import java.util.Optional;
  */
 final class UncertainAppendResolver {
     /**
-     * An append without a response may still be in flight. This class updates the head to make such an append fail. It
-     * tries that update at most this many times.
+     * Maximum number of attempts to cancel an append that got no response. Unless it is canceled, the append could
+     * still be applied after this class has reported it as failed.
      */
     static final int MAX_TRIES = 4;
 
@@ -55,7 +55,10 @@ final class UncertainAppendResolver {
         /** The append has not taken effect, and never will. */
         record NotAppended() implements Result {}
 
-        /** The outcome is still unknown, because the store is unavailable or the log could not be searched fully. */
+        /**
+         * The append may or may not have taken effect. The store is unavailable, or the log could not be searched
+         * fully.
+         */
         record Unclear() implements Result {}
     }
 
@@ -105,7 +108,10 @@ final class UncertainAppendResolver {
         return Optional.empty();
     }
 
-    /** Searches the {@link BatchReferencePage}s for the batch, from the newest page back to offset {@code from}. */
+    /**
+     * Searches the pages for the batch whose append got no response. Goes from the newest page back to offset
+     * {@code from}.
+     */
     private Result searchPages(PartitionId partition, BatchReference reference, PartitionHead head, long from) {
         long searchedTo = head.offsets().sealed();
         if (searchedTo <= from) {

@@ -15,14 +15,17 @@ public final class IdempotencyKey {
     public static final int MAX_LENGTH = 255;
 
     /**
-     * The lowest producer id that is computed from a key. The producer ids that InitProducerId returns are lower,
-     * because they are counted from 0.
+     * The lowest producer id that is computed from a request's {@code Idempotency-Key}. The producer ids that
+     * InitProducerId returns are lower, because they are counted from 0.
      */
     public static final long LOWEST_PRODUCER_ID = 1L << 62;
 
     private IdempotencyKey() {}
 
-    /** Returns the producer id, epoch and sequence number for the records of a request with this key. */
+    /**
+     * Returns the producer id, epoch and sequence number for the records of a request with this {@code
+     * Idempotency-Key}.
+     */
     public static ProducerIdAndSequence idAndSequence(TopicId topic, String key) {
         long hash = ByteBuffer.wrap(sha256(topic + "/" + key)).getLong();
         return new ProducerIdAndSequence(LOWEST_PRODUCER_ID | (hash & (LOWEST_PRODUCER_ID - 1)), (short) 0, 0);

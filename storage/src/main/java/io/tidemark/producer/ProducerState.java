@@ -11,8 +11,7 @@ import java.util.concurrent.TimeUnit;
  *
  * @param epoch the newest producer epoch that the partition knows
  * @param nextSequence the sequence number of the next batch
- * @param minute the minute of the last append, as {@link #minuteOf} returns it. This value is only used to find idle
- *     producers.
+ * @param minute the time of the last append, in minutes since 1970 modulo 256. Only used to find idle producers.
  * @param batches the last batches of this epoch, newest first, at most {@link #MAX_BATCHES}. Empty if only the epoch is
  *     known.
  */
@@ -35,12 +34,12 @@ public record ProducerState(short epoch, int nextSequence, int minute, List<Batc
         }
     }
 
-    /** Returns the minutes since 1970 modulo 256, so that the value fits into one byte. */
+    /** Encodes the time of a producer's last append so that it fits into one byte: minutes since 1970, modulo 256. */
     public static int minuteOf(Instant time) {
         return (int) Math.floorMod(TimeUnit.SECONDS.toMinutes(time.getEpochSecond()), (long) MINUTES);
     }
 
-    /** Returns the number of minutes since the last append, modulo 256. */
+    /** Returns the minutes since the last append. The result wraps at 256, because the time is stored in one byte. */
     public int idleMinutes(Instant now) {
         return Math.floorMod(minuteOf(now) - minute, MINUTES);
     }
@@ -58,7 +57,10 @@ public record ProducerState(short epoch, int nextSequence, int minute, List<Batc
         return newestOffset().orElse(-1L) < other.newestOffset().orElse(-1L);
     }
 
-    /** Returns the base offset of the batch with exactly these sequence numbers, if it is one of the last batches. */
+    /**
+     * Detects a duplicate: returns the offset at which a batch with exactly these sequence numbers was appended.
+     * Returns empty if none of the producer's last five batches matches.
+     */
     Optional<Long> offsetOf(int baseSequence, int recordCount) {
         return downFrom(baseSequence).stream()
                 .findFirst()

@@ -9,8 +9,8 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
 
 /**
- * The bytes of one record batch (format 2), wrapped in Kafka's {@link DefaultRecordBatch}. Call the setters of
- * {@code kafka} only on a {@link #copy}. Otherwise they change bytes that other objects may share.
+ * The bytes of one record batch (format 2), wrapped in Kafka's {@link DefaultRecordBatch}. Other objects may share
+ * these bytes. So make a {@link #copy} before you call a setter of Kafka's class.
  *
  * @param bytes the bytes of exactly one batch
  * @param kafka reads and changes {@code bytes}. Its getters do not check whether the header is valid.
@@ -71,7 +71,8 @@ record BatchBytes(Bytes bytes, DefaultRecordBatch kafka) {
                     MemoryRecords.readableRecords(bytes.unguarded()).batches().iterator();
             return batches.hasNext() ? Optional.of(batches.next()) : Optional.empty();
         } catch (CorruptRecordException | IllegalArgumentException e) {
-            // Kafka throws an IllegalArgumentException if the length field of the batch is close to the largest int
+            // IllegalArgumentException also means a corrupt batch. Kafka throws it if the length field is close to
+            // Integer.MAX_VALUE.
             throw new CorruptBatchException(
                     KafkaError.CORRUPT_MESSAGE,
                     "the record batch has an invalid length or magic: " + e.getMessage(),

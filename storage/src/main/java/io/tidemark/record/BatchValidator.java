@@ -22,9 +22,11 @@ import org.apache.kafka.common.utils.BufferSupplier;
  */
 public final class BatchValidator {
     /**
-     * Highest configurable limit for the decompressed size of a new batch. Tidemark may encode the records again, which
-     * can triple the size of tiny records. The batch must stay readable, so this limit is a quarter of the size that
-     * readers accept.
+     * Highest configurable limit for the decompressed size of a new batch.
+     *
+     * <p>Tidemark refuses to read a stored batch that decompresses to more than 256 MiB. A batch can grow after it was
+     * accepted: encoding tiny records again can triple their size. So a new batch may use only a quarter of the 256
+     * MiB.
      */
     public static final int HIGHEST_LIMIT_BYTES = StoredBatch.MAX_READ_INFLATED_BYTES / 4;
 

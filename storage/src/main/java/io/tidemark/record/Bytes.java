@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.zip.CRC32C;
 
 /**
- * An immutable sequence of bytes. Two objects are equal if they have the same content. Thread-safe.
+ * An immutable sequence of bytes. Two instances are equal if they have the same content. Thread-safe.
  *
  * <p>{@link #slice} does not copy the bytes. So a small slice of a large array keeps the whole array in memory.
  */
@@ -28,19 +28,17 @@ public final class Bytes implements Comparable<Bytes> {
         this.size = size;
     }
 
-    /** Creates an object with a copy of the array. */
+    /** Returns a copy of the array as immutable bytes. */
     public static Bytes copyOf(byte[] bytes) {
         return new Bytes(bytes.clone(), 0, bytes.length);
     }
 
-    /** Creates an object that uses this array without copying it. The caller must not change the array afterwards. */
+    /** Wraps the array without copying it. The caller must not change the array afterwards. */
     public static Bytes wrap(byte[] bytes) {
         return new Bytes(bytes, 0, bytes.length);
     }
 
-    /**
-     * Creates an object with a copy of the remaining bytes of the buffer. The position of the buffer does not change.
-     */
+    /** Returns a copy of the buffer's remaining bytes. The position of the buffer does not change. */
     public static Bytes copyOf(ByteBuffer buffer) {
         byte[] copy = new byte[buffer.remaining()];
         buffer.duplicate().get(copy);

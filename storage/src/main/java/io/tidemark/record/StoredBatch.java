@@ -17,7 +17,8 @@ import org.apache.kafka.common.utils.BufferSupplier;
 /**
  * A batch that was read from the log. Its records are parsed only on demand. Immutable and thread-safe.
  *
- * <p>The base offset is passed separately, because the stored header may have 0 in that field.
+ * <p>A new batch is uploaded before it gets its offsets, so its stored header may have the base offset 0. The caller
+ * therefore passes the real base offset to {@link #at}.
  */
 public final class StoredBatch {
     /**
@@ -173,7 +174,7 @@ public final class StoredBatch {
     public interface RecordSink {
         boolean take(StoredRecord record);
 
-        /** Called instead of {@link #take} for a record that exceeds the reader's size limit. */
+        /** Receives only the offset of a record that is too large to read. {@link #take} is not called for it. */
         boolean tooLarge(long offset);
     }
 

@@ -11,15 +11,16 @@ import java.util.regex.Pattern;
  * Thread-safe.
  *
  * <p>Readers see a whole object or nothing. After {@link #putIfAbsent} or {@link ObjectWriter#commitIfAbsent} has
- * returned, all later calls see the object. The fsync may be delayed, but it happens before the item store acknowledges
- * its next write. So an item can safely refer to any object that was created earlier.
+ * returned, all later calls see the object. A store on a local disk may delay the object's fsync. But the fsync happens
+ * before the item store acknowledges its next write. So an item can safely refer to any object that was created
+ * earlier.
  *
  * <p>A key is a path such as {@code data/0f/name.log}. It consists of names with one {@code /} between them. A name has
  * letters, digits, {@code .}, {@code _} and {@code -}. If {@code a/b} is a key, {@code a} must not be a key, because a
  * file system cannot have a file and a directory with the same name.
  *
- * <p>Every method throws {@link StoreUnavailableException} if the store cannot be reached or fails. It throws
- * {@link IllegalArgumentException} if an argument is not valid.
+ * <p>Every method throws {@link StoreUnavailableException} if the store cannot be reached or fails. It throws {@link
+ * IllegalArgumentException} if an argument is not valid.
  */
 public interface ObjectStore {
     /** Maximum length of an object's key. S3 has the same limit. */
@@ -35,8 +36,8 @@ public interface ObjectStore {
     int MAX_LISTED = 1_000;
 
     /**
-     * Pattern of a valid object key. A name in the key must not consist of dots only. On a local disk, the key becomes
-     * a file path, and ".." could lead out of the data directory.
+     * Pattern of a valid object key. A path element of the key must not consist of dots only. On a local disk, the key
+     * becomes a file path, and ".." could lead out of the data directory.
      */
     Pattern KEY = Pattern.compile("NAME(/NAME)*".replace("NAME", "(?!\\.+(/|$))[A-Za-z0-9._-]+"));
 

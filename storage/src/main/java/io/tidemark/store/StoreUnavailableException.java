@@ -39,8 +39,8 @@ public final class StoreUnavailableException extends RuntimeException {
         }
 
         /**
-         * Returns the error message for clients. It contains no details about the store; operators find the details in
-         * the log.
+         * Returns the error message for clients. It contains no details about the store; operators find those in the
+         * application log.
          */
         public String advice() {
             return advice;

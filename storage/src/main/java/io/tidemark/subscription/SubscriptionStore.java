@@ -27,7 +27,10 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 
-/** Reads and writes subscriptions and their cursors. Thread-safe. */
+/**
+ * Reads and writes subscriptions and their cursors. A cursor stores how far delivery has come in one partition.
+ * Thread-safe.
+ */
 public final class SubscriptionStore {
     /**
      * Maximum number of attempts to update a subscription's stored delivery progress. An attempt fails if a running
@@ -82,7 +85,8 @@ public final class SubscriptionStore {
     }
 
     /**
-     * Deletes all subscriptions of a deleted topic. Their cursors are deleted with the other items of the partitions.
+     * Deletes all subscriptions of a deleted topic. Does not delete their delivery positions (cursors): those are
+     * deleted together with the partitions.
      */
     public void deleteAll(TopicId topic) {
         new ItemIterator(items, Subscription.range(Optional.of(topic), ITEMS_PER_QUERY))
@@ -94,7 +98,10 @@ public final class SubscriptionStore {
         return items.get(key).map(item -> SubscriptionCursor.decode(key, item));
     }
 
-    /** Returns the cursors of all subscriptions in this partition. Some of them may belong to deleted subscriptions. */
+    /**
+     * Returns each subscription's delivery position (cursor) in this partition. The result may include deleted
+     * subscriptions.
+     */
     public Map<SubscribedPartition, SubscriptionCursor> cursors(PartitionId partition) {
         Map<SubscribedPartition, SubscriptionCursor> found = new HashMap<>();
         new ItemIterator(items, SubscriptionCursor.range(partition, ITEMS_PER_QUERY))
@@ -105,16 +112,16 @@ public final class SubscriptionStore {
     }
 
     /**
-     * Creates the cursor of a subscription in a partition, if it does not exist yet. Replaces the cursor of a deleted
-     * subscription that had the same name.
+     * Stores a subscription's first delivery position (cursor) in a partition, unless it already has one. Replaces the
+     * cursor of a deleted subscription that had the same name.
      *
-     * @param next returns the offset at which delivery begins; called only if the cursor is missing
+     * @param startOffset returns the offset at which delivery begins; called only if the cursor is missing
      */
-    public void createCursor(Subscription subscription, PartitionId partition, LongSupplier next) {
+    public void createCursor(Subscription subscription, PartitionId partition, LongSupplier startOffset) {
         SubscribedPartition id = new SubscribedPartition(partition, subscription.name());
         Optional<SubscriptionCursor> current = cursor(id);
         for (int tries = 0; !isOf(subscription, current); tries++) {
-            SubscriptionCursor first = SubscriptionCursor.first(subscription, next.getAsLong());
+            SubscriptionCursor first = SubscriptionCursor.first(subscription, startOffset.getAsLong());
             ConditionalWriteResult<SubscriptionCursor> outcome = replace(id, current, first);
             if (outcome instanceof ConditionalWriteResult.Applied) {
                 return;
@@ -166,8 +173,8 @@ public final class SubscriptionStore {
     }
 
     /**
-     * Deletes the cursor of a deleted subscription. Keeps the cursor if it belongs to a newer subscription with the
-     * same name.
+     * Deletes the delivery position (cursor) that a deleted subscription had in one partition. Keeps the cursor if it
+     * belongs to a newer subscription with the same name.
      */
     public void deleteCursor(SubscribedPartition id, long subscription) {
         Optional<SubscriptionCursor> current = cursor(id);

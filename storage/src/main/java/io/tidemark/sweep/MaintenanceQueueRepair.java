@@ -31,12 +31,15 @@ import org.slf4j.LoggerFactory;
  * the daily {@link OrphanObjectSweep}, with a new instance each time. Used by one thread.
  */
 final class MaintenanceQueueRepair {
-    /** Maximum number of missing queue entries that one sweep adds. Later sweeps add the remaining entries. */
+    /**
+     * Maximum number of maintenance queue entries that one sweep restores. An entry is missing if a process crashed
+     * before writing it. Later sweeps restore the rest.
+     */
     static final int MAX_RESTORED = 10_000;
 
     /**
-     * Maximum number of existing queue entries that are kept in memory. If the queue has more, a partition may get a
-     * second entry, which does no harm.
+     * Maximum number of maintenance queue entries that the repair remembers, to avoid adding them again. If the queue
+     * has more, a partition may get a second entry, which does no harm.
      */
     private static final int MAX_QUEUED = 1_000_000;
 

@@ -29,12 +29,15 @@ import org.slf4j.LoggerFactory;
  */
 public final class OrphanObjectSweep {
     /**
-     * Minimum age at which an orphan may be deleted from shared stores. Another process may still commit a younger
-     * object.
+     * Minimum age at which an unreferenced object may be deleted, if several processes share the stores. A younger
+     * object may belong to an append that another process has not committed yet.
      */
     public static final Duration MIN_GRACE = Duration.ofHours(1);
 
-    /** Extra time before an orphan segment is deleted, because a slow merge may still commit it. */
+    /**
+     * The sweep keeps an unreferenced segment this much longer than other unreferenced objects. The segment may belong
+     * to a slow merge that has not committed yet.
+     */
     public static final Duration SEGMENT_GRACE = Duration.ofHours(24);
 
     /**
@@ -89,7 +92,8 @@ public final class OrphanObjectSweep {
     }
 
     /**
-     * Creates a sweep that deletes orphans after a few seconds. Use it only if no other process shares the stores.
+     * Creates a sweep that deletes unreferenced objects once they are a few seconds old. Use it only if no other
+     * process shares the stores.
      *
      * <p>Never run this sweep during a merge or compaction: it would delete their uncommitted segments.
      */
@@ -171,10 +175,11 @@ public final class OrphanObjectSweep {
         }
 
         /**
-         * Returns a callback to run for each partition that the sweep reads. It counts the partitions.
+         * Returns a callback that counts the partitions that the sweep reads.
          *
-         * <p>A process can crash before it schedules maintenance for a partition or transaction. At the beginning of a
-         * sweep, this method and the callback also schedule that missing work.
+         * <p>A sweep that is just beginning also repairs the maintenance queue. Entries can be missing there, because a
+         * process can crash before it writes them. This method adds the missing entries for transactions. The callback
+         * adds those for partitions.
          */
         private Consumer<ReferencedObjectFinder.CheckedPartition> onChecked(OrphanSweepCursor cursor) {
             if (!cursor.isAtBeginning()) {
@@ -191,8 +196,8 @@ public final class OrphanObjectSweep {
         }
 
         /**
-         * Deletes the orphans in one range of object ids, and returns the cursor for the next range. Returns empty at
-         * the deadline, or if another process has taken over the sweep.
+         * Deletes the unreferenced objects in one range of object ids, and returns the position where the sweep
+         * continues. Returns empty if maintenance runs out of time, or if another process has taken over the sweep.
          */
         private Optional<OrphanSweepCursor> deleteOrphans(OrphanSweepCursor begin, ReferencedObjectIds referenced) {
             OrphanSweepCursor cursor = begin;
@@ -232,8 +237,8 @@ public final class OrphanObjectSweep {
         }
 
         /**
-         * Returns whether the object is unreferenced and past its grace period. Returns false if the key is not in
-         * Tidemark's format.
+         * Returns whether the object may be deleted: nothing refers to it, and it is too old to be committed. Returns
+         * false if the key is not in Tidemark's format.
          */
         private boolean isOrphan(String key, ReferencedObjectIds referenced) {
             Optional<ObjectId> segment = LogSegment.objectOfKey(key);

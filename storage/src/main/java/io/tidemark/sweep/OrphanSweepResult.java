@@ -10,7 +10,7 @@ import io.tidemark.layout.OrphanSweepCursor;
  * @param objectsListed number of objects that were checked
  * @param objectsDeleted number of objects that were deleted, because no item refers to them
  * @param bytesDeleted total size of the deleted objects
- * @param dueRestored number of missing entries that were added to the maintenance queue
+ * @param dueRestored number of lost maintenance tasks that the sweep noticed and scheduled again
  * @param cursor where the next run continues
  */
 public record OrphanSweepResult(

@@ -42,8 +42,10 @@ public final class ReferencedObjectIds {
     }
 
     /**
-     * Records that an object is still in use. To limit its memory, the set stores ids only for a range of key prefixes,
-     * and ignores other ids.
+     * Records that an object is still in use.
+     *
+     * <p>Objects are spread over 256 numbered key prefixes. To limit its memory, this set stores ids only for a range
+     * of prefixes, such as 0 to 127. It ignores other ids, and {@link #covers} returns false for them.
      *
      * @throws IllegalStateException if a single key prefix has too many ids for the set
      */
@@ -63,8 +65,10 @@ public final class ReferencedObjectIds {
     }
 
     /**
-     * Returns whether this id was added. Check {@link #covers} first: the set stores ids only for a range of key
-     * prefixes. Outside that range, the result is false even for an object that is in use.
+     * Returns whether the object was recorded as in use. Call this method only if {@link #covers} returns true.
+     *
+     * <p>Objects are spread over 256 numbered key prefixes. To limit its memory, this set stores ids only for a range
+     * of prefixes, such as 0 to 127. For other prefixes, the result is false even if the object is in use.
      */
     public synchronized boolean contains(ObjectId id) {
         sort();
@@ -72,8 +76,10 @@ public final class ReferencedObjectIds {
     }
 
     /**
-     * Returns whether this set can tell if the object is in use. To limit its memory, the set stores ids only for a
-     * range of key prefixes.
+     * Returns whether this set can tell if the object is in use. If it cannot, the sweep must keep the object.
+     *
+     * <p>Objects are spread over 256 numbered key prefixes. To limit its memory, this set stores ids only for a range
+     * of prefixes, such as 0 to 127.
      */
     public synchronized boolean covers(ObjectId id) {
         return id.prefixNumber() >= fromPrefix && id.prefixNumber() < toPrefix;
@@ -95,7 +101,8 @@ public final class ReferencedObjectIds {
             return;
         }
         sort();
-        // free at least a quarter of the space: otherwise, the set would soon be full again
+        // The set of object ids is full. Halve the range of key prefixes that it tracks, and drop the other ids. Repeat
+        // until a quarter of the set is free, so that it does not fill up again at once.
         while (count > maxIds - Math.max(1, maxIds / 4)) {
             if (toPrefix - fromPrefix == 1) {
                 throw new IllegalStateException("more than " + maxIds + " referenced objects with one key prefix");
@@ -137,8 +144,8 @@ public final class ReferencedObjectIds {
     }
 
     /**
-     * Shortens an id to its last 8 bytes, to save memory. The last byte is the number of the object's key prefix, so
-     * the set can still drop ids by prefix.
+     * Shortens an object id to its last 8 bytes, to save memory. The last byte says which of the 256 key prefixes the
+     * object is stored under. That byte must be kept, because a full set makes room by dropping whole prefixes.
      */
     private static long shortId(ObjectId id) {
         return id.bytes().asByteBuffer().getLong(ObjectId.SIZE_BYTES - Long.BYTES);

@@ -13,37 +13,40 @@ import java.util.Optional;
 enum TopicPurgePlan {
     /** Do nothing yet, because a process may still be creating or deleting the topic. */
     WAIT,
-    /** Cancel the purge, because the topic is in use: delete the purge request, and keep the topic's items. */
+    /** Keep the topic's items, because the topic is in use. Only remove the stored request to delete them. */
     DELETE_ENTRY,
     /**
-     * Delete the topic's items, but keep the purge request. Writes that are still in flight can create new items, so
-     * maintenance must delete the items again later.
+     * Delete the topic's items, but keep the stored request for this cleanup. Writes that are still in flight can
+     * create new items, so maintenance must delete the items again later.
      */
     DELETE_ITEMS,
     /**
-     * Delete the topic's remaining items, and then the purge request. Maintenance has deleted the items once before,
-     * but writes in flight may have created new ones. Those writes have finished by now.
+     * Delete the items of a deleted topic a second time, and then remove the stored request for this cleanup. Writes
+     * that were in flight during the first deletion may have created new items. Those writes have finished by now.
      */
     DELETE_ITEMS_AND_ENTRY;
 
-    /** How long the purge waits after a topic's creation or deletion began, so that writes in progress can finish. */
+    /**
+     * Time after which a CreateTopics, DeleteTopics or other write is assumed to have finished or crashed. Maintenance
+     * waits this long before it cleans up after an operation that may still be running.
+     */
     static final Duration SETTLE_TIME = Duration.ofHours(1);
 
     /**
-     * Decides what to do with a request to purge a topic, that is, to delete its items.
+     * Decides what to do with a stored request to delete a topic's items.
      *
      * <p>The caller must read the request from the store before it reads the topic. Otherwise a topic created between
      * the two reads would lose its items.
      *
-     * @param topic the topic that now has the name in the request, if any; it may have been recreated with another id
+     * @param topic the result of looking up the topic by name. It has another id if it was deleted and created again.
      */
     static TopicPurgePlan of(PendingTopicPurge entry, Optional<Topic> topic, Instant now) {
         boolean settled = !now.isBefore(entry.writtenAt().plus(SETTLE_TIME));
         Optional<Topic> same = topic.filter(found -> found.id().equals(entry.topic()));
         if (same.isPresent() && !same.get().deleting()) {
-            // There is a request to delete this topic's items, but the topic is still in use. DeleteTopics stores such
-            // a request first, and deletes the topic afterwards. So keep a recent request, because DeleteTopics may
-            // still be running. Otherwise the topic's items would never be deleted.
+            // The topic is still in use, but DeleteTopics may be running. It first stores a cleanup request, and then
+            // deletes the topic. If we removed the request between these steps, the topic's items would stay forever.
+            // So remove only an old request.
             return settled ? DELETE_ENTRY : WAIT;
         }
         return switch (entry.cause()) {

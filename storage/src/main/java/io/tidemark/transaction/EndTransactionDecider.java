@@ -77,7 +77,7 @@ final class EndTransactionDecider {
     }
 
     /**
-     * Returns a copy of the item in the state PrepareCommit or PrepareAbort.
+     * Returns the new state of a transactional id whose open transaction is ending: PrepareCommit or PrepareAbort.
      *
      * @param next the producer id and epoch for the next transaction
      */

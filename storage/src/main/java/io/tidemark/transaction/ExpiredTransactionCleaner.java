@@ -8,8 +8,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Handles transactional ids for maintenance: aborts transactions after their timeout, writes missing markers, and
- * deletes unused transactional ids. Thread-safe.
+ * The part of maintenance that cleans up transactions. It aborts timed-out transactions, writes missing commit or abort
+ * markers, and deletes unused transactional ids. Thread-safe.
  */
 public final class ExpiredTransactionCleaner {
     private final TransactionStateStore store;
@@ -31,7 +31,10 @@ public final class ExpiredTransactionCleaner {
      */
     public record CheckResult(boolean changed, Optional<Instant> next) {}
 
-    /** Returns when maintenance must check this transactional id next. The result is valid until the item changes. */
+    /**
+     * Returns when maintenance must check this transactional id next. The result is valid until the id's stored state
+     * changes.
+     */
     public static Instant nextCheck(TransactionItem item) {
         return TransactionExpiryRules.nextCheck(item);
     }
@@ -40,7 +43,7 @@ public final class ExpiredTransactionCleaner {
      * Checks whether one transactional id needs maintenance. If so, aborts its open transaction, writes missing
      * markers, or deletes the transactional id.
      *
-     * @return empty if another process changed the item at the same time; check the id again later
+     * @return empty if another process changed the id's stored state at the same time; check the id again later
      * @throws RuntimeException if a store does not answer or an item is unreadable; check the id again later
      */
     public Optional<CheckResult> check(TransactionalId id, Instant now) {

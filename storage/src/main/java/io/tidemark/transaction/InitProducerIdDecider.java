@@ -20,8 +20,8 @@ final class InitProducerIdDecider {
     private InitProducerIdDecider() {}
 
     /**
-     * Checks the values in the request, as far as this is possible without the stored item. Returns an error if a value
-     * is invalid.
+     * Returns an error if an InitProducerId request has an invalid value. Checks only the request itself, not the
+     * stored state of its transactional id.
      *
      * @param maxTimeout longest timeout that a producer can request for its transactions
      */

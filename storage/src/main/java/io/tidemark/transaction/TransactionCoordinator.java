@@ -35,7 +35,10 @@ public final class TransactionCoordinator {
     /** Maximum number of transactional ids in one page of {@link #list}. */
     private static final int PAGE_SIZE = 100;
 
-    /** Limits the total number of partitions that one {@link #list} call returns, to keep the response below 6 MB. */
+    /**
+     * Limits the total number of partitions in the transactions that one {@link #list} call returns. Each transaction
+     * is listed with its partitions, and the response must stay below 6 MB.
+     */
     private static final int MAX_PAGE_PARTITIONS = 10_000;
 
     private final TransactionStateStore store;
@@ -90,7 +93,8 @@ public final class TransactionCoordinator {
     private ResultOrError<ProducerEpoch> nextEpoch(TransactionalId id, InitProducerIdParameters request) {
         Instant now = environment.clock().instant();
         // Read the state of the transactional id from the store, not from the cache. The cache may not know that a
-        // newer producer has started. A delayed request could then fence that producer.
+        // newer producer has started. A delayed InitProducerId request of the old producer could then fence the newer
+        // one.
         store.removeCached(id);
         ResultOrError<TransactionItem> updated =
                 updater.apply(id, stored -> InitProducerIdDecider.decide(id, request, stored, producerIds::take, now));

@@ -53,8 +53,8 @@ record TransactionEndPlan(ProducerTransaction transaction, BatchReference.Marker
 
         /**
          * The transaction is not open in this partition, so no marker is needed. But one of its appends may still be in
-         * flight, and must fail. An append succeeds only if the head's fencing counter is unchanged, so increment that
-         * counter.
+         * flight, and must fail. So increment the fencing counter, a number in the head. Appends that have read the old
+         * number can then no longer commit.
          */
         record IncrementFencingCounter(ItemUpdate update) implements Step {}
 
@@ -137,9 +137,10 @@ record TransactionEndPlan(ProducerTransaction transaction, BatchReference.Marker
                 throw new IllegalStateException("cannot commit transaction " + transaction
                         + ": its abort marker is at offset " + markerOffset.get());
             }
-            // An aborted transaction is stored with the last stable offset at the time of its marker. Readers use that
-            // offset to stop searching for more aborted transactions. Here an earlier attempt wrote the marker, so
-            // store 0 for "unknown". The current offset may be too high, and readers would stop too early.
+            // An earlier attempt wrote the abort marker, but did not finish the abort.
+            // Each abort stores the last stable offset from the moment when its marker was written. It tells readers
+            // when to stop searching for more aborted transactions. That value is no longer known, so store 0.
+            // Do not use the current last stable offset: it may be higher, and readers could then miss an abort.
             return closeAborted(head, markerOffset.get(), 0);
         }
         if (head.transactions().firstOffset(transaction).isEmpty()) {
@@ -147,7 +148,7 @@ record TransactionEndPlan(ProducerTransaction transaction, BatchReference.Marker
                     .filter(state -> state.epoch() > transaction.producer().epoch())
                     .isPresent();
             if (hasNextEpoch) {
-                // The head already has a newer producer epoch, which fences delayed batches.
+                // Delayed batches of this transaction will be rejected anyway: the head has a newer producer epoch.
                 return new Step.NothingToDo();
             }
             return new Step.IncrementFencingCounter(ItemUpdate.builder()

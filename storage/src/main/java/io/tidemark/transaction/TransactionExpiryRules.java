@@ -43,7 +43,10 @@ final class TransactionExpiryRules {
         return !now.isBefore(due);
     }
 
-    /** Returns when maintenance must check this transactional id next. The result is valid until the item changes. */
+    /**
+     * Returns when maintenance must next check a transactional id for a timeout, missing markers or expiry. The result
+     * depends only on the stored state of the id.
+     */
     static Instant nextCheck(TransactionItem item) {
         if (item.state() instanceof TransactionState.Prepare) {
             return item.changedAt();

@@ -67,7 +67,7 @@ public final class TransactionMarkerWriter {
             boolean committed,
             boolean newEpoch) {
         ProducerEpoch producer = transaction.producer();
-        // This cannot overflow: the last producer epoch is Short.MAX_VALUE - 1.
+        // Adding 1 cannot overflow, because no producer gets an epoch above Short.MAX_VALUE - 1.
         short markerEpoch = (short) (producer.epoch() + (newEpoch ? 1 : 0));
         BatchReference.Marker marker = new BatchReference.Marker(
                 new ProducerEpoch(producer.producerId(), markerEpoch),

@@ -159,8 +159,8 @@ final class TransactionStateStore {
     }
 
     /**
-     * Cursor over the results of one query: the next item, and the items after it. Listing the transactional ids needs
-     * one query per partition key, and merges these cursors in sorted order.
+     * The remaining results of one query for transactional ids. The ids are stored under several partition keys. So
+     * listing them in order merges the results of several queries.
      */
     private record MergeInput(ItemQueryResult.ItemWithKey next, ItemIterator rest) {}
 }

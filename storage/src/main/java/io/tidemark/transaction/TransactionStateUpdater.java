@@ -34,7 +34,8 @@ final class TransactionStateUpdater {
 
     /**
      * Updates the state of a transactional id as {@code rule} decides. After a commit or abort, also writes the
-     * transaction markers. If writing them fails, the decision stays valid, and maintenance writes them later.
+     * transaction markers. If that fails, the transaction stays committed or aborted, and maintenance writes the
+     * markers later.
      *
      * @return the new item, or the error if the request is refused
      */
@@ -94,8 +95,9 @@ final class TransactionStateUpdater {
     }
 
     /**
-     * Returns whether another request has ended the transaction or changed the producer epoch. The caller must then not
-     * retry its failed write, because the retry could modify the next transaction.
+     * Returns whether another request has ended the transaction or changed the producer epoch. Used after a conditional
+     * write of the transaction state has failed. If true, do not retry that write: it could modify the next
+     * transaction.
      */
     private static boolean hasMovedOn(Optional<TransactionItem> before, Optional<TransactionItem> current) {
         return !before.map(TransactionItem::openOrNext).equals(current.map(TransactionItem::openOrNext));

@@ -20,8 +20,9 @@ import org.slf4j.LoggerFactory;
  */
 final class TransactionTimeoutScheduler {
     /**
-     * Minimum time until a scheduled timeout check runs, if the producer's next transaction is to reuse that check. A
-     * check that is due sooner could run before the new transaction is stored, and miss it.
+     * Maintenance runs scheduled checks to abort transactions that have timed out. To save a write, a new transaction
+     * reuses the check scheduled for the producer's previous transaction. That check must be more than this far in the
+     * future. Otherwise it could run before the new transaction is stored, and miss it.
      */
     static final Duration MIN_AHEAD = Duration.ofSeconds(30);
 
@@ -42,7 +43,7 @@ final class TransactionTimeoutScheduler {
     }
 
     /**
-     * Ensures that maintenance checks this transactional id at the given time or earlier.
+     * Ensures that maintenance checks this id for a timed-out transaction, at the given time or earlier.
      *
      * @throws StoreUnavailableException if the entry for the maintenance queue could not be stored
      */
@@ -58,11 +59,13 @@ final class TransactionTimeoutScheduler {
     }
 
     /**
-     * Schedules another timeout check if the previous one may have run already. Call this after storing a transaction.
-     * If storing was slow, the previous check missed the transaction, which might then not be aborted on time.
+     * Ensures that maintenance will still check a transaction for timeout. Call this after storing the transaction.
      *
-     * <p>Each check is an item in the maintenance queue, and its key contains its due time. The new check gets a later
-     * time, and so a different key. Otherwise maintenance could delete it when it deletes the finished check.
+     * <p>A check was scheduled before the transaction was stored. If storing was slow, that check may have run too
+     * early and missed the transaction. In that case, this method schedules a new check.
+     *
+     * <p>The new check must have a later time, because the time is part of its item's key. With the same key,
+     * maintenance could delete the new check when it deletes the finished one.
      */
     void rescheduleIfDue(TransactionalId id) {
         Instant latestHandled = environment.clock().instant().plus(MAX_CLOCK_SKEW);
@@ -71,13 +74,14 @@ final class TransactionTimeoutScheduler {
         }
     }
 
-    /** Asks maintenance to write the missing transaction markers as soon as possible (best effort). */
+    /** Asks maintenance to finish a commit or abort whose markers are not all written yet (best effort). */
     void scheduleNow(TransactionalId id) {
         tryToPut(id, environment.clock().instant());
     }
 
     /**
-     * Adds an entry to the maintenance queue. Only logs a failure, because maintenance restores missing entries daily.
+     * Asks maintenance to check this transactional id at the given time. If the store is unavailable, only logs a
+     * warning, because maintenance schedules missing checks once a day.
      */
     private void tryToPut(TransactionalId id, Instant time) {
         try {

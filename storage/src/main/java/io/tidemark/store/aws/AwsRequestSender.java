@@ -60,7 +60,7 @@ final class AwsRequestSender {
     /**
      * Sends a request to AWS, and returns the response.
      *
-     * @param request the builder that {@code send} uses; needed here to count the SDK's retries
+     * @param request the builder of the request that {@code send} sends. This method attaches a retry counter to it.
      * @throws StoreUnavailableException if the SDK throws an exception
      */
     <R> R call(AwsCall awsCall, AwsRequest.Builder request, Supplier<R> send) {

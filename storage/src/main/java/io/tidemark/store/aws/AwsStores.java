@@ -69,8 +69,9 @@ public final class AwsStores implements AutoCloseable {
                 .serviceConfiguration(S3Configuration.builder()
                         // Do not wait for "100 Continue". It costs a round trip, and some stores never send it.
                         .expectContinueEnabled(false)
-                        // Send the checksum in a header. Chunked encoding sends it after the content, which fails if
-                        // the store replies early. Also, some S3-compatible stores do not support chunked encoding.
+                        // Send an upload's checksum in a header. Chunked encoding sends it after the content. That
+                        // fails if S3 replies before the upload has ended. Also, some S3-compatible stores do not
+                        // support chunked encoding.
                         .chunkedEncodingEnabled(false)
                         .build())
                 .build();

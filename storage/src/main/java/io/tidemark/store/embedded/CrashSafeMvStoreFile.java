@@ -31,7 +31,7 @@ final class CrashSafeMvStoreFile extends SingleFileStore {
 
     /**
      * Does nothing. MVStore calls this method between two writes, so that the first write reaches the disk first. The
-     * order does not matter here, because {@link #flush} writes all changes together.
+     * order does not matter here, because {@link #flush} writes all changes atomically.
      */
     @Override
     public void sync() {}

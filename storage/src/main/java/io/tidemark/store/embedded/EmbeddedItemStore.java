@@ -154,7 +154,7 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
         return writes.run(new PendingItemWrite(key, false, current -> ItemUpdateEvaluator.update(current, update)));
     }
 
-    /** Waits for the running commit, and then closes the files. Later writes fail. */
+    /** Waits for the writes that are being committed, and then closes the files. Later writes fail. */
     @Override
     public synchronized void close() {
         if (closed) {
@@ -233,14 +233,15 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
         try {
             changes.apply();
         } catch (RuntimeException | Error e) {
-            // The writes may be only partly applied in memory. The next start restores all of them from the journal.
+            // Close the store, because readers could otherwise see half-applied changes. Nothing is lost: the changes
+            // are in the journal, and the next start replays it.
             closeImmediately();
             return failures(group, new StoreUnavailableException(Effect.UNKNOWN, "the item store has failed", e));
         }
         return results;
     }
 
-    /** Adds a write to the group commit if its conditions hold. Call the returned supplier only after that commit. */
+    /** Adds the write to {@code changes} if its conditions hold. Commit the changes before using the result. */
     private static Supplier<ConditionalWriteResult<Item>> evaluate(PendingItemWrite write, PendingItemChanges changes) {
         ConditionalWriteResult<Item> outcome;
         try {
@@ -253,7 +254,7 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
                 throw new StoreUnavailableException(Effect.NONE, "the item store cannot be read", e);
             };
         } catch (RuntimeException e) {
-            // Fail only this write, not the whole group commit.
+            // Several writes are committed together. Fail only this one, not the others.
             return () -> {
                 throw e;
             };
@@ -335,7 +336,7 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
     }
 
     /**
-     * A write that waits for the next group commit.
+     * A write that waits to be committed. Concurrent writes are committed together, so that they share one fsync.
      *
      * @param deletes whether this write deletes the item
      * @param evaluate checks the conditions for the current item, and computes the result of the write

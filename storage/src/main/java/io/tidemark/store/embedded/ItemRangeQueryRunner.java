@@ -37,7 +37,7 @@ final class ItemRangeQueryRunner {
             }
             entries.add(new ItemQueryResult.ItemWithKey(key, item));
             if (entries.size() == range.limit()) {
-                // like DynamoDB, a full page always points to a next page, even if no items are left
+                // As in DynamoDB, a result that reaches the limit says where to continue, even if no items are left.
                 return pageWithNext(entries, range);
             }
         }

@@ -29,7 +29,7 @@ import java.util.zip.CRC32C;
  * first entry with an unexpected sequence number.
  */
 final class Journal implements Closeable {
-    /** Maximum size of the journal. A single entry may be larger, if the journal is empty. */
+    /** Maximum size of this write-ahead log. As an exception, an empty log accepts one entry of any size. */
     static final int MAX_BYTES = 16 * 1024 * 1024;
 
     /** Number of bytes to preallocate at a time. An fsync takes twice as long if the file has grown. */
@@ -79,14 +79,17 @@ final class Journal implements Closeable {
     }
 
     /**
-     * Returns whether an entry with this content fits into the journal. Otherwise the caller must clear the journal
-     * first.
+     * Returns whether an entry with this content fits into this write-ahead log. If it does not fit, the caller must
+     * call {@link #clear} before writing it.
      */
     boolean hasRoomFor(Bytes content) {
         return isEmpty() || position + HEADER_BYTES + content.size() <= maxBytes;
     }
 
-    /** Writes an uncommitted journal entry. The next write overwrites it unless {@link #sync} is called first. */
+    /**
+     * Writes an entry to this write-ahead log, without an fsync. Call {@link #sync} afterwards to keep the entry.
+     * Otherwise the next write overwrites it.
+     */
     void write(Bytes content) throws IOException {
         if (mustClear) {
             clear();
@@ -124,7 +127,10 @@ final class Journal implements Closeable {
         file.close();
     }
 
-    /** Returns the content of the next entry, or empty if there is no complete entry with the next sequence number. */
+    /**
+     * Returns the content of the next entry, or empty at the end of this write-ahead log. The log ends at an entry that
+     * is incomplete, damaged, or left over from before the last {@link #clear}.
+     */
     private Optional<ByteBuffer> readNext() throws IOException {
         byte[] header = new byte[HEADER_BYTES];
         if (file.read(position, header) < HEADER_BYTES) {

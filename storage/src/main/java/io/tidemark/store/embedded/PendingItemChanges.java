@@ -42,7 +42,7 @@ final class PendingItemChanges {
         return changed.isEmpty();
     }
 
-    /** Estimates by how many bytes these changes increase the memory use. */
+    /** Estimates how many more bytes of memory the store's items need after these changes. Can be negative. */
     long addedBytes() {
         return changed.entrySet().stream()
                 .mapToLong(change ->

@@ -1,5 +1,6 @@
 /**
- * Classes that write and sync files and directories, even if the thread is interrupted. The embedded stores use them.
+ * File access for the stores that keep data on the local disk. Java's FileChannel closes itself if a thread is
+ * interrupted while using it. These classes keep writing and syncing after an interrupt.
  */
 @NullMarked
 package io.tidemark.store.embedded.files;

@@ -108,7 +108,10 @@ public final class MemoryObjectStore implements ObjectStore {
         private final String key;
         private final List<Bytes> pieces = new ArrayList<>();
 
-        /** Write buffer. It is flushed to {@code pieces} when it holds at least {@code PIECE_BYTES}. */
+        /**
+         * The most recently written bytes. Small writes collect here until they are large enough to be stored as one
+         * chunk of the object.
+         */
         private final List<Bytes> parts = new ArrayList<>();
 
         private int partBytes;

@@ -30,7 +30,7 @@ final class ObjectListing {
         this.limit = limit;
     }
 
-    /** Lists the matching objects of an in-memory map from object key to object. */
+    /** Lists the objects of an in-memory store whose keys have the requested prefix, up to the limit. */
     <T> List<StoredObject> of(NavigableMap<String, T> objects, ToLongFunction<T> sizeBytes) {
         boolean startsAfter = after.compareTo(prefix) >= 0;
         return objects.tailMap(startsAfter ? after : prefix, !startsAfter).entrySet().stream()

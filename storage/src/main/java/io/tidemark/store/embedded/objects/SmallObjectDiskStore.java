@@ -192,7 +192,8 @@ final class SmallObjectDiskStore implements Closeable {
         Map<ObjectPackFile, List<PackedObject>> byFile = objects.stream().collect(groupingBy(PackedObject::file));
         for (Map.Entry<ObjectPackFile, List<PackedObject>> entry : byFile.entrySet()) {
             entry.getKey().delete(entry.getValue());
-            // A key can have a newer copy elsewhere on disk. Forget the key only if its current copy was deleted.
+            // An object can have several copies on disk, and the index points to the newest one. Keep the index entry
+            // if only an older copy was deleted.
             for (PackedObject object : entry.getValue()) {
                 if (index.get(object.key()).equals(Optional.of(object))) {
                     index.remove(object.key());
@@ -201,7 +202,7 @@ final class SmallObjectDiskStore implements Closeable {
         }
     }
 
-    /** Reclaims the disk space of files that are more than half unused. Only logs I/O errors. */
+    /** Reclaims the disk space of files that are more than half unused. I/O errors are logged, not thrown. */
     private void freeSpace() {
         try {
             for (ObjectPackFile file : files) {
