@@ -74,10 +74,10 @@ final class PartitionCreatorTest {
             if (call == GROW_CALLS && stop == Stop.AFTER) {
                 assertThat(error(again)).as(description).isEqualTo(KafkaError.INVALID_PARTITIONS);
             } else {
-                // A head must reject appends of objects that are so old that the sweep may have deleted them. Its
-                // objectCutoffMs is the oldest upload time that it accepts. The sweep advances that time only in
-                // partitions that the topic lists. The crashed grow() may have left unlisted heads, so the second
-                // grow() must advance it there.
+                // The sweep deletes old unused objects, so a head rejects appends of objects older than objectCutoffMs.
+                // Normally the sweep keeps that time up to date. But the crash may have left heads that are not yet
+                // part of the topic. The sweep does not see them, so the retried grow() must update their
+                // objectCutoffMs.
                 long objectCutoffMs = crashed.now().minusSeconds(300).toEpochMilli();
                 assertThat(crashed.head(given(again).partition(2)).objectCutoffMs())
                         .as(description)

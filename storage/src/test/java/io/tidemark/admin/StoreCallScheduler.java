@@ -34,8 +34,8 @@ final class StoreCallScheduler {
     }
 
     /**
-     * Adds an operation to this scheduler, and returns its interceptor. All store calls of the operation must go
-     * through this interceptor.
+     * Returns an interceptor for one of the test's concurrent operations, such as creating a topic. The interceptor
+     * makes each store call wait for its turn, and can inject a crash. All store calls of the operation must use it.
      */
     StoreInterceptor newOperation() {
         FaultInjector faults = new FaultInjector().beforeEach((call, number) -> scheduler.awaitTurn(0));

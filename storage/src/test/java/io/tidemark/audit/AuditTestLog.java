@@ -56,8 +56,8 @@ abstract class AuditTestLog {
     }
 
     /**
-     * Checks that an audit reports at least one error, and that all errors have the given rule and location. Ignores
-     * errors about orphan objects, because most kinds of damage also create orphans.
+     * Runs the audit, a consistency check of the stored data, and expects at least one error. All errors must have the
+     * given rule and location. Ignores errors about orphan objects, because most kinds of damage also create orphans.
      */
     void assertFound(AuditScope scope, AuditRule rule, String where) {
         assertThat(env.audit(scope).findings())

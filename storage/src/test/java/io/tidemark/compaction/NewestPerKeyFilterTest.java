@@ -14,9 +14,9 @@ final class NewestPerKeyFilterTest {
 
     @ParameterizedTest(name = "offset {0} of key {1}, {2}: {3}")
     @CsvSource({
-        // In all rows, compaction has scanned the offsets below 100 for the newest record of each key. For the key
-        // "known", that record is at offset 50. Each row is one record: offset, key, description, and whether
-        // compaction must keep it.
+        // Each line below is one record: offset, key, description, and whether compaction must keep it. Compaction
+        // first scans the log to find the newest record of each key. Here it has scanned offsets 0 to 99, and found
+        // offset 50 for the key "known".
         "49, known, value in a fully scanned batch, DROP",
         "50, known, value in a fully scanned batch, KEEP",
         "51, known, value in a fully scanned batch, KEEP",

@@ -27,8 +27,9 @@ final class UncompactedRangeTest {
 
     @ParameterizedTest
     @CsvSource({
-        // Input columns: first offset that is not compacted yet; offset that compaction must not reach.
-        // Expected columns: offset at which compaction really stops; bytes already compacted; bytes to compact.
+        // Compaction gets a range of offsets, but stops early if the range ends inside a segment.
+        // Input columns: start of the range; end of the range (exclusive).
+        // Expected columns: offset at which compaction stops; bytes already compacted; bytes to compact.
         "0, 30, 30, 0, 600",
         "10, 30, 30, 100, 500",
         "15, 30, 30, 300, 500",

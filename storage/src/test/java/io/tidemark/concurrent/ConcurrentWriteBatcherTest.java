@@ -38,11 +38,11 @@ class ConcurrentWriteBatcherTest {
     @Test
     void requestsThatArriveDuringACommitWaitForTheNextCommit() throws Exception {
         CountDownLatch firstIsIn = new CountDownLatch(1);
-        CountDownLatch othersWait = new CountDownLatch(1);
+        CountDownLatch firstMayFinish = new CountDownLatch(1);
         ConcurrentWriteBatcher<Integer, String> commit = new ConcurrentWriteBatcher<>(group -> {
             if (group.contains(0)) {
                 firstIsIn.countDown();
-                ConditionWaiter.open(othersWait);
+                ConditionWaiter.open(firstMayFinish);
             }
             return commit(group);
         });
@@ -51,8 +51,7 @@ class ConcurrentWriteBatcherTest {
                 ConditionWaiter.open(firstIsIn);
             }
             if (thread == 1) {
-                // Thread 0 is blocked inside its commit. Let it continue.
-                othersWait.countDown();
+                firstMayFinish.countDown();
             }
             return commit.run(thread);
         });

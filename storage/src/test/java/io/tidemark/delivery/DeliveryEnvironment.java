@@ -124,8 +124,8 @@ final class DeliveryEnvironment {
     }
 
     /**
-     * Simulates lost Lambda invocations. The subscriptions are told about the new records, but the invocations that
-     * would deliver these records never run.
+     * Simulates lost Lambda invocations. Tidemark notices the new records and requests invocations to deliver them, but
+     * these invocations never run.
      */
     void loseStarts() {
         process.subscriptions().wake(changed.stream().distinct().toList(), lost -> {});

@@ -120,8 +120,8 @@ final class PartitionDeliveryWorkerTest {
         env.subscribe();
         env.answer(values -> {
             env.log.passes(Duration.ofMinutes(3));
-            // Run the periodic check for crashed deliveries while the subscriber function is still busy. The delivery
-            // must still be retried on time.
+            // The subscriber function is slow, and then fails. While it is busy, run the periodic check for crashed
+            // deliveries. This check must not delay the retry after the failure.
             env.process.subscriptions().wakeDue(lost -> {});
             return failed();
         });

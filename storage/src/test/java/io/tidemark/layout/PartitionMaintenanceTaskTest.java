@@ -33,7 +33,7 @@ final class PartitionMaintenanceTaskTest {
         "599999, 600000, 0",
         "600000, 600000, 600000",
         "600001, 1200000, 600000",
-        // Long.MAX_VALUE cannot be rounded up to a multiple of ten minutes, so both methods round it down.
+        // Rounding Long.MAX_VALUE up would overflow, so even notBefore() rounds it down.
         "9223372036854775807, 9223372036854600000, 9223372036854600000"
     })
     void maintenanceTimesAreRoundedToTenMinutes(long timeMs, long notBeforeMs, long notAfterMs) {

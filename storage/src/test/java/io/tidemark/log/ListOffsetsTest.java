@@ -71,7 +71,10 @@ final class ListOffsetsTest {
         }
     }
 
-    /** The record with timestamp 900 is deleted, but the segment's metadata still has 900 as its maximum. */
+    /**
+     * Deletes the record with the largest timestamp. The segment's metadata still has this timestamp as its maximum.
+     * The lookup must return the largest timestamp of the remaining records.
+     */
     @Test
     void lookupOfMaxTimestampIgnoresDeletedRecord() {
         for (long time : new long[] {900, 500, 400, 500}) {

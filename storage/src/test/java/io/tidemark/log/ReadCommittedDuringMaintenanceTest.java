@@ -60,8 +60,8 @@ final class ReadCommittedDuringMaintenanceTest {
     }
 
     /**
-     * Crashes maintenance at each store call of a deletion. Maintenance must delete the records before the
-     * aborted-transaction items. Otherwise, a consumer would see aborted records.
+     * Crashes maintenance at each store call while it deletes old records. Separate items list which transactions were
+     * aborted. Maintenance must delete these items after the records. Otherwise, a consumer would see aborted records.
      */
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "TAIL")
@@ -94,8 +94,9 @@ final class ReadCommittedDuringMaintenanceTest {
     }
 
     /**
-     * While one maintenance run deletes old items, another merges a page with an aborted record into a segment. The
-     * record is still in the log. So the first run must keep the item that marks its transaction as aborted.
+     * Two maintenance runs overlap. The first deletes the items below the log start offset. The second merges a page
+     * with an aborted record into a segment. That record is still in the log. So the first run must keep the item that
+     * marks the record's transaction as aborted.
      */
     @Test
     void abortedRecordStaysHiddenIfPagesAreMergedDuringDeletion() {

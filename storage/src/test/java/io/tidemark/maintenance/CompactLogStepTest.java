@@ -208,7 +208,7 @@ final class CompactLogStepTest {
         assertThat(compacted.existingOffsets()).hasSize(20).doesNotContain(0L);
     }
 
-    /** If the key-to-offset map is too small for all keys, the log must be compacted several times. */
+    /** Compaction keeps the newest offset of each key in memory. If not all keys fit, it needs several passes. */
     @ParameterizedTest
     @ValueSource(ints = {48, 100, 1_000, 10_000})
     void compactionKeepsOneRecordPerKeyEvenWithLittleMemory(int mapSizeBytes) {
@@ -281,7 +281,7 @@ final class CompactLogStepTest {
         compacted.assertSound("retention");
     }
 
-    /** Runs compaction with a key-to-offset map of {@code mapSizeBytes}. */
+    /** Runs compaction with a limit on the memory that it may use for record keys. */
     private record CompactWithMap(CompactedTopicEnvironment compacted, int mapSizeBytes) {
         MaintenanceStepResult again() {
             CompactLogStep step = new CompactLogStep(

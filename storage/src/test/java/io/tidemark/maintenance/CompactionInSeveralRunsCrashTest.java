@@ -21,7 +21,10 @@ import org.junit.jupiter.params.provider.MethodSource;
  * and the compaction must eventually complete.
  */
 final class CompactionInSeveralRunsCrashTest {
-    /** Number of store calls after which a compaction runs out of time. Too few to compact the whole test log. */
+    /**
+     * A time limit that is too short to compact the whole test log. The unit is store calls, because each store call
+     * advances the test clock by 1 ms.
+     */
     private static final int SHORT_LIMIT = 19;
 
     /** Whether the maintenance run under test has enough time to complete the compaction. */

@@ -51,7 +51,7 @@ final class CompactionInSeveralRunsTest {
         CompactionOfTransactionsTest.check(other, "seed " + seed + ", in the end");
     }
 
-    /** The limits are so low that compaction needs several maintenance runs. */
+    /** Each maintenance run gets so little time or memory that compaction needs several runs. */
     @ParameterizedTest
     @CsvSource({"1, 1, 1000000", "2, 12, 100", "3, 17, 1000000", "4, 25, 1000"})
     void timeAndMemoryLimitsDoNotChangeTheCompactionResult(long seed, int storeCallsPerRun, int mapSizeBytes) {
@@ -140,8 +140,9 @@ final class CompactionInSeveralRunsTest {
     }
 
     /**
-     * A slow process stores a stale compaction cursor after another process has completed the compaction. The next
-     * compaction must ignore the stale cursor, and must not skip any segment.
+     * An unfinished compaction saves its position, so that the next run can resume there. Here a slow process saves its
+     * position after another process has completed the compaction. The next compaction must ignore that stale position,
+     * or it would skip segments.
      */
     @Test
     void outdatedCompactionProgressIsIgnored() {

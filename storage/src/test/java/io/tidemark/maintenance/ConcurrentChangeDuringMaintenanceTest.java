@@ -64,8 +64,8 @@ final class ConcurrentChangeDuringMaintenanceTest {
     }
 
     /**
-     * Maintenance skips a step when it hits a write conflict. Concurrent appends may cause this only for sealing,
-     * because an append can seal the tail itself.
+     * Checks that concurrent appends do not make maintenance skip a step because of a write conflict. Only sealing may
+     * be skipped, because an append can seal the same tail first.
      */
     @ParameterizedTest
     @EnumSource(

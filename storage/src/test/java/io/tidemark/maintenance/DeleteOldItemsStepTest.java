@@ -53,7 +53,7 @@ final class DeleteOldItemsStepTest {
 
         StoreUsage cost = log.costOf(new DeleteOldItemsStep(log.items()));
 
-        // Allowed reads: the 2 merged pages, 3 time-index entries, and 1 item that shows that no more must be deleted.
+        // Allowed reads: the 2 merged pages, 3 time-index entries, and the first item to keep, where the scan stops.
         assertThat(cost.itemReads().returned()).isLessThanOrEqualTo(2 + 3 + 1);
         assertThat(offsets(log)).isEqualTo(LogWithStoreCallCounter.begins(1, PARTS));
     }

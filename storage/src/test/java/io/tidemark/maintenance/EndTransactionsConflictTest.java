@@ -214,8 +214,8 @@ final class EndTransactionsConflictTest {
     }
 
     /**
-     * Checks that the transaction {@link #CONTESTED_ID} has ended in the given state, with exactly one commit or abort
-     * marker. It must no longer block READ_COMMITTED readers.
+     * Checks the transaction into which the test injected a conflict or failure. It must have ended in the given state,
+     * with exactly one commit or abort marker. It must no longer block READ_COMMITTED readers.
      */
     private void assertEnded(String state, String where) {
         assertThat(SweepEnvironment.value(env.process().describeTransaction(CONTESTED_ID.value()))

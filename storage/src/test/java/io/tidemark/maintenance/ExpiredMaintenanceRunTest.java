@@ -32,8 +32,9 @@ final class ExpiredMaintenanceRunTest {
     void maintenanceStopsWritingToPartitionsAfterItsTimeLimit(MaintenanceStepConflict conflict) {
         Paused whole = new Paused(conflict, Integer.MAX_VALUE);
         assertThat(whole.run().done()).containsEntry(conflict.step, ConcurrentChangeEnvironment.PARTITIONS);
-        // The loop freezes maintenance at its 2nd clock read, then at its 3rd, and so on. All partitions are handled
-        // alike, so it is enough to try one partition's share of the reads, plus a few.
+        // To exceed the time limit at different points, the loop freezes maintenance when it reads the clock. It tries
+        // the 2nd clock read, then the 3rd, and so on. All partitions are handled alike, so the loop stops soon after
+        // the number of reads that one partition needs.
         int last = whole.readings / ConcurrentChangeEnvironment.PARTITIONS + 4;
         int tooLate = 0;
         for (int at = 2; at <= last; at++) {

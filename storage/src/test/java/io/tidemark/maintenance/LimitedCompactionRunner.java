@@ -53,7 +53,11 @@ record LimitedCompactionRunner(CompactedTopicEnvironment compacted, int mapSizeB
                 compacted.now().plus(CALL.multipliedBy(maxCalls))));
     }
 
-    /** Runs compaction until no work is left, and returns how many runs were needed. Each run must make progress. */
+    /**
+     * Runs compaction until no work is left, and returns how many runs were needed. Each run must make progress.
+     *
+     * @param calls the time limit of each run, as a number of store calls
+     */
     int runUntilIdle(int calls) {
         for (int runs = 0; ; runs++) {
             Progress before = progress();

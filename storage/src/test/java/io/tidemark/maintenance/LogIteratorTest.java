@@ -92,7 +92,7 @@ final class LogIteratorTest {
         assertThat(env.head().offsets().low()).isZero();
     }
 
-    /** The iterator must not prefetch here, because most callers need only the first element. */
+    /** Most callers need only the first page or segment. So the first call of {@code next()} must not read ahead. */
     @Test
     void firstCallOfNextReadsOnlyOneItem() {
         LogWithStoreCallCounter log = new LogWithStoreCallCounter(150, 150);

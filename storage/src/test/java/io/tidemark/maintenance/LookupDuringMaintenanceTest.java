@@ -84,7 +84,7 @@ final class LookupDuringMaintenanceTest {
                     @Override
                     public <T> T intercept(StoreCall call, Supplier<T> action) {
                         if (!call.isWrite()) {
-                            // A read by maintenance cannot affect the lookup.
+                            // Hold back only the writes of maintenance. Its reads cannot change the result of a lookup.
                             return action.get();
                         }
                         OneTimeAction<T> write = new OneTimeAction<>(action);

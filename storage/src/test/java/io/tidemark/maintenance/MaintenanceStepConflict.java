@@ -26,14 +26,14 @@ import java.util.function.Predicate;
  */
 @SuppressWarnings("ImmutableEnumChecker") // the lambdas have no state
 enum MaintenanceStepConflict {
-    /** A producer seals the tail just before maintenance does. */
+    /** Test case: a producer seals the tail just before maintenance does. */
     SEAL(
             MaintenanceStepName.SEAL,
             (env, partition) -> env.append(partition, 5, 1),
             Duration.ofMinutes(21),
             env -> env.append(ConcurrentChangeEnvironment.CONTESTED, 11, 0),
             head -> head.tail().isEmpty()),
-    /** A client calls DeleteRecords on records that retention is about to delete. */
+    /** Test case: a client calls DeleteRecords on records that retention is about to delete. */
     RETENTION(
             MaintenanceStepName.RETENTION,
             (env, partition) -> {
@@ -44,8 +44,8 @@ enum MaintenanceStepConflict {
             env -> env.deleteBefore(ConcurrentChangeEnvironment.CONTESTED, 5),
             head -> head.offsets().low() == ConcurrentChangeEnvironment.PAGE),
     /**
-     * While maintenance rebuilds the time index, a client deletes all records. Then a producer appends enough batches
-     * to fill a page.
+     * Test case: maintenance rebuilds the index for lookups by timestamp. Meanwhile, a client deletes all records and
+     * appends a page of new ones.
      */
     REBUILD_INDEX(
             MaintenanceStepName.REBUILD_INDEX,
@@ -62,7 +62,7 @@ enum MaintenanceStepConflict {
                 env.append(ConcurrentChangeEnvironment.CONTESTED, ConcurrentChangeEnvironment.PAGE, 3);
             },
             head -> head.sealedMax().fromOffset() > 0),
-    /** A compaction rewrites the segment that maintenance is about to delete. */
+    /** Test case: one process compacts a segment that another process is about to delete. */
     REMOVE(
             MaintenanceStepName.REMOVE,
             (env, partition) -> {
@@ -72,7 +72,7 @@ enum MaintenanceStepConflict {
             Duration.ofMinutes(21),
             MaintenanceStepConflict::rewriteSegment,
             head -> true),
-    /** Two maintenance processes race to merge the same page. After the winner commits, a producer appends. */
+    /** Test case: two processes race to merge the same page. After the winner commits, a producer appends. */
     MERGE(
             MaintenanceStepName.MERGE,
             (env, partition) -> env.append(partition, ConcurrentChangeEnvironment.PAGE, 1),
@@ -82,7 +82,7 @@ enum MaintenanceStepConflict {
                 env.append(ConcurrentChangeEnvironment.CONTESTED, ConcurrentChangeEnvironment.PAGE, 1);
             },
             head -> head.offsets().merged() == head.offsets().high()),
-    /** Two maintenance processes race to compact the same segment. After the winner commits, a producer appends. */
+    /** Test case: two processes race to compact the same segment. After the winner commits, a producer appends. */
     COMPACT(
             MaintenanceStepName.COMPACT,
             MaintenanceStepConflict::mergePage,
@@ -92,7 +92,7 @@ enum MaintenanceStepConflict {
                 env.append(ConcurrentChangeEnvironment.CONTESTED, ConcurrentChangeEnvironment.PAGE, 1);
             },
             MaintenanceStepConflict::isCompacted),
-    /** While maintenance compacts a segment, another process deletes the segment and appends new records. */
+    /** Test case: while maintenance compacts a segment, another process deletes it and appends new records. */
     COMPACT_REMOVED_DATA(
             MaintenanceStepName.COMPACT,
             MaintenanceStepConflict::mergePage,
@@ -105,7 +105,10 @@ enum MaintenanceStepConflict {
                 env.append(ConcurrentChangeEnvironment.CONTESTED, ConcurrentChangeEnvironment.PAGE, 1);
             },
             MaintenanceStepConflict::isCompacted),
-    /** An idle producer becomes active again, just before maintenance removes it from the head. */
+    /**
+     * Test case: maintenance moves the state of idle producers out of the head, to keep the head small. Just before it
+     * commits, one such producer becomes active again.
+     */
     PARK_PRODUCERS(
             MaintenanceStepName.PARK_PRODUCERS,
             (env, partition) -> {
@@ -157,7 +160,7 @@ enum MaintenanceStepConflict {
         other.accept(env);
     }
 
-    /** Returns whether maintenance has finished its work in the partition that the test changed concurrently. */
+    /** Returns whether the maintenance step has finished in the partition where it raced with another process. */
     boolean isDone(ConcurrentChangeEnvironment env) {
         boolean removed = step != MaintenanceStepName.REMOVE
                 || env.items().get(LogSegment.key(env.contested, 0)).isEmpty();
@@ -168,8 +171,8 @@ enum MaintenanceStepConflict {
     }
 
     /**
-     * Returns whether {@code call} is the write with which maintenance commits its work. Only matches the partition
-     * that the test changes concurrently.
+     * Returns whether {@code call} commits the result of the maintenance step. Matches only the partition where the
+     * step races with another process.
      */
     boolean isCommit(StoreCall call, ConcurrentChangeEnvironment env) {
         String key = PartitionHead.key(env.contested).partitionKey();
@@ -182,8 +185,8 @@ enum MaintenanceStepConflict {
     }
 
     /**
-     * Returns whether {@code call} is the read on which maintenance bases its work. Only matches the partition that the
-     * test changes concurrently.
+     * Returns whether {@code call} reads the input of the maintenance step: the head or the list of segments. Matches
+     * only the partition where the step races with another process.
      */
     boolean isRead(StoreCall call, ConcurrentChangeEnvironment env) {
         String key = PartitionHead.key(env.contested).partitionKey();

@@ -52,8 +52,8 @@ final class MaintenanceStepConflictTest {
                 assertThat(skipped.topic()).isEqualTo("orders");
                 assertThat(skipped.partition()).isEqualTo(ConcurrentChangeEnvironment.CONTESTED);
             });
-            // The other process's change can also make maintenance skip steps that run before the tested step. So
-            // expect the tested step to be the last skipped step, not the only one.
+            // The test changed the partition during maintenance, so the tested step was skipped. The same change can
+            // also make earlier steps skip. So expect the tested step to be the last skipped step, not the only one.
             assertThat(report.skipped())
                     .as(where)
                     .last()
@@ -102,8 +102,8 @@ final class MaintenanceStepConflictTest {
     }
 
     /**
-     * Runs {@code test} once for each store call at which a conflict is possible. Example: if the maintenance step
-     * reads in call 3 and commits in call 5, {@code test} gets 4 and 5.
+     * Runs {@code test} for each point at which another process could change the data that a maintenance step has read.
+     * Example: the step reads in store call 3 and commits in call 5. Then {@code test} runs with 4 and with 5.
      */
     private static void eachCallBeforeTheCommit(MaintenanceStepConflict conflict, IntConsumer test) {
         ConcurrentChangeEnvironment dry = conflict.prepared();
@@ -145,8 +145,8 @@ final class MaintenanceStepConflictTest {
     }
 
     /**
-     * Returns the fields of the head that a skipped maintenance step must not change. Omits the field that the sweep
-     * updates ({@code objectCutoffMs}), because the sweep can run even if the step is skipped.
+     * Returns the head's fields that must stay unchanged when a maintenance step gives up after a conflict. Omits
+     * {@code objectCutoffMs}, because the sweep can update that field independently of the step.
      */
     private static List<Object> withoutObjectCutoff(PartitionHead head) {
         return List.of(head.offsets(), head.sealedMax(), head.tail(), head.producers(), head.sizeBytes());

@@ -56,7 +56,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests how maintenance offloads idle producers from the partition head to separate items. */
+/** Tests how maintenance moves the state of idle producers from the partition head into separate items. */
 final class OffloadIdleProducersStepTest {
     private final OnePartitionEnvironment heads = new OnePartitionEnvironment(61);
     private final OffloadIdleProducersStep step = step(heads.items());
@@ -160,8 +160,8 @@ final class OffloadIdleProducersStepTest {
         offloadAll(idempotent(idAndSequence(5, 0, 0), "a", 1));
         heads.passes(OffloadIdleProducersStep.EXPIRATION);
 
-        MaintenanceStepResult result =
-                step.run(new MaintenanceStepInput(heads.topic, heads.partition, heads.head(), heads.now(), Instant.EPOCH));
+        MaintenanceStepResult result = step.run(
+                new MaintenanceStepInput(heads.topic, heads.partition, heads.head(), heads.now(), Instant.EPOCH));
 
         assertThat(result).isEqualTo(MaintenanceStepResult.idleUntil(heads.now().plus(Duration.ofHours(1))));
         heads.passes(Duration.ofHours(1));

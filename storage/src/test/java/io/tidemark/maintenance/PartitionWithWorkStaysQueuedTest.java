@@ -34,8 +34,8 @@ final class PartitionWithWorkStaysQueuedTest {
     private final SweepEnvironment env = new SweepEnvironment(41);
 
     /**
-     * Runs the daily sweep now, so that no sweep runs during the test. A sweep adds missing queue entries, and so would
-     * hide the errors that these tests look for.
+     * Runs the daily sweep now, so that no sweep runs during the test. These tests look for partitions that are missing
+     * from the maintenance queue. A sweep would add them to the queue again, and so hide the bug.
      */
     @BeforeEach
     void sweep() {

@@ -59,8 +59,8 @@ final class RebuildTimeIndexStepTest {
     private static MaintenanceStepResult runWithTimeFor(LogWithStoreCallCounter log, int parts) {
         Instant end = log.env.now().plusSeconds(1);
         int[] readings = {0};
-        // This clock jumps to the deadline after the given number of pages. It can count them, because the rebuild asks
-        // for the time once at its start and once per page.
+        // The time index rebuild reads the clock once at its start and once per page. So this clock counts its
+        // readings, and jumps to the deadline after the given number of pages.
         Clock clock = clock(() -> readings[0]++ > parts ? end : log.env.now());
         MaintenanceStepInput job =
                 new MaintenanceStepInput(log.env.topic, log.env.partition, log.head(), log.env.now(), end);
@@ -104,7 +104,10 @@ final class RebuildTimeIndexStepTest {
         assertThat(log.entries(1)).isEqualTo(expected(0, 10, 0));
     }
 
-    /** After a rebuild, the pages below the log start still exist. These pages must not trigger a second rebuild. */
+    /**
+     * Moving the log start past the page with the largest timestamp triggers a rebuild of the time index. That page is
+     * still stored afterwards, but must not trigger a second rebuild.
+     */
     @Test
     void oneDeletionTriggersOnlyOneTimeIndexRebuild() {
         LogWithStoreCallCounter log = logWithLargestTimestampFirst();
@@ -118,9 +121,9 @@ final class RebuildTimeIndexStepTest {
     }
 
     /**
-     * The time index needs a rebuild when the record with the largest timestamp is deleted. Here that happens again
-     * during a rebuild, so a second rebuild is needed. Maintenance can detect this only while the page of the deleted
-     * record exists. So it must check before it removes that page.
+     * The time index needs a rebuild when the record with the largest timestamp is deleted. Maintenance detects this by
+     * reading the pages below the log start. Here the record with the next largest timestamp is deleted during the
+     * rebuild. So maintenance must check those pages again before it removes them.
      */
     @Test
     void timeIndexIsRebuiltAgainIfRecordsAreDeletedDuringRebuild() {
@@ -147,7 +150,7 @@ final class RebuildTimeIndexStepTest {
                         LogWithStoreCallCounter.timestampMs(PARTS - 1), 3, LogWithStoreCallCounter.begin(2)));
     }
 
-    /** No rebuild is needed, because deleting all records already resets the largest timestamp in the head. */
+    /** The time index needs no rebuild, because deleting all records resets the largest timestamp in the head. */
     @Test
     void deletingAllRecordsCausesNoTimeIndexRebuild() {
         LogWithStoreCallCounter log = logWithLargestTimestampFirst();
@@ -215,7 +218,7 @@ final class RebuildTimeIndexStepTest {
         LogWithStoreCallCounter log = logWithLargestTimestampFirst();
         log.moveLow(1);
         int runs = 0;
-        // Each run of the rebuild times out after three pages. The next run resumes at the last of these pages.
+        // Each run indexes three pages and then times out. The next run resumes at the last of these pages.
         while (runWithTimeFor(log, 3) instanceof MaintenanceStepResult.Unfinished) {
             runs++;
             assertThat(runs).isLessThan(PARTS);
@@ -249,8 +252,9 @@ final class RebuildTimeIndexStepTest {
     }
 
     /**
-     * The time index lists only pages that set a new maximum timestamp. So after all records are deleted, a rebuild
-     * must forget the old maximum. Otherwise it would skip new pages with lower timestamps.
+     * A rebuild of the time index is interrupted, and then all records are deleted. The rebuild must start over, and
+     * forget the largest timestamp that it has seen. It indexes only pages that exceed this timestamp, so it could
+     * otherwise skip new pages.
      */
     @Test
     void interruptedTimeIndexRebuildRestartsIfAllRecordsWereDeleted() {

@@ -50,7 +50,10 @@ final class RetentionStepTest {
         return new RetentionStep(env.items()).run(job());
     }
 
-    /** Makes the log size stored in the head larger than the real size, as after a DeleteRecords request. */
+    /**
+     * Adds bytes to the log size stored in the head, so that it exceeds the real size. This simulates DeleteRecords,
+     * after which the stored size still includes the deleted records.
+     */
     private void increaseSizeInHead(long sizeBytes) {
         ItemUpdate update = ItemUpdate.builder()
                 .when(ItemFormatVersion.currentCondition())

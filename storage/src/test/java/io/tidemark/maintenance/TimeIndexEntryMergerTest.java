@@ -49,7 +49,6 @@ final class TimeIndexEntryMergerTest {
                 .delete(TimeIndexEntry.key(log.env.partition, 1, LogWithStoreCallCounter.timestampMs(page)), List.of());
     }
 
-    /** Returns the original time index, with the entries of the merged pages replaced by {@code mergedEntry}. */
     private List<TimeIndexEntry> expectedWith(TimeIndexEntry mergedEntry) {
         List<TimeIndexEntry> expected = new ArrayList<>(before.subList(0, FIRST));
         expected.add(mergedEntry);

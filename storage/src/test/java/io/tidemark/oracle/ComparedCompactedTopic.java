@@ -36,7 +36,11 @@ final class ComparedCompactedTopic {
     private final String topic;
     private Duration late = Duration.ZERO;
 
-    /** @param segmentSizeBytes maximum size of a segment in the broker */
+    /**
+     * Creates a compacted topic in both the Kafka broker and Tidemark.
+     *
+     * @param segmentSizeBytes maximum size of a segment in the broker
+     */
     ComparedCompactedTopic(KafkaAndTidemarkLog both, String topic, int segmentSizeBytes, Map<String, String> configs) {
         this.both = both;
         this.topic = topic;

@@ -175,8 +175,9 @@ final class KafkaAndTidemarkProducer {
     }
 
     /**
-     * Creates a topic with time-based segment rolling turned off. Otherwise Kafka starts a new segment at each
-     * transaction marker. Kafka's timestamp lookups can then miss records.
+     * Creates a topic with time-based segment rolling turned off. Test records have old timestamps, but transaction
+     * markers have the current time. So Kafka would start a new segment at each marker, and its timestamp lookups could
+     * then miss records.
      */
     String topic(String... configs) {
         String[] all = Arrays.copyOf(configs, configs.length + 2);

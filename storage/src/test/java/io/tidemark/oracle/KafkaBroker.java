@@ -99,8 +99,7 @@ public final class KafkaBroker {
     }
 
     /**
-     * Returns the file in which the broker stores partition 0 of a topic. Each segment has its own file, so the
-     * partition must have only one segment.
+     * Returns the broker's file for partition 0 of a topic. This is only the first segment, which starts at offset 0.
      */
     Path segmentOf(String topic) {
         return logDirectory().resolve(topic + "-0").resolve("00000000000000000000.log");

@@ -237,7 +237,8 @@ class ListOffsetsMatchesKafkaIT {
     @Tag("D27")
     @Test
     void timestampLookupContinuesPastDeletedRecords_differsFromKafka() {
-        // Give each batch its own segment in the Kafka broker: two batches of 800 kB do not fit into 1 MiB.
+        // Kafka searches only one segment, so it misses a match in the next one. To show this, give each batch its own
+        // segment: two batches of 800 kB do not fit into 1 MiB.
         String topic = both.topic("segment.bytes", "1048576");
         String large = "v".repeat(400_000);
         for (long[] times : new long[][] {{100, 500}, {200, 300}, {400, 600}}) {

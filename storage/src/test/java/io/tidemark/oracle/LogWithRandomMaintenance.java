@@ -24,8 +24,9 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * Tidemark log that runs random maintenance between requests, to test that maintenance changes no response.
  *
- * <p>There is one exception: ListOffsets reports merged records as moved to tiered storage (KIP-405). This class checks
- * that those offsets agree with each other, and then answers as if nothing was merged.
+ * <p>There is one exception: ListOffsets reports merged records as moved to tiered storage (KIP-405). So a merge
+ * changes the last tiered offset and the first local offset. This class checks that the two are consistent, and then
+ * answers as if nothing was merged.
  */
 final class LogWithRandomMaintenance implements ComparedLog {
     /** The maintenance steps to choose from at random. The sweep runs separately. */

@@ -47,7 +47,11 @@ final class RandomRequestsCheck {
         this(seed, stores, broker, (same, clock) -> same.twoTidemarks(clock, seed));
     }
 
-    /** @param log creates the Tidemark log that the test checks, from the stores and the clock of the test */
+    /**
+     * Prepares a run of random requests, which are generated from the seed.
+     *
+     * @param log creates the Tidemark log that the test checks, from the stores and the clock of the test
+     */
     RandomRequestsCheck(
             long seed,
             TestStores stores,

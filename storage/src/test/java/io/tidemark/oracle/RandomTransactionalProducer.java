@@ -31,7 +31,7 @@ final class RandomTransactionalProducer {
     private int epoch;
     private int nextSequence;
 
-    /** Whether a transaction is open. True once Kafka has accepted a batch in the current epoch. */
+    /** Whether this producer has an open transaction. The first accepted batch opens it. */
     private boolean open;
 
     /**

@@ -122,7 +122,7 @@ record RawBatch(
         return withCrc(batch.array());
     }
 
-    /** Returns the encoded batch, modified by {@code forgery} but with a valid checksum. */
+    /** Encodes this batch, lets the callback change its bytes, and then corrects the checksum. */
     Bytes forged(Consumer<ByteBuffer> forgery) {
         byte[] batch = bytes().toByteArray();
         forgery.accept(ByteBuffer.wrap(batch));

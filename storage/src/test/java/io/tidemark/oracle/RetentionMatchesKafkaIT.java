@@ -144,7 +144,10 @@ class RetentionMatchesKafkaIT {
                 .isEqualTo(Errors.RECORD_LIST_TOO_LARGE);
     }
 
-    /** Returns new stores for Tidemark. A subclass overrides this method to run the tests over the network. */
+    /**
+     * Returns new stores in memory, in which Tidemark keeps its data. A subclass overrides this method to run the same
+     * tests through Tidemark's Kafka port.
+     */
     TestStores stores() {
         return TestStores.inMemory();
     }

@@ -170,8 +170,8 @@ class TransactionalProducerMatchesKafkaIT {
         begins("same id, epoch 2");
         sends(Errors.NONE, 2, 0);
         initsAgain("PRODUCER_FENCED", 0);
-        // The broker aborts the open transaction asynchronously, and accepts batches until the abort is done. So the
-        // test resends the batch until the broker rejects it.
+        // The stale InitProducerId makes Kafka abort the open transaction, but Tidemark leaves it open. Kafka aborts
+        // asynchronously, and accepts batches until it is done. So resend the batch until Kafka rejects it.
         differ(
                 "INVALID_PRODUCER_EPOCH",
                 "NONE",

@@ -21,8 +21,9 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests the background tasks that move batches from the partition head into a page ("sealing"). A task runs only when
- * the test starts it or an append waits for it.
+ * Tests sealing in the background, which moves the tail into a page while appends continue. The tests use no threads:
+ * they queue the background tasks and run them explicitly. If an append blocks until sealing is done, the queued tasks
+ * run at once.
  */
 final class BackgroundSealTest {
     private final TopicEnvironment env = TopicEnvironment.inMemory(1);

@@ -42,8 +42,8 @@ final class BatchLoaderTest {
     }
 
     /**
-     * Splits the batches of these pages into chunks, as {@link BatchLoader} does when it loads them. Returns the base
-     * offsets of the batches in each chunk.
+     * Groups the batches of these pages into chunks that are small enough to load at once. Returns the base offsets of
+     * the batches in each chunk.
      */
     private static List<List<Long>> chunks(long from, BatchReferencePage... pages) {
         return BatchLoader.chunks(PARTITION, List.of(pages), from).stream()

@@ -114,8 +114,7 @@ final class AppendDecisionTest {
         PartitionHead head = head(Map.of());
         PendingBatch batch = transactional(0, 0);
         batch.transactionConfirmed(TRANSACTION, head, ARRIVED);
-        // Raise the head's fencingCounter from 0 to 1. Ending a transaction can do this, so that its delayed appends
-        // fail.
+        // Simulate the end of a transaction: increment the counter in the head that makes delayed appends fail.
         PartitionHead fenced = new PartitionHead(
                 head.offsets(),
                 head.tail(),

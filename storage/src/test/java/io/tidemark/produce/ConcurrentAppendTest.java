@@ -41,8 +41,8 @@ final class ConcurrentAppendTest {
 
     @Test
     void appendSucceedsDespiteRepeatedHeadUpdateConflicts() {
-        // An append commits only if the head's fencing counter has not changed since the append read it. So
-        // incrementing the counter forces the append to retry.
+        // This update forces an append in flight to retry. It increments a counter in the head, and an append commits
+        // only if that counter is unchanged.
         ItemUpdate fenceAppends =
                 ItemUpdate.builder().add(PartitionHead.FENCING_COUNTER, 1).build();
         FaultInjector gate = new FaultInjector().beforeEach((call, number) -> {

@@ -62,8 +62,8 @@ final class LostReplyTest {
 
     @Test
     void timedOutAppendIsInvalidatedBeforeItIsRetried() {
-        // An append that timed out could still take effect later. Tidemark prevents that with an extra head update,
-        // which the descriptions below call "fence".
+        // An append that timed out could still take effect later. To prevent that, Tidemark increments a counter in the
+        // head, so that the conditional update of that append fails. The assertions call this increment "fence".
         for (Bytes batch : List.of(PLAIN, IDEMPOTENT)) {
             assertThat(updates(batch, Loss.NO_EFFECT)).as("append, retry").isEqualTo(2);
             assertThat(updates(batch, Loss.LOST_REPLY))

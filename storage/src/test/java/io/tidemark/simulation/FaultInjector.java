@@ -189,7 +189,10 @@ public final class FaultInjector implements StoreInterceptor {
                 current > number ? Optional.of(new Fault(Loss.NO_EFFECT_UNKNOWN)) : Optional.empty());
     }
 
-    /** Makes {@link io.tidemark.store.ObjectStore#isLocal} return true. Call this before the process starts. */
+    /**
+     * Makes the object store report that it is on this machine. Tidemark then does not parallelize its object reads and
+     * writes. Call this before the Tidemark process starts.
+     */
     public FaultInjector local() {
         isLocal = true;
         return this;
@@ -217,8 +220,8 @@ public final class FaultInjector implements StoreInterceptor {
     }
 
     /**
-     * Lets the test decide when delayed store calls take effect. Such a call throws at once, and this injector passes
-     * its action to {@code scheduler}. The call takes effect when the test runs that action.
+     * Lets the test decide when delayed store calls take effect. A delayed call throws at once, like a request that
+     * times out but arrives later. For each such call, {@code scheduler} gets a task that performs the real store call.
      */
     public FaultInjector delayWith(Consumer<Supplier<?>> scheduler) {
         delayer = late -> scheduler.accept(late.action());
@@ -312,8 +315,8 @@ public final class FaultInjector implements StoreInterceptor {
             try {
                 Object unused = call.action().get();
             } catch (StoreUnavailableException lostAgain) {
-                // A second FaultInjector made this delayed store call fail again. Ignore that, because the caller
-                // already got an exception when it made the call.
+                // Tests can chain several FaultInjectors, so the next one may fail this delayed store call again.
+                // Ignore that: the caller already got an exception when it made the call.
             }
         }
     }

@@ -24,8 +24,8 @@ public record StoreCall(Kind kind, String key) {
     }
 
     /**
-     * Describes a DynamoDB call. If the item holds a small object, describes it like an S3 call: for example, GET
-     * becomes GET_OBJECT.
+     * Creates the {@code StoreCall} for an access to a DynamoDB item. Small objects are stored as items, too. An access
+     * to such an item counts as an object call: for example, GET becomes GET_OBJECT.
      */
     static StoreCall of(Kind kind, ItemKey key) {
         boolean isObject = key.partitionKey().startsWith("D#");

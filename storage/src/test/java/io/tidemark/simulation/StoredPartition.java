@@ -57,7 +57,10 @@ public record StoredPartition(
         return new StoredPartition(head, List.copyOf(batches), entries);
     }
 
-    /** Asserts that no batch in the offset range of the index entry has a timestamp above the entry's maximum. */
+    /**
+     * Asserts that an entry of the index for lookups by timestamp is correct. An entry states a maximum timestamp for a
+     * range of offsets. No batch in this range may exceed it.
+     */
     public void assertTrue(TimeIndexEntry entry) {
         assertThat(batches)
                 .as("%s is true", entry)
@@ -78,7 +81,7 @@ public record StoredPartition(
                         && batch.maxTimestampMs() > head.sealedMax().maxTimestampMs());
     }
 
-    /** Decodes an item if it is a time-index entry. Returns an empty result for all other items. */
+    /** Decodes an item if it belongs to the index for lookups by timestamp. Returns empty for all other items. */
     public static Optional<TimeIndexEntry> entryIn(ItemKey key, Item item) {
         return key.sortKey().startsWith("I") ? Optional.of(TimeIndexEntry.decode(key, item)) : Optional.empty();
     }

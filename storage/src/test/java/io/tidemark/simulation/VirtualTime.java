@@ -30,7 +30,7 @@ public final class VirtualTime implements RuntimeEnvironment.Sleeper {
 
     private record Wait(Duration end, long number, Semaphore over) {}
 
-    /** Runs all actors until they finish. Throws an error if an actor has failed. */
+    /** Runs each task on its own thread in simulated time, until all have finished. Throws if a task has failed. */
     public void run(List<Runnable> actors) throws InterruptedException {
         for (Runnable actor : actors) {
             Wait start = waitFor(Duration.ZERO);
@@ -48,7 +48,7 @@ public final class VirtualTime implements RuntimeEnvironment.Sleeper {
         }
     }
 
-    /** Makes the calling actor wait for this duration of simulated time. Other actors can run meanwhile. */
+    /** Makes the calling thread wait for this duration of simulated time. Other test threads can run meanwhile. */
     @Override
     public void sleep(Duration duration) {
         Wait wait = waitFor(duration);

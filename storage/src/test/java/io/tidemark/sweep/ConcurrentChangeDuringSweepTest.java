@@ -30,7 +30,7 @@ final class ConcurrentChangeDuringSweepTest {
     enum ConcurrentChange {
         APPEND((env, topic) -> env.append(topic, 0, 1_000)),
         APPEND_TO_ANOTHER((env, topic) -> env.append(topic, 1, 2_000)),
-        /** Appends enough batches to move the batch references from the partition head into a page. */
+        /** Appends so many batches that the tail is sealed into a page. */
         SEAL((env, topic) -> {
             for (int i = 0; i < 16; i++) {
                 env.append(topic, 0, 500 + i);

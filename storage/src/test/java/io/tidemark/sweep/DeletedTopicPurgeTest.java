@@ -98,7 +98,10 @@ final class DeletedTopicPurgeTest {
         assertThat(env.audit().findings()).isEmpty();
     }
 
-    /** A crash during topic creation or deletion can leave a purge request for a topic that still exists. */
+    /**
+     * Creating or deleting a topic stores a purge request, which tells maintenance to delete the topic's data. After a
+     * crash, the request can remain although the topic exists. Maintenance must then keep the data.
+     */
     @Test
     void requestToPurgeALiveTopicIsDiscardedAfterOneHour() {
         Topic topic = filled("orders");
@@ -134,7 +137,9 @@ final class DeletedTopicPurgeTest {
         assertThat(env.itemsOf(topic.partition(1))).isEmpty();
     }
 
-    /** The creation crashes after writing the partition heads, but before writing the topic item. */
+    /**
+     * A process crashes while it creates a topic: after writing the partition heads, but before writing the topic item.
+     */
     @Test
     void orphanPartitionsAreDeletedOneHourAfterTopicCreationCrashes() {
         FaultInjector stopping = new FaultInjector().stopAt(6, Stop.BEFORE);

@@ -19,7 +19,12 @@ final class TopicPurgePlanTest {
     private static final TopicId OTHER = TopicId.parse("7c9e6679-7425-40de-944b-e07fc1f90ae7");
     private static final Instant WRITTEN_AT = Instant.parse("2026-03-04T05:06:07.089Z");
 
-    /** In the second column, {@code other} means that a new topic has the same name as the purged topic. */
+    /**
+     * Tests what maintenance does with a stored request to delete the items of a topic.
+     *
+     * <p>Columns: why the request was stored; state of the topic; age of the request in ms; expected action. The state
+     * {@code other} means that the topic is gone, and a different topic now has its name.
+     */
     @ParameterizedTest
     @CsvSource({
         "CREATING, live,     3599999, WAIT",

@@ -56,7 +56,7 @@ final class EndTransactionDeciderTest {
     }
 
     /**
-     * Clients before Kafka 4.0 reuse their epoch across transactions.
+     * Tests EndTxn for clients before Kafka 4.0. Ending a transaction must not change their epoch.
      *
      * <p>Columns: stored transaction state, epoch in the request, commit (true) or abort, expected decision. In the
      * last column, "7.5" means producer id 7, epoch 5.

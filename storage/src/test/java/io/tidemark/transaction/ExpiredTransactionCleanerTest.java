@@ -219,8 +219,8 @@ final class ExpiredTransactionCleanerTest {
     }
 
     /**
-     * Storing a new transaction takes longer than its timeout. Maintenance runs in the meantime, and sees no
-     * transaction to abort. The next maintenance run must abort it.
+     * The write that stores a new transaction is delayed until the transaction has timed out. Maintenance runs during
+     * the delay, and sees nothing to abort. The next maintenance run must abort the transaction.
      */
     @Test
     void transactionIsAbortedIfItExpiresBeforeItIsStored() {

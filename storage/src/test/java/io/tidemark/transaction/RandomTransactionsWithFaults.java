@@ -240,10 +240,7 @@ final class RandomTransactionsWithFaults {
         assertThat(lastStable).isEqualTo(stable);
     }
 
-    /**
-     * Reads as a READ_COMMITTED consumer from a random offset to the end. The records must be those that the model
-     * expects.
-     */
+    /** Checks that a READ_COMMITTED consumer gets exactly the committed records, from a random offset on. */
     private void checkReader() {
         long low = env.head(0).offsets().low();
         long next = low + random.nextLong(high - low + 1);

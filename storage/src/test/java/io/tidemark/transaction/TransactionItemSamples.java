@@ -93,7 +93,7 @@ final class TransactionItemSamples {
                 new PartitionId(TopicId.parse("0f8fad5b-d9cb-469f-a165-70867728950e"), number));
     }
 
-    /** Returns the decision as text: the error, or the new transaction state with producer id and epoch. */
+    /** Formats a decision of the transaction coordinator as short text, for assertions. */
     static String summary(TransactionCoordinatorDecision decision) {
         if (decision instanceof TransactionCoordinatorDecision.RejectRequest refused) {
             return refused.details().error().name();

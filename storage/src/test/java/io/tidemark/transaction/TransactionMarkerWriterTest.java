@@ -44,7 +44,7 @@ final class TransactionMarkerWriterTest {
         value(process.write(1, FIRST, 0));
         FaultInjector counted = new FaultInjector();
         TransactionWritingProcess newProcess = new TransactionWritingProcess(env, counted);
-        // Warm up the topic cache, so that reading the topic is not counted below.
+        // The test counts store reads below. Load the topic into the cache first, so that it needs no read there.
         newProcess.commit(0, OTHER);
         long reads = counted.count(Kind.GET);
         long updates = counted.count(Kind.UPDATE);

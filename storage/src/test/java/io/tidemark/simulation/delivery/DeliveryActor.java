@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * Simulated subscription worker that takes partitions from a queue and delivers their records. It randomly drops or
- * duplicates some queue entries. Used by one thread.
+ * Simulated subscription worker that takes partitions from a queue and delivers their records. To imitate lost and
+ * repeated invocations, it randomly drops or repeats queue entries. Used by one thread.
  */
 record DeliveryActor(
         SimulatedProcess process, SimulatedFunction function, List<SubscribedPartition> starts, Random random)
@@ -41,7 +41,7 @@ record DeliveryActor(
                 log.subscriptions().deliver(partition, function.calledBy(process), WriteStartDeadline.NONE);
                 return true;
             } catch (StoreUnavailableException e) {
-                // No retry here: the periodic check of subscriptions must restart the delivery.
+                // Do not retry the failed delivery. Tidemark checks subscriptions periodically, and must restart it.
                 return false;
             }
         });

@@ -55,7 +55,8 @@ record DeliveryStarterActor(
             return true;
         }));
         if (done) {
-            // Remove only the stream events that were handled above. Other threads may have added more meanwhile.
+            // Remove only the simulated DynamoDB stream events that were handled above. Other threads may have added
+            // more meanwhile.
             stream.subList(0, changed.size()).clear();
         }
     }

@@ -29,7 +29,7 @@ final class SimulatedFunction {
     private final List<Event> history = new ArrayList<>();
     private boolean isBroken;
 
-    /** A function invocation or a seek, in one partition. */
+    /** Something that the subscription did in one partition: it called the subscriber, or moved to another offset. */
     private sealed interface Event {
         int partition();
 
@@ -42,7 +42,10 @@ final class SimulatedFunction {
         this.random = random;
     }
 
-    /** Returns a record value. About 1 in 25 values is a poison value, which always makes the function fail. */
+    /**
+     * Returns a record value. About 1 in 25 values is a poison value, which always makes the simulated subscriber
+     * function fail.
+     */
     static String value(Random random, String name) {
         return random.nextInt(25) == 0 ? POISON + name : name;
     }
@@ -52,16 +55,16 @@ final class SimulatedFunction {
     }
 
     /**
-     * Records that the subscription will seek to {@code offset}, so that {@link #check} does not report earlier records
-     * as skipped. Call this method before the seek.
+     * Notes that the subscription will seek to {@code offset}. Call this method before the seek. Otherwise the test
+     * reports the records that the seek skips as an error.
      */
     void moved(int partition, long offset) {
         history.add(new Event.Moved(partition, offset));
     }
 
     /**
-     * Returns an invoker that calls this function from the given process. The process can crash during the call, or
-     * lose the response.
+     * Returns an invoker that calls this simulated subscriber from the given process. The process can crash during the
+     * call, or lose the response.
      */
     SubscriberInvoker calledBy(SimulatedProcess process) {
         return (function, records) -> {

@@ -50,8 +50,8 @@ record SubscriptionUser(SimulatedProcess process, SimulatedFunction function, To
     private void grow() {
         int partitions = env.partitionCount();
         if (partitions < MAX_PARTITIONS) {
-            // An earlier attempt may have added the partition but lost its response. A retry would then be rejected, so
-            // check the partition count first.
+            // The request to add a partition can succeed although its response is lost. A retry would then be rejected,
+            // so check the partition count before each attempt.
             repeat(log -> env.partitionCount() > partitions
                     ? ResultOrError.of(partitions)
                     : log.topics().grow(TOPIC, partitions + 1, false));

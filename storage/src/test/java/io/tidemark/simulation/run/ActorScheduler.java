@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 public final class ActorScheduler {
     private static final long TIMEOUT_SECONDS = ConditionWaiter.PATIENCE.toSeconds();
 
-    /** Number of the actor that the current thread runs. */
+    /** Index of the simulated client (actor) that the current thread runs. */
     private final ThreadLocal<Integer> currentActor = new ThreadLocal<>();
 
     private final Random random;
@@ -30,12 +30,17 @@ public final class ActorScheduler {
     private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
     private final List<DelayedRequest> late = new ArrayList<>();
 
-    // These fields need no lock, because they change only while no actor runs. The semaphores make each change visible
-    // to the actors.
+    // These fields need no lock, because they change only while no simulated client runs. The semaphores make each
+    // change visible to the clients' threads.
     private boolean stopping;
     private long step;
 
-    /** Message from an actor to the scheduler: the actor waits for its next turn, or it has finished. */
+    /**
+     * Message from a simulated client (actor) to the scheduler: it waits for its next turn, or it has finished.
+     *
+     * @param notBefore the scheduler step until which the actor wants to pause
+     * @param granted the scheduler releases this semaphore to let the actor run
+     */
     private record Turn(int actor, long notBefore, boolean ended, Semaphore granted) {}
 
     private record DelayedRequest(long step, Supplier<?> request) {}
@@ -68,9 +73,9 @@ public final class ActorScheduler {
     }
 
     /**
-     * Blocks the calling actor until the scheduler chooses it again.
+     * Blocks the calling simulated client until the scheduler lets it run again.
      *
-     * @param stallSteps number of scheduler steps to skip; fewer if no other actor can run
+     * @param stallSteps how many turns the other clients get first. The pause can end early if all clients are pausing.
      */
     public void awaitTurn(int stallSteps) {
         Turn turn = new Turn(currentActor.get(), step + stallSteps, false, new Semaphore(0));
@@ -109,7 +114,7 @@ public final class ActorScheduler {
             awaitTurn(0);
             actions.run();
         } catch (ProcessCrash stopped) {
-            // The scheduler has stopped this actor, because another actor has failed.
+            // The scheduler has stopped this simulated client, because another one has failed.
         } catch (RuntimeException | Error failure) {
             failures.add(failure);
         }

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * History of the expected states of a log. The log can change during a request. So a response is correct if it matches
- * any state that existed during the request.
+ * History of a test's model of the log, that is, of what the log should contain. The log can change during a request.
+ * So a response is correct if it matches any state that the model had during the request.
  */
 public final class ModelHistory<M> {
     private final List<M> states = new ArrayList<>();
@@ -14,7 +14,6 @@ public final class ModelHistory<M> {
         states.add(first);
     }
 
-    /** Adds the new state, unless it equals the current state. */
     public void add(M next) {
         if (!next.equals(now())) {
             states.add(next);
@@ -26,8 +25,8 @@ public final class ModelHistory<M> {
     }
 
     /**
-     * Returns the index of the current state. Call it before a request, and pass the index to {@link #during}
-     * afterwards.
+     * Returns the current position in the history of the log's expected states. Call this before a request. Afterwards,
+     * pass the position to {@link #during} to get the states that the request may have seen.
      */
     public int mark() {
         return states.size() - 1;

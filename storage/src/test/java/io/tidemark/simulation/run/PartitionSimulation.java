@@ -81,8 +81,8 @@ final class PartitionSimulation {
     }
 
     /**
-     * Checks the log after all simulated clients have finished. Reads all records, looks up every timestamp, and
-     * compares the results with the model.
+     * Checks the log after all simulated clients have finished. Reads all records and looks up every timestamp. The
+     * results must match the records that the simulation has appended.
      */
     private void checkAtRest() {
         PartitionSimulationModel.LogState now = model.now();

@@ -36,8 +36,8 @@ final class PartitionSimulationModel {
     }
 
     /**
-     * Updates the model after a store call. Checks that the log start and the high watermark never decrease, and that
-     * offsets have no gaps.
+     * Reads the partition's head after a store call, and remembers the new records for later assertions. Checks that
+     * the log start and the high watermark never decrease, and that offsets have no gaps.
      */
     void observe() {
         PartitionHead head = env.head(0);
@@ -66,7 +66,7 @@ final class PartitionSimulationModel {
         return states.during(mark);
     }
 
-    /** Adds a check that runs at the end of the simulation, when all records are known. */
+    /** Adds an assertion that runs at the end of the simulation, when all stored records are known. */
     void claim(Runnable check) {
         claims.add(check);
     }
@@ -91,12 +91,13 @@ final class PartitionSimulationModel {
      * Saves a lookup's result, to be checked when the simulation ends. The log can change during a lookup. So the
      * result must be correct for at least one state that the log had during the lookup.
      *
-     * @param mark the value that {@link #mark} returned when the lookup started
+     * @param question describes the lookup in the failure message
+     * @param startMark identifies the log state at the start of the lookup; get it from {@link #mark}
      * @param answer the actual result
      * @param scan computes the expected result for a given log state
      */
-    void claimScan(String question, int mark, Object answer, Function<LogState, Object> scan) {
-        List<LogState> during = during(mark);
+    void claimScan(String question, int startMark, Object answer, Function<LogState, Object> scan) {
+        List<LogState> during = during(startMark);
         claim(() -> assertThat(during.stream().map(scan))
                 .as("%s at %s", question, during)
                 .contains(answer));
@@ -129,8 +130,8 @@ final class PartitionSimulationModel {
     }
 
     /**
-     * Checks an entry of the time index against the stored batches. The entry claims that a range of offsets has no
-     * timestamp above {@code previousMaxMs}. Time lookups rely on this to skip the range.
+     * Checks an entry of the time index against the stored batches. Time lookups use an entry to skip a range of
+     * offsets. So no batch in that range may have a timestamp above the entry's {@code previousMaxMs}.
      */
     void assertTrue(TimeIndexEntry entry) {
         assertThat(batches)

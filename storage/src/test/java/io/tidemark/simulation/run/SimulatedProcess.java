@@ -43,7 +43,10 @@ public final class SimulatedProcess {
         }
     }
 
-    /** Starts a simulated Tidemark process. The new object is its first client; {@link #newClient} adds more. */
+    /**
+     * Starts a simulated Tidemark process. Only one thread may use this object; call {@link #newClient} for each
+     * further thread.
+     */
     public SimulatedProcess(TopicEnvironment env, ActorScheduler scheduler, Random random, FaultRates faults) {
         this(new Host(env, scheduler, random, faults));
     }
@@ -62,7 +65,7 @@ public final class SimulatedProcess {
         return run(running -> operation.apply(running.tidemark()));
     }
 
-    /** Does nothing for a moment, so that other actors can run. */
+    /** Pauses this thread, so that the simulation can run its other threads. */
     public void idle() {
         host.running.faults().sleep(Duration.ZERO);
     }

@@ -21,7 +21,10 @@ import java.util.Set;
  * change, and a transaction must never lose a partition from its list.
  */
 final class CoordinatorItemCheck {
-    /** The test expects maintenance to abort a timed-out transaction only if it has been open at least this long. */
+    /**
+     * Minimum time that this check gives maintenance to abort a transaction, counted from when it is first stored. This
+     * matters if the transaction has already timed out by then, or is about to.
+     */
     private static final Duration ABORT_GRACE_PERIOD = Duration.ofSeconds(4);
 
     private final Map<ProducerTransaction, Boolean> decisions = new HashMap<>();
@@ -117,8 +120,8 @@ final class CoordinatorItemCheck {
     }
 
     /**
-     * Returns whether the epoch is fenced and has no unfinished transaction. Batches with such an epoch must be
-     * rejected.
+     * Returns whether batches with this producer epoch must be rejected. That is so once a newer epoch has fenced it,
+     * and all transactions begun with it have ended.
      */
     boolean isEnded(ProducerEpoch producer) {
         return isOver(producer)

@@ -231,7 +231,7 @@ final class ExpectedPartitionRecords {
         return List.copyOf(open.keySet());
     }
 
-    /** Returns the offset and the value of a record as text, such as {@code 17=t0:3}. */
+    /** Formats a record as {@code <offset>=<value>}. */
     static String shown(StoredRecord found) {
         return found.offset() + "=" + value(found);
     }

@@ -42,7 +42,10 @@ final class TransactionSimulation {
     private static final int MAX_TRANSACTIONAL = 4;
     private static final int READ_ONE_IN = 4;
     private static final String FEW_BYTES = "2000";
-    /** The slow consumer stalls on about 1 in 4 store calls. Meanwhile, maintenance can move the data it is reading. */
+    /**
+     * One simulated consumer is slow on purpose: it stalls on about 1 in 4 store calls. This gives maintenance time to
+     * move the data that the consumer is reading.
+     */
     private static final int FEW_CALLS = 4;
 
     private static final int MANY_CALLS = 40;
@@ -115,8 +118,8 @@ final class TransactionSimulation {
                     name, "id-" + i % ids, List.of(process(), process()), model, batches(name)));
         }
         actors.add(new NonTransactionalProducer(process(), model, batches("p"), false));
-        // After a clock jump of a day, a partition has forgotten its idle producers. It would then store a repeated
-        // batch twice. So simulations with clock jumps have no idempotent producer.
+        // Add an idempotent producer only if the simulated clock never jumps forward. After a jump of a day, a
+        // partition forgets its idle producers. It would then store a retried batch twice.
         if (jumps.isEmpty()) {
             actors.add(new NonTransactionalProducer(process(), model, batches("i"), true));
         }

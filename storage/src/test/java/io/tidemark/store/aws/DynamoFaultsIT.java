@@ -114,7 +114,8 @@ class DynamoFaultsIT {
     }
 
     /**
-     * DynamoDB returns the stored item when a condition fails. A truncated response must not be read as "no such item".
+     * When a write condition fails, DynamoDB's error response contains the stored item. If the response is cut off, the
+     * item is missing from it. Tidemark must not conclude that the item does not exist.
      */
     @Test
     void truncatedErrorResponseIsReportedAsStoreUnavailable() {

@@ -54,8 +54,8 @@ final class LogWithLostRequests {
     record Entry(long offset, long timestampMs, String value) {}
 
     /**
-     * Appends one record over the unreliable connection. If {@code idAndSequence} is present, the producer is
-     * idempotent.
+     * Appends one record, while requests to S3 and DynamoDB may get lost. If {@code idAndSequence} is present, the
+     * producer is idempotent.
      */
     ResultOrError<BatchAppendResult> produce(
             String value, long timestampMs, Optional<ProducerIdAndSequence> idAndSequence) {
@@ -73,7 +73,7 @@ final class LogWithLostRequests {
                 .map(OffsetLookupResult::offset);
     }
 
-    /** Reads all records of the topic over the reliable connection. */
+    /** Reads all records of the topic without injected failures, to show what is really stored. */
     List<Entry> all() {
         List<Entry> entries = new ArrayList<>();
         long offset = 0;

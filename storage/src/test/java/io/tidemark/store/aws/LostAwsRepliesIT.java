@@ -90,11 +90,11 @@ class LostAwsRepliesIT {
     }
 
     /**
-     * Returns the expected number of head updates for an append whose first update has this fault.
+     * Returns how many head updates an append must send if its first update has this fault.
      *
-     * <p>If the writer cannot tell whether the first update succeeded, it sends a second one. That makes the first
-     * update fail if it arrives late. If the first update was not applied, the writer also sends a retry. So the result
-     * is 1, 2 or 3.
+     * <p>If the outcome of the first update is unknown, that update could still arrive late. So the writer sends one
+     * extra update, which makes the condition of the first one false. If the first update was not applied, the writer
+     * also sends a retry.
      */
     private static int headUpdates(AwsConnectionFault fault) {
         int rejecting = fault == AwsConnectionFault.NONE || fault == AwsConnectionFault.THROTTLED ? 0 : 1;

@@ -126,7 +126,10 @@ class S3FaultsIT {
         assertThat(objects.get(key, 0, 9)).isEmpty();
     }
 
-    /** Returns the faults to inject into large uploads. Each upload takes a second, so local builds use only two. */
+    /**
+     * Returns the faults to inject into large uploads. Each upload takes a second, so only thorough test runs try more
+     * than two faults.
+     */
     static Stream<AwsConnectionFault> faultsOfLargeUploads() {
         return SeededTestRunner.THOROUGH
                 ? quickFaults()

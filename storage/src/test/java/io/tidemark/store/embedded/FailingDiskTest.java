@@ -90,7 +90,10 @@ class FailingDiskTest {
         assertContainsAfterReopening(FIRST, Optional.empty());
     }
 
-    /** Makes the writes or syncs of one file fail during a checkpoint. No acknowledged write may be lost. */
+    /**
+     * Simulates a disk failure during a checkpoint, when the store copies changes from its write-ahead log to the
+     * database file. No acknowledged write may be lost.
+     */
     @ParameterizedTest
     @CsvSource({"DATABASE,true", "DATABASE,false", "DATABASE_JOURNAL,true", "DATABASE_JOURNAL,false"})
     void storeRejectsWritesUntilCheckpointSucceeds(StoreFile file, boolean sync) {

@@ -163,8 +163,8 @@ class PackedObjectsCrashTest {
             }
         }
         for (Map.Entry<String, byte[]> file : contents.byFile.entrySet()) {
-            // A file that was created or deleted just before a crash may or may not exist afterwards. The test records
-            // such files as empty, so it decides at random whether to restore an empty file.
+            // A file that was created or deleted just before a crash may or may not exist afterwards. Such a file is
+            // empty in 'contents'. To test both outcomes, create an empty file only half of the time.
             if (file.getValue().length > 0 || random.nextBoolean()) {
                 Files.write(crashed.resolve(file.getKey()), file.getValue());
             }

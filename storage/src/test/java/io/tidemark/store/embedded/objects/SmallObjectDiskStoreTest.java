@@ -66,7 +66,8 @@ class SmallObjectDiskStoreTest {
         List<Integer> reads = ConcurrentRunner.run(3, thread -> {
             int count = 0;
             for (int round = 0; thread == 0 && round < 100; round++) {
-                // Deleting the other objects in the file makes the store move object 0 to a new file.
+                // Fill the file of object 0 with three more objects, and delete them again. The file is then mostly
+                // unused, so the store moves object 0 to a new file.
                 put(1, 4);
                 store.delete(names(1, 4).toList());
             }
