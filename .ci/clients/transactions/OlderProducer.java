@@ -11,7 +11,10 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** Producer that the test script {@code cases.py} controls. Uses Kafka's Java client. */
+/**
+ * Producer for testing transactions with an older Java client of Kafka (3.9). The test script {@code cases.py} sends it
+ * commands on standard input.
+ */
 public class OlderProducer {
     private static final Map<String, Producer<String, String>> PRODUCERS = new HashMap<>();
 

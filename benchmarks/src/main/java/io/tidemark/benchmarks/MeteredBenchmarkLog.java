@@ -46,8 +46,8 @@ final class MeteredBenchmarkLog {
     private Duration passed = Duration.ZERO;
 
     /**
-     * Creates a log with {@code partitions} partitions. The measured topic gets up to 1,000 partitions. Any further
-     * partitions go to empty topics.
+     * Creates a log with this total number of partitions. Benchmarks use one topic, and a topic can have at most 1,000
+     * partitions. Any further partitions go to extra topics, which stay empty.
      */
     MeteredBenchmarkLog(EmbeddedStore store, int partitions) {
         InstantSource system = Clock.systemUTC();

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  *
  * @param handler the name of the handler that this process runs
  * @param clusterId the id of the cluster in URLs
- * @param commitMargin a commit must start at least this long before Lambda's timeout
+ * @param commitMargin a write to the log must start at least this long before Lambda's timeout
  * @param maintenanceMargin a maintenance step must start at least this long before Lambda's timeout
  * @param metrics the formatter for metrics; absent if no metrics are sent
  */

@@ -32,7 +32,7 @@ public final class OffsetLookupHandler implements RequestHandler<APIGatewayV2HTT
 
     /**
      * Maps the query parameter {@code offset_type} to Kafka's special ListOffsets timestamp, such as -1 for "latest".
-     * Two types have no special timestamp and are handled separately. Their value 0 is ignored.
+     * The types "earliest_and_latest" and "timestamp" have no such number, so their 0 is only a placeholder.
      */
     private static final Map<String, Long> TYPES = Map.of(
             BOTH,

@@ -234,7 +234,10 @@ class FetchHandlerTest {
         assertThat(api.send("GET", RECORDS + "?offset=0", OCTETS, "").status()).isEqualTo(200);
     }
 
-    /** The batch of this record is too large for a binary response, so the client must be able to fetch it as JSON. */
+    /**
+     * Fetching the raw batch fails with status 413, because the batch is too large. The client must still be able to
+     * fetch its records as JSON.
+     */
     @Test
     void largestAllowedRecordCanBeFetchedAsJson() {
         String value =

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests where a fetch begins and ends, and the handling of gzip request bodies. */
+/** Tests the start and end positions of a fetch. Also tests request bodies that are compressed with gzip. */
 class FetchStartTest {
     private static final String RECORDS = TOPICS + "/orders/partitions/0/records";
     private static final Map<String, String> GZIP =

@@ -184,8 +184,8 @@ final class InMemoryApiClient {
     }
 
     /**
-     * Finds the route that matches the event's HTTP method and path. A test sets {@code routeKey} to imitate an event
-     * from API Gateway, whose path is already URL-decoded. This method decodes the path only for other events.
+     * Finds the route that matches the event's HTTP method and path. URL-decodes the path first, unless the event has a
+     * {@code routeKey}. Such an event imitates API Gateway, which has already decoded the path.
      */
     private static Optional<Route> route(APIGatewayV2HTTPEvent event) {
         String path = event.getRawPath();

@@ -51,7 +51,7 @@ class NoContentReplyTest {
                                 .toList());
     }
 
-    /** Sends a request. Returns the function's response as the JSON that API Gateway would get. */
+    /** Sends a request to the admin Lambda handler. Returns the response as the JSON that API Gateway would get. */
     private JsonNode send(String method, String path, String body) {
         APIGatewayV2HTTPResponse response = admin.handleRequest(
                 InMemoryApiClient.event(method, path, JSON, body, false),

@@ -133,7 +133,7 @@ record ServerOptions(
                 return InetSocketAddress.createUnresolved(text.substring(0, colon), port);
             }
         } catch (NumberFormatException e) {
-            // reported by the exception below
+            // The port is not a number. The exception below reports the invalid address.
         }
         throw new IllegalArgumentException("--advertise " + text + " is not an address such as 10.0.0.5:9092");
     }
@@ -148,7 +148,7 @@ record ServerOptions(
                 return Optional.of(Duration.ofSeconds(seconds));
             }
         } catch (NumberFormatException e) {
-            // reported by the exception below
+            // The interval is not a number. The exception below tells the user.
         }
         throw new IllegalArgumentException(
                 "--maintenance-interval " + text + " is neither off nor a number of seconds of 1 or more");

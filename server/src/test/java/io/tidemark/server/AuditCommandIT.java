@@ -134,7 +134,10 @@ class AuditCommandIT {
         assertThat(audit("--data", data.toString()).status()).isZero();
     }
 
-    /** Finds the stored object with the record of a topic. It is the only object that contains the topic's name. */
+    /**
+     * Returns the file that stores the topic's only record. Finds it by the record's value, which repeats the topic
+     * name.
+     */
     private Path objectOf(String topic) throws IOException {
         try (Stream<Path> files = Files.walk(data.resolve("objects"))) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {

@@ -77,8 +77,7 @@ class FullDiskIT {
                 if (answer.json().path("error_code").asInt() == 200) {
                     acknowledged.incrementAndGet();
                 } else if (answer.body().contains("disk")) {
-                    // Count only "disk full" errors as rejections. After another error, the record may still have been
-                    // stored.
+                    // Count only "disk full" errors. After any other error, the record may still have been stored.
                     statusesOfRejected.add(answer.status());
                     rejectedByDisk.incrementAndGet();
                 }

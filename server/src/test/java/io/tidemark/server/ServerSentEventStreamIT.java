@@ -16,7 +16,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Tests features that only the server has: server-sent events, CORS, and metrics. */
+/** Tests HTTP features that the server adds to those of the Lambda functions: server-sent events, CORS, and metrics. */
 class ServerSentEventStreamIT {
     private static final String ORIGIN = "https://example.com";
     private static final String EVENTS = "text/event-stream";
@@ -101,7 +101,8 @@ class ServerSentEventStreamIT {
 
         stopping.close();
 
-        // The read would fail if the server had closed the connection without ending the stream.
+        // A stopping server must end the event stream cleanly. If it only closed the connection, reading the body would
+        // throw an exception.
         assertThat(answer.body()).isEmpty();
     }
 

@@ -174,7 +174,9 @@ class StartScriptIT {
                 .endsWith("no route to host\ntidemark: Maven cannot get the libraries; its messages are above\n");
     }
 
-    /** Returns shell code for a fake JDK, which runs {@code commands} instead of compiling. */
+    /**
+     * Returns a shell script that imitates the {@code java} command. When asked to compile, it runs {@code commands}.
+     */
     private static String compiler(String commands) {
         return """
             case "$*" in

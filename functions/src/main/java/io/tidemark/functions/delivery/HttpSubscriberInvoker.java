@@ -36,12 +36,12 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
             .build();
     private final String clusterId;
     private final Duration timeout;
-    /** One cancel action for each running invocation. */
+    /** Actions that {@link #close} runs to cancel the HTTP calls in progress, one for each call. */
     private final Set<Runnable> cancellations = ConcurrentHashMap.newKeySet();
 
     private volatile boolean closed;
 
-    /** @param timeout how long to wait for the function's response */
+    /** @param timeout how long to wait for the subscriber function's response */
     public HttpSubscriberInvoker(String clusterId, Duration timeout) {
         this.clusterId = clusterId;
         this.timeout = timeout;

@@ -92,7 +92,10 @@ final class LambdaKafkaEventCodec {
         }
     }
 
-    /** Writes the value of a header, as Lambda does: an array with one signed number for each byte. */
+    /**
+     * Writes the value of a record header as an array with one signed number for each byte. Lambda's Kafka trigger uses
+     * the same format.
+     */
     private static void writeNumbers(JsonGenerator json, Optional<Bytes> value) throws IOException {
         if (value.isEmpty()) {
             json.writeNull();
@@ -106,9 +109,9 @@ final class LambdaKafkaEventCodec {
     }
 
     /**
-     * Reads the response of a function that ended without an error. The field {@code batchItemFailures} names the
-     * records that the function could not handle. If the field names an unknown record, all records count as failed, as
-     * on AWS.
+     * Reads the response of a subscriber function that ended without an error. The field {@code batchItemFailures}
+     * names the records that the function could not handle. If the field names an unknown record, all records count as
+     * failed, as on AWS.
      */
     static Answer answer(byte[] body, List<DeliveredRecord> records) {
         JsonNode failures;
@@ -150,7 +153,10 @@ final class LambdaKafkaEventCodec {
         return -1;
     }
 
-    /** Returns the error message of a function that has failed. Lambda puts it into the field {@code errorMessage}. */
+    /**
+     * Returns the error message of a subscriber function that has failed. Lambda puts it into the field
+     * {@code errorMessage}.
+     */
     static Optional<String> error(byte[] body) {
         try {
             JsonNode message = MAPPER.readTree(body).path("errorMessage");

@@ -23,7 +23,9 @@ import software.amazon.awssdk.services.lambda.model.InvokeResponse;
 import software.amazon.awssdk.services.lambda.model.LambdaException;
 
 /**
- * Invokes subscriber functions on AWS Lambda. Never retries, because a slow function would then run twice. Thread-safe.
+ * Invokes subscriber functions on AWS Lambda. Thread-safe.
+ *
+ * <p>This class never retries a call. After a timeout the function may still be running, so a retry would run it twice.
  */
 public final class LambdaSubscriberInvoker implements SubscriberInvoker, AutoCloseable {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
@@ -47,7 +49,8 @@ public final class LambdaSubscriberInvoker implements SubscriberInvoker, AutoClo
     }
 
     /**
-     * Creates the {@link SubscriberInvocationConfig} for a handler on AWS Lambda.
+     * Returns the config that tells a Tidemark Lambda handler which subscriber functions are allowed, and how to
+     * invoke them.
      *
      * @param calls whether the handler needs a Lambda client. Only the handlers that deliver subscriptions need one.
      */
@@ -83,8 +86,8 @@ public final class LambdaSubscriberInvoker implements SubscriberInvoker, AutoClo
             }
             return LambdaKafkaEventCodec.answer(body, records);
         } catch (LambdaException e) {
-            // After status 500, it is unknown whether the function has started. After any other error status it has not
-            // started, for example because it is throttled or missing.
+            // If Lambda returns status 500, it is unknown whether the subscriber function has started. After any other
+            // error status it has not started, for example because it is throttled or missing.
             return new Answer.Unavailable(String.valueOf(e.getMessage()), e.statusCode() == 500);
         } catch (SdkClientException e) {
             return isReadTimeout(e)
@@ -96,8 +99,8 @@ public final class LambdaSubscriberInvoker implements SubscriberInvoker, AutoClo
     }
 
     /**
-     * Returns whether a call failed because the function did not answer in time. This happens if the function's timeout
-     * on Lambda is longer than {@link #CALL_LIMIT}.
+     * Returns whether a call failed because the subscriber function did not answer in time. This happens if the
+     * function's timeout on Lambda is longer than {@link #CALL_LIMIT}.
      */
     private static boolean isReadTimeout(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {

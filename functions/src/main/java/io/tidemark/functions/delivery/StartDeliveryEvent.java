@@ -23,8 +23,8 @@ public final class StartDeliveryEvent {
     }
 
     /**
-     * Returns the partition whose records must be delivered. Returns empty for the scheduled keep-alive event, which
-     * has no fields.
+     * Returns the partition whose records must be delivered. Returns empty for an event without fields. A schedule
+     * sends such an event daily, so that Lambda does not deactivate an idle SnapStart function.
      */
     public static Optional<SubscribedPartition> read(Map<String, Object> event) {
         if (!event.containsKey(TOPIC_ID)) {

@@ -10,8 +10,8 @@ public final class JsonStringSizeEstimator {
     private JsonStringSizeEstimator() {}
 
     /**
-     * Returns the size of a UTF-8 text after it is escaped, in bytes. The result is an upper limit: it counts six bytes
-     * for each control character, but a line break needs only two.
+     * Returns how many bytes a UTF-8 text needs when it is escaped as a JSON string. The result is an upper limit. It
+     * counts six bytes for each control character, but a line break needs only two.
      */
     public static long sizeOf(byte[] utf8) {
         long size = utf8.length;

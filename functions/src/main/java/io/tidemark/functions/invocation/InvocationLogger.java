@@ -21,7 +21,7 @@ public final class InvocationLogger implements InvocationObserver {
     private StoreUsage before;
 
     /**
-     * Creates the logger.
+     * Creates a logger for the invocations of a Lambda function.
      *
      * @param metrics formats the metrics; empty turns metrics off
      * @param output receives one line of metrics for each invocation that had work to do

@@ -3,8 +3,8 @@ package io.tidemark.functions.invocation;
 import java.util.Optional;
 
 /**
- * The values that are measured in each invocation. Values with a unit become CloudWatch metrics, which cost money.
- * Values without a unit are only in the log.
+ * The values that are measured in each Lambda invocation. Values with a unit become CloudWatch metrics, which cost
+ * money. Values without a unit are only logged.
  */
 public enum InvocationMetric {
     REQUESTS("Requests"),
@@ -70,7 +70,7 @@ public enum InvocationMetric {
         return fieldName;
     }
 
-    /** Returns the unit for CloudWatch; absent if the value is only written to the log. */
+    /** Returns the unit of the CloudWatch metric; absent if the value is only logged, and is not a metric. */
     Optional<Unit> unit() {
         return unit;
     }

@@ -31,7 +31,10 @@ public record MetricLogLine(String namespace, String functionName, Map<String, S
         dimensions = Map.copyOf(dimensions);
     }
 
-    /** Returns whether the name is reserved for a built-in field. A custom CloudWatch dimension must not use it. */
+    /**
+     * Returns whether the JSON log line with the metrics already uses this field name. A custom CloudWatch dimension
+     * becomes a field of the same line, so it needs another name.
+     */
     public static boolean hasField(String name) {
         return OTHER_FIELDS.contains(name)
                 || name.startsWith(ERRORS_OF)

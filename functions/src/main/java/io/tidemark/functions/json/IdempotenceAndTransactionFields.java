@@ -115,8 +115,8 @@ public record IdempotenceAndTransactionFields(
     /**
      * Reads a number from the body or from a header; absent if it is in neither.
      *
-     * @param min the smallest allowed value, which also determines the largest. For example, {@code Short.MIN_VALUE}
-     *     allows values up to {@code Short.MAX_VALUE}.
+     * @param min the {@code MIN_VALUE} of the number's type, such as {@code Short.MIN_VALUE}. The number must fit into
+     *     that type.
      */
     private static Optional<Long> number(
             ApiRequest request, JsonFieldReader body, String field, String header, long min) {

@@ -36,8 +36,8 @@ public record PathTemplate(String text, List<String> parts) {
     }
 
     /**
-     * Splits a decoded path at its slashes, into at most 17 segments. The limit does not affect routing, because every
-     * route has fewer segments.
+     * Splits a decoded path at its slashes. If the path has far more segments than any route, the last element holds
+     * the rest of the path.
      */
     public static List<String> split(String path) {
         return List.of(path.split("/", MAX_SEGMENTS + 1));

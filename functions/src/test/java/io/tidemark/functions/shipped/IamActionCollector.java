@@ -138,7 +138,8 @@ final class IamActionCollector {
     }
 
     private void records() {
-        // Give this record the largest timestamp. Deleting it later forces maintenance to rebuild the time index.
+        // We also need the IAM actions for rebuilding the time index. Maintenance rebuilds it when the record with the
+        // largest timestamp is deleted. So write such a record now, to delete it later.
         long start = call("POST", TOPICS + "/kept/records", recordJson(2000, LARGE_VALUE))
                 .path("offset")
                 .asLong();
@@ -244,7 +245,7 @@ final class IamActionCollector {
         }
     }
 
-    /** Stub for the subscription's function. It fails for large records only. */
+    /** Simulates the subscriber. Fails for large records, so that writing them to the dead-letter topic needs S3. */
     private static SubscriberInvoker.Answer answer(String function, List<DeliveredRecord> records) {
         for (int i = 0; i < records.size(); i++) {
             if (records.get(i).record().value().orElseThrow().size() >= LARGE_VALUE.length()) {
@@ -319,7 +320,10 @@ final class IamActionCollector {
         }
     }
 
-    /** Creates handler dependencies whose clock is in the future, so that stored data looks old. */
+    /**
+     * Creates handler dependencies whose clock is in the future. Some maintenance steps only handle old data, and this
+     * clock makes the stored data look old.
+     */
     private HandlerDependencies service() {
         Clock clock = Clock.offset(Clock.systemUTC(), age);
         RuntimeEnvironment environment = new RuntimeEnvironment(clock, new SecureRandom(), pause -> {}, Runnable::run);

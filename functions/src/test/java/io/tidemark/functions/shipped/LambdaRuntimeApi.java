@@ -47,7 +47,7 @@ final class LambdaRuntimeApi implements AutoCloseable {
         return "127.0.0.1:" + server.getAddress().getPort();
     }
 
-    /** Returns a future that completes when the function's process polls for its first event, or fails to start. */
+    /** Returns a future that completes when the tested Lambda function polls for its first event, or fails to start. */
     CompletableFuture<Answer> ready() {
         return ready;
     }

@@ -91,8 +91,8 @@ public final class TerraformDeploymentCheck {
     }
 
     /**
-     * Runs the commands in a documentation page against the functions. Fails if a response differs from the one in the
-     * page.
+     * Runs the example commands of a documentation file against Tidemark's Lambda functions. Fails if a response
+     * differs from the one that the file shows.
      */
     private void session(String page) throws IOException, InterruptedException {
         try (TerraformApiGateway front = new TerraformApiGateway(stack, this::answer)) {

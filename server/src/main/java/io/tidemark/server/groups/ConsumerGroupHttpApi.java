@@ -38,7 +38,11 @@ public final class ConsumerGroupHttpApi {
     private final Admin admin;
     private final ConsumerGroupStateReader groups;
 
-    /** @param admin an admin client that is connected to this server */
+    /**
+     * Creates the HTTP API for consumer groups.
+     *
+     * @param admin a Kafka admin client that is connected to this server
+     */
     public ConsumerGroupHttpApi(String clusterId, Admin admin) {
         this.cluster = ApiResource.cluster(clusterId);
         this.admin = admin;

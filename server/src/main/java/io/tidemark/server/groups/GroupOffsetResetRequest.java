@@ -61,7 +61,8 @@ record GroupOffsetResetRequest(
         } else {
             ConsumerGroupStateReader reader = new ConsumerGroupStateReader(admin);
             offsets.putAll(reader.offsets(partitions, OffsetSpec.forTimestamp(timestampMs.orElseThrow())));
-            // If all records are older than the requested time, the group continues with the next new record.
+            // The lookup by timestamp finds no offset if all records are older. Then move the group to the end of the
+            // partition.
             Map<TopicPartition, Long> ends = reader.offsets(partitions, OffsetSpec.latest());
             offsets.replaceAll((each, found) -> found < 0 ? ends.getOrDefault(each, 0L) : found);
         }

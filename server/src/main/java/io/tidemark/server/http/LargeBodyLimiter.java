@@ -17,8 +17,8 @@ final class LargeBodyLimiter {
     }
 
     /**
-     * Acquires a permit for one large body, and then runs {@code whenFree}. Does not block. The caller must later
-     * {@link #release} the permit exactly once.
+     * Runs {@code whenFree} as soon as one more large request body may be read into memory. Does not block. When it no
+     * longer needs the body, the caller must call {@link #release} exactly once.
      */
     void acquire(Runnable whenFree) {
         synchronized (this) {

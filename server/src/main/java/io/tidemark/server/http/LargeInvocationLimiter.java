@@ -12,8 +12,8 @@ import java.util.function.BooleanSupplier;
 public final class LargeInvocationLimiter {
     private final Semaphore free;
     /**
-     * If this thread runs a fetch that waits for new records, holds a check for whether its client has disconnected.
-     * Empty for all other requests.
+     * Tells whether the client of this thread's request has disconnected. Present only if the request is a fetch that
+     * waits for new records.
      */
     private final ThreadLocal<Optional<BooleanSupplier>> current = ThreadLocal.withInitial(Optional::empty);
 
@@ -58,8 +58,8 @@ public final class LargeInvocationLimiter {
             try {
                 sleeper.sleep(duration);
             } finally {
-                // Take back the permit that this fetch released before it slept. This cannot deadlock, because the
-                // invocations that hold permits never wait for this fetch.
+                // The fetch is awake, so it counts toward the concurrency limit again and needs a permit. Waiting for
+                // one cannot deadlock, because the invocations that hold permits never wait for this fetch.
                 free.acquireUninterruptibly();
             }
             if (isAbandoned.get().getAsBoolean()) {

@@ -26,11 +26,14 @@ import java.util.stream.Stream;
 final class ServerSentEventStream {
     private static final String TYPE = "text/event-stream";
 
-    /** Query parameters that this class sets itself for each fetch, instead of passing on the client's value. */
+    /**
+     * Query parameters that are not copied from the client's request. The stream reads its records with a series of
+     * fetch requests, and chooses their position and limits itself.
+     */
     private static final List<String> OWN_PARAMETERS = List.of("offset", "from", "limit", "max_wait_ms");
 
     private static final int MAX_FETCHED_RECORDS = 500;
-    /** Marks a malformed {@code limit} query parameter. */
+    /** Used in place of the {@code limit} query parameter if its value is not a valid number. */
     private static final long INVALID = -1;
 
     private static final int UNAVAILABLE = 503;

@@ -9,7 +9,7 @@ import java.net.Socket;
 import java.time.Duration;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** Checks whether this server answers requests at its port. */
+/** Checks whether this server answers Kafka requests. */
 final class KafkaPortHealthCheck {
     private static final int TIMEOUT_MS = (int) Duration.ofSeconds(2).toMillis();
     private static final int REQUEST_BYTES = 10;

@@ -40,7 +40,10 @@ public final class KafkaServer implements AutoCloseable {
 
     private static final int BROKER_ID = 1;
 
-    /** Size of the thread pool for requests that use the stores. Appends can be slow, so they use other threads. */
+    /**
+     * Size of the thread pool for requests that access stored data. Produce requests can be slow, so they have a
+     * separate pool.
+     */
     private static final int MAX_WORKERS = 64;
 
     private static final int MAX_APPENDS = 256;

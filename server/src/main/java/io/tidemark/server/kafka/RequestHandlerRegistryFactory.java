@@ -70,7 +70,7 @@ record RequestHandlerRegistryFactory(
         Executor workers) {
 
     /**
-     * Creates the registry with all handlers.
+     * Creates the registry that has a handler for each supported Kafka request type.
      *
      * @param timer polls for records that other processes have appended, and wakes waiting fetches
      */

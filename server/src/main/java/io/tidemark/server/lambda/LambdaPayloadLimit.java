@@ -9,7 +9,7 @@ import io.tidemark.functions.http.JsonStringSizeEstimator;
  * binary data is encoded as base64.
  */
 public final class LambdaPayloadLimit {
-    /** Maximum size of a body after it is encoded, for requests and responses. */
+    /** Maximum size of a request or response body, after it is encoded for Lambda as base64 or as a JSON string. */
     public static final int LIMIT_BYTES = HttpLimits.MAX_CARRIED_BYTES;
 
     /**
@@ -23,7 +23,10 @@ public final class LambdaPayloadLimit {
 
     private LambdaPayloadLimit() {}
 
-    /** Returns whether a request body is within the size limit. Unlike Lambda, ignores JSON escaping. */
+    /**
+     * Returns whether a request body is within Lambda's size limit. Lambda measures a text body after escaping it as a
+     * JSON string. This method measures it before, so it can accept a text that Lambda would reject.
+     */
     public static boolean admits(HttpRequest request) {
         if (request.body().size() <= ALWAYS_ADMITTED_BYTES) {
             return true;

@@ -135,7 +135,7 @@ class HttpListenerIT {
 
     @Test
     void headersAboveApiGatewaysLimitAreRejected() throws IOException {
-        // Size of the request's path and headers, without the value of X-Long. These bytes also count toward the limit.
+        // The header size limit covers the path and all headers. Count all of these except the value of X-Long.
         int others = "/aHostlocalhostConnectioncloseX-Long".length();
 
         assertThat(longHeader(RequestHeaderValidator.MAX_HEAD_BYTES - others).status())

@@ -31,7 +31,8 @@ final class LargeInvocationLimiterTest {
 
     /**
      * Each running invocation holds one of the limiter's permits. An append must keep its permit while it sleeps before
-     * a retry. Otherwise appends that are queued behind it could take all permits, which would cause a deadlock.
+     * a retry, because other appends may wait for it. If those took all permits, the sleeping append could never
+     * continue.
      */
     @Test
     void invocationOtherThanLongPollCountsTowardsTheLimitWhileSleeping() throws InterruptedException {

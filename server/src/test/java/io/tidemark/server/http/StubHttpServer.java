@@ -33,8 +33,8 @@ final class StubHttpServer implements AutoCloseable {
     }
 
     /**
-     * Wraps {@code sleeper} so that a long poll does not block other requests while it sleeps. This is needed because
-     * the server runs only one request with a large body at a time.
+     * Returns a sleeper for fetches that wait for new records. The server runs only one request with a large body at a
+     * time. With this sleeper, a sleeping fetch does not count toward that limit.
      */
     Sleeper pausing(Sleeper sleeper) {
         return largeCalls.pausing(sleeper);

@@ -92,8 +92,8 @@ final class AlterConfigsIT {
     }
 
     /**
-     * Replaces the topic's configs with the old AlterConfigs request. Sends it directly, because Kafka's admin client
-     * now supports only IncrementalAlterConfigs.
+     * Replaces all configs of the topic by sending a legacy AlterConfigs request. Uses a raw client, because Kafka's
+     * admin client now supports only IncrementalAlterConfigs.
      */
     private void replace(String name, String value, boolean validateOnly) throws IOException {
         AlterConfigsRequest.Config config =

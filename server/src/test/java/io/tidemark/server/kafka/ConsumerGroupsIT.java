@@ -103,7 +103,8 @@ final class ConsumerGroupsIT {
 
             server.restart();
             try (Admin admin = server.admin()) {
-                // Make sure that the restarted coordinator has loaded the group while the transaction is still open.
+                // This call waits until the restarted coordinator has loaded the group. The abort must come after that,
+                // to test that the coordinator discards an uncommitted offset that it has loaded.
                 ListConsumerGroupOffsetsResult loaded = admin.listConsumerGroupOffsets("copiers");
                 assertThat(loaded.partitionsToOffsetAndMetadata().get())
                         .containsEntry(INPUT, new OffsetAndMetadata(10));

@@ -35,8 +35,8 @@ import org.apache.kafka.common.requests.ProduceRequest;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests a server that cannot store its heartbeat, and so looks dead to the other servers. It must reject transactional
- * requests, because its clients may already use another server.
+ * Tests a server that cannot store its heartbeat, and so looks dead to the other servers. Its clients may already
+ * continue their transactions on another server. So it must reject transactional requests, which could be outdated.
  */
 final class ExpiredServerHeartbeatIT {
     private static final String ID = "writer";

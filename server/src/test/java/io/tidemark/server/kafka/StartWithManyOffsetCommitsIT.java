@@ -60,7 +60,8 @@ final class StartWithManyOffsetCommitsIT {
     @Test
     void serverLoadsManyOffsetCommitsWithFewStoreCalls() {
         Counter counter = new Counter();
-        // This server coordinates no groups, so it does not load the offsets.
+        // The first server only writes the offset commits, and coordinates no groups. So the second server must load
+        // them, which is what the test measures.
         try (TestServer server = new TestServer(WITHOUT_GROUPS)) {
             fill(server.process());
             long start = System.nanoTime();

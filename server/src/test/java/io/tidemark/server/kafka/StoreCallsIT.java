@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class StoreCallsIT {
     private static final int TIMEOUT_SECONDS = 60;
 
-    /** Counts the calls of each kind. */
+    /** Counts the server's store calls by kind, such as GET or PUT. */
     private static final class CallCounter implements StoreInterceptor {
         private final Map<Kind, Integer> calls = new ConcurrentHashMap<>();
         private final Set<Kind> callsOfNetworkThread = ConcurrentHashMap.newKeySet();

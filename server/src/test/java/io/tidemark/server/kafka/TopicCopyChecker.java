@@ -106,7 +106,7 @@ public final class TopicCopyChecker implements AutoCloseable {
                         .forEach(this::check);
                 Thread.sleep(300);
             } catch (ExecutionException e) {
-                // The group has no coordinator at the moment.
+                // The consumer group has no coordinator at the moment. The loop asks for its offsets again.
             } catch (InterruptedException e) {
                 return;
             }
@@ -147,7 +147,11 @@ public final class TopicCopyChecker implements AutoCloseable {
         }
     }
 
-    /** Stops producing. Checks that each record was copied exactly once, and that committed offsets never decreased. */
+    /**
+     * Stops producing. Checks that each record was copied exactly once, and that committed offsets never decreased.
+     *
+     * @return the number of records that were produced
+     */
     public int finish(List<TopicCopier> copiers) throws ExecutionException, InterruptedException {
         isWriting = false;
         writer.join();

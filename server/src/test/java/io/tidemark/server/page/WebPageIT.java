@@ -24,7 +24,7 @@ class WebPageIT {
     private static final String CONSUMER = "#panel-3 tbody tr";
     private static final String ROWS = "[...document.querySelectorAll('.records tbody tr')]";
 
-    /** JavaScript that returns the timeline bar for 20 May 2026, 16:27. */
+    /** JavaScript that finds the timeline bar that the test clicks: the bar that covers 20 May 2026, 16:27. */
     private static final String BAR_OF_20_MAY = """
         (() => {
           const [from, to] = [...document.querySelectorAll('.range input')].map((field) => Date.parse(field.value));
@@ -248,7 +248,11 @@ class WebPageIT {
         browser.open(URI.create(url + view), 1200, 900);
     }
 
-    /** Calls the API from the open page, and retries after status 503. The body is a JavaScript object. */
+    /**
+     * Calls the HTTP API from the page in the browser, and retries after status 503.
+     *
+     * @param body the request body as JavaScript source code, such as an object literal
+     */
     private static void send(String method, String path, String body) {
         String script = "fetch('/v3/clusters/local" + path + "', {method: '" + method + "', body: JSON.stringify("
                 + body + "), headers: {'Content-Type': 'application/json'}}).then(answer => answer.status)";

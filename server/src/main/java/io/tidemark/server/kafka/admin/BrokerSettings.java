@@ -32,9 +32,9 @@ public record BrokerSettings(
     }
 
     /**
-     * Returns whether this server can coordinate consumer groups. Servers that share a table and a bucket send clients
-     * to each other, because each group has one coordinator. So such a server needs an advertised address. A server
-     * that runs alone needs none.
+     * Returns whether this server can coordinate consumer groups. A server that runs alone always can. A server that
+     * shares its table and bucket with others needs an advertised address. The other servers use it to send clients to
+     * their group's coordinator.
      */
     public boolean hasGroups() {
         return isAlone || advertised.isPresent();

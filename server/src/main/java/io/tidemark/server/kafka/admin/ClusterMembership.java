@@ -32,8 +32,8 @@ public final class ClusterMembership implements AutoCloseable {
     private static final Duration DEAD = Duration.ofSeconds(15);
 
     /**
-     * A server stops coordinating groups when its own last heartbeat is this old. Must be shorter than {@link #DEAD}.
-     * Otherwise, two servers could coordinate the same group.
+     * A server stops coordinating groups when its own last heartbeat is this old. Must be shorter than {@link #DEAD},
+     * the time after which other servers take over. Otherwise, two servers could coordinate the same group.
      */
     private static final Duration SILENT = Duration.ofSeconds(10);
 
@@ -124,7 +124,8 @@ public final class ClusterMembership implements AutoCloseable {
             return;
         }
         if (isHeartbeatOverdue()) {
-            // This heartbeat is late, so other servers may have taken over this server's consumer groups.
+            // This heartbeat is late, so other servers may have taken over this server's consumer groups. Report that
+            // before this server answers requests for groups again.
             onHeartbeatResumed.run();
         }
         confirmedNanos = begin;

@@ -24,7 +24,11 @@ public final class FindCoordinatorApi {
     private final Broker broker;
     private final Function<String, Optional<Broker>> groups;
 
-    /** @param groups returns the server that coordinates a group; empty if there is none at the moment */
+    /**
+     * Creates the handler of FindCoordinator requests.
+     *
+     * @param groups returns the server that coordinates a group; empty if there is none at the moment
+     */
     public FindCoordinatorApi(Broker broker, Function<String, Optional<Broker>> groups) {
         this.broker = broker;
         this.groups = groups;

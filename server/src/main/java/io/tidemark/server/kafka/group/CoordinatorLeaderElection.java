@@ -40,7 +40,7 @@ final class CoordinatorLeaderElection {
     private final Map<Integer, Integer> failures = new ConcurrentHashMap<>();
     private final AtomicInteger epochs = new AtomicInteger();
 
-    /** The partitions that this server leads, or is loading because it was chosen as their leader. */
+    /** The {@code __consumer_offsets} partitions that this server leads, including those that it is still loading. */
     private final Set<Integer> elected = ConcurrentHashMap.newKeySet();
 
     private volatile List<Optional<LeaderToken>> leaders = List.of();
@@ -48,7 +48,7 @@ final class CoordinatorLeaderElection {
     private volatile Optional<CoordinatorMetadataUpdater> topicUpdater = Optional.empty();
 
     /**
-     * Fencing token of a partition's leader, stored in the partition head.
+     * Fencing token that identifies the server that leads a {@code __consumer_offsets} partition. Stored in the head.
      *
      * @param incarnationId id of the server process; changes with each restart
      * @param election election number, unique within the server process
@@ -71,7 +71,10 @@ final class CoordinatorLeaderElection {
         this.timer = timer;
     }
 
-    /** Sets the coordinator that loads partitions. Must be called before the first election. */
+    /**
+     * Sets the group coordinator, which must be told when this server starts or stops leading a partition of
+     * {@code __consumer_offsets}. Call this before the first election.
+     */
     void start(GroupCoordinator newCoordinator, CoordinatorMetadataUpdater newTopicUpdater) {
         coordinator = Optional.of(newCoordinator);
         topicUpdater = Optional.of(newTopicUpdater);
@@ -81,14 +84,14 @@ final class CoordinatorLeaderElection {
         return partitions.computeIfAbsent(number, OffsetsTopicPartitionState::new);
     }
 
-    /** Returns the partitions whose groups this server coordinates now. */
+    /** Returns the {@code __consumer_offsets} partitions whose consumer groups this server coordinates now. */
     List<OffsetsTopicPartitionState> loaded() {
         return partitions.values().stream()
                 .filter(OffsetsTopicPartitionState::isLoaded)
                 .toList();
     }
 
-    /** Returns whether this server leads the partition, or is loading it because it was chosen as the leader. */
+    /** Returns whether this server leads this {@code __consumer_offsets} partition, even if it is still loading it. */
     boolean isElected(OffsetsTopicPartitionState partition) {
         return elected.contains(partition.number());
     }
@@ -113,8 +116,8 @@ final class CoordinatorLeaderElection {
     }
 
     /**
-     * Makes this server the leader of the partitions that are assigned to it and have no live leader. Gives up the
-     * partitions that another server leads now.
+     * Updates which {@code __consumer_offsets} partitions this server leads. Takes those that are assigned to this
+     * server and have no live leader. Gives up those that another server leads now.
      */
     synchronized void balance(Topic topic) {
         if (servers.hasOthers()) {
@@ -147,7 +150,10 @@ final class CoordinatorLeaderElection {
         coordinator.orElseThrow().onElection(partition, epochs.incrementAndGet());
     }
 
-    /** Gives up the leadership of a partition. Its groups get the error NOT_COORDINATOR from now on. */
+    /**
+     * Stops leading a {@code __consumer_offsets} partition. Its consumer groups get the error NOT_COORDINATOR from this
+     * server from now on.
+     */
     void resign(OffsetsTopicPartitionState partition) {
         elected.remove(partition.number());
         partition.markUnloaded();
@@ -155,13 +161,17 @@ final class CoordinatorLeaderElection {
     }
 
     /**
-     * Gives up all partitions. The next call of {@link #balance} takes back those that no other server leads by then.
+     * Stops leading all partitions of {@code __consumer_offsets}. The next call of {@link #balance} can take back those
+     * that no other server leads by then.
      */
     void resignAll() {
         elected.forEach(partition -> resign(partition(partition)));
     }
 
-    /** Makes the coordinator load the partition again, because its state in memory may be wrong. */
+    /**
+     * Loads the consumer groups of a {@code __consumer_offsets} partition again. Call this when the group coordinator's
+     * copy in memory may be wrong.
+     */
     void reload(OffsetsTopicPartitionState partition, Throwable reason) {
         LOG.warn("reloading consumer groups, partition={}", partition.number(), reason);
         resign(partition);
@@ -169,8 +179,8 @@ final class CoordinatorLeaderElection {
     }
 
     /**
-     * Makes this server the leader of the partition, by writing a new fencing token into the partition's head item.
-     * In-flight appends with the old token are rejected, including the appends of this server.
+     * Makes this server the leader of a {@code __consumer_offsets} partition, by writing a new fencing token into its
+     * head. In-flight appends with the old token are rejected, including the appends of this server.
      *
      * @return the new fencing token
      */
@@ -194,8 +204,8 @@ final class CoordinatorLeaderElection {
     }
 
     /**
-     * Called when the coordinator has read all records of a partition. Tells the coordinator which topics exist.
-     * Without the topic list, the coordinator would briefly revoke the partitions of group members.
+     * Tells the group coordinator which topics exist. Otherwise, it would briefly revoke the assignments of consumers.
+     * Called after the coordinator has loaded the groups of a {@code __consumer_offsets} partition.
      */
     void loaded(OffsetsTopicPartitionState partition) {
         topicUpdater.ifPresent(CoordinatorMetadataUpdater::refresh);
@@ -208,7 +218,8 @@ final class CoordinatorLeaderElection {
         long pauseMs = FIRST_RETRY.toMillis() << Math.min(before, MAX_RETRY_DOUBLINGS);
         LOG.warn("cannot load consumer groups, partition={} retryMs={}", partition.number(), pauseMs, reason);
         try {
-            // The partition stays in the set "elected" until the retry. Otherwise balance() would start a second load.
+            // Keep the partition in the set "elected" while waiting to retry. Otherwise balance() would also start to
+            // load its consumer groups, and they would be loaded twice.
             ScheduledFuture<?> unused = timer.schedule(() -> retry(partition.number()), pauseMs, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
             LOG.debug("will not retry loading consumer groups: the server is shutting down", e);

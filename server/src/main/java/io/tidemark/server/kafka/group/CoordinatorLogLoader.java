@@ -11,8 +11,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Loads the state of groups from {@code __consumer_offsets}. Each load first writes a new fencing token into the
- * partition head. Otherwise another server could append during the load. Thread-safe.
+ * Loads the state of consumer groups from {@code __consumer_offsets}. Thread-safe.
+ *
+ * <p>No other server may append to a partition during the load. So each load first writes a new fencing token into the
+ * partition head. Appends with an older token then fail.
  */
 final class CoordinatorLogLoader implements CoordinatorLoader<CoordinatorRecord> {
     private static final Logger LOG = LoggerFactory.getLogger(CoordinatorLogLoader.class);
@@ -27,7 +29,10 @@ final class CoordinatorLogLoader implements CoordinatorLoader<CoordinatorRecord>
         this.workers = workers;
     }
 
-    /** Starts the load. Report errors through the future: if this method throws, the coordinator never retries. */
+    /**
+     * Starts to load the consumer groups from a partition of {@code __consumer_offsets}. Errors must go into the
+     * returned future. If this method throws, Kafka's group coordinator never retries the load.
+     */
     @Override
     public CompletableFuture<LoadSummary> load(TopicPartition tp, CoordinatorPlayback<CoordinatorRecord> coordinator) {
         CompletableFuture<LoadSummary> done = new CompletableFuture<>();
@@ -42,8 +47,9 @@ final class CoordinatorLogLoader implements CoordinatorLoader<CoordinatorRecord>
     }
 
     /**
-     * Loads a partition and completes {@code done}. If a newer load has started meanwhile, {@code done} must stay
-     * incomplete. Otherwise the coordinator would mistake the stale result for the result of the newer load.
+     * Replays a partition of {@code __consumer_offsets} into Kafka's group coordinator, and completes {@code done}. If
+     * a newer load has started meanwhile, {@code done} must stay incomplete. Otherwise the coordinator would mistake
+     * the stale result for the result of the newer load.
      */
     private void load(
             OffsetsTopicPartitionState partition,

@@ -31,7 +31,10 @@ final class CoordinatorLogWriter implements PartitionWriter {
     private final Tidemark tidemark;
     private final CoordinatorLeaderElection leaderElection;
 
-    /** The transaction of the offset commit that is running on this thread. Set by {@link #inTransaction}. */
+    /**
+     * The transaction in which this thread is committing consumer offsets. Kafka's group coordinator cannot pass it to
+     * this class as an argument, so {@link #inTransaction} stores it here.
+     */
     private static final ThreadLocal<Transaction> CURRENT = new ThreadLocal<>();
 
     /** The transactions of all offset commits that the coordinator is still working on. */
@@ -40,8 +43,8 @@ final class CoordinatorLogWriter implements PartitionWriter {
     /**
      * The transaction that an offset commit belongs to.
      *
-     * @param adds true if the server must add the {@code __consumer_offsets} partition to the transaction. Older
-     *     clients send AddOffsetsToTxn instead.
+     * @param adds true if the server must add the {@code __consumer_offsets} partition to the transaction. False for
+     *     older clients, which add it themselves with AddOffsetsToTxn.
      */
     record Transaction(String transactionalId, boolean adds, ProducerTransaction transaction) {}
 
@@ -50,7 +53,7 @@ final class CoordinatorLogWriter implements PartitionWriter {
         this.leaderElection = leaderElection;
     }
 
-    /** Runs the offset commit in {@code call} as a part of {@code transaction}. */
+    /** Runs code that commits consumer offsets, and makes these offsets a part of the given transaction. */
     <T> T inTransaction(Transaction transaction, Supplier<T> call) {
         CURRENT.set(transaction);
         try {
@@ -78,8 +81,8 @@ final class CoordinatorLogWriter implements PartitionWriter {
         OffsetsTopicPartitionState partition = leaderElection.partition(tp.partition());
         MutableRecordBatch batch = records.batchIterator().next();
         if (batch.isControlBatch()) {
-            // Do not append this transaction marker: __consumer_offsets already has one. Tidemark wrote it when the
-            // transaction ended, and TransactionEndNotifier informed the group coordinator only afterwards.
+            // Kafka's group coordinator wants to write a commit or abort marker. Skip it: Tidemark already wrote the
+            // marker to __consumer_offsets, before it told the coordinator that the transaction had ended.
             partition.openTransactions().remove(batch.producerId());
             return partition.written(1);
         }
@@ -96,8 +99,8 @@ final class CoordinatorLogWriter implements PartitionWriter {
             return refused(partition, refused.details(), count);
         }
         if (isFirst) {
-            // TransactionEndNotifier scans this partition for the commit or abort markers of open transactions. No
-            // transaction was open before this batch, so the next scan can start at this batch.
+            // To learn when transactions end, TransactionEndNotifier scans this partition for commit and abort markers.
+            // No transaction was open before this batch, so the next scan can skip all earlier batches.
             partition.markersReadTo(((ResultOrError.Success<BatchAppendResult>) appended)
                     .value()
                     .baseOffset());
@@ -117,8 +120,8 @@ final class CoordinatorLogWriter implements PartitionWriter {
 
     private long refused(OffsetsTopicPartitionState partition, KafkaErrorDetails refusal, int count) {
         if (refusal.error() == KafkaError.REQUEST_TIMED_OUT) {
-            // The records may or may not be in the log. Return a wrong offset on purpose: Kafka's coordinator notices
-            // the mismatch, and reloads its state from the log.
+            // The append timed out, so the records may or may not be in the log. Return a wrong offset on purpose:
+            // Kafka's coordinator notices the mismatch, and reloads its state from the log.
             return partition.coordinatorOffset() + count + 1;
         }
         if (refusal.error() == KafkaError.FENCED_LEADER_EPOCH) {

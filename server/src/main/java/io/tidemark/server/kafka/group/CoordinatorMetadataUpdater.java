@@ -29,7 +29,7 @@ final class CoordinatorMetadataUpdater {
 
     private volatile Map<TopicId, Topic> known = Map.of();
 
-    // Guarded by {@code this}.
+    // The topic metadata that the group coordinator last received. Guarded by "this".
     private MetadataImage image = MetadataImage.EMPTY;
 
     CoordinatorMetadataUpdater(TopicAdmin topics, GroupCoordinator coordinator) {
@@ -102,8 +102,8 @@ final class CoordinatorMetadataUpdater {
     }
 
     /**
-     * Returns whether a topic that is missing in the list was really deleted. The list can miss an existing topic if
-     * topics are created or deleted while the list is read.
+     * Reads one topic to confirm that it was deleted. Listing all topics is not enough: a listing can miss a topic
+     * while others are created or deleted.
      */
     private boolean isDeleted(Topic topic) {
         ResultOrError<Topic> now = topics.describe(topic.name());

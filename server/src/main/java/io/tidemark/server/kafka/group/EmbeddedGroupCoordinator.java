@@ -120,8 +120,8 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
     }
 
     /**
-     * Takes over leaderless {@code __consumer_offsets} partitions. In a single-server setup, leaders never change, so
-     * only the first call does anything.
+     * Lets this server become the leader of {@code __consumer_offsets} partitions that have none. In a single-server
+     * setup, leaders never change, so only the first call does anything.
      */
     private void runElection() {
         if (!hasLooked || servers.hasOthers()) {

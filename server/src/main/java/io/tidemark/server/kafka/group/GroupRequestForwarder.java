@@ -57,7 +57,7 @@ public final class GroupRequestForwarder {
         this.workers = workers;
     }
 
-    /** Asynchronous handler of a group request. It is called on a worker thread, so it may block. */
+    /** Starts one request to the group coordinator. It may block, because it runs on a worker thread. */
     @FunctionalInterface
     private interface GroupHandler<R extends AbstractRequest> {
         CompletableFuture<? extends AbstractResponse> start(

@@ -60,8 +60,8 @@ final class OffsetsTopicPartitionState {
     }
 
     /**
-     * Marks the partition as not loaded, and cancels any running load. Must be called before each load, and when this
-     * server loses the leadership.
+     * Marks the partition as not loaded, and cancels any running load. A load replays the partition's records into the
+     * group coordinator. Call this before each load, and when this server loses the leadership.
      *
      * @return the id of the next load attempt
      */
@@ -70,7 +70,10 @@ final class OffsetsTopicPartitionState {
         return ++loads;
     }
 
-    /** Throws an exception if a newer load of this partition has begun, so that the outdated load stops. */
+    /**
+     * Stops an outdated load, which is a replay of this partition's records into the group coordinator. Throws if the
+     * partition was unloaded, or a newer load has begun, since the given load started.
+     */
     synchronized void checkCurrent(int load) {
         if (load != loads) {
             throw new IllegalStateException("a newer attempt to load partition " + number() + " has started");
@@ -78,9 +81,10 @@ final class OffsetsTopicPartitionState {
     }
 
     /**
-     * Called when this server has become the leader of the partition, before it reads the records of the partition.
+     * Remembers the fencing token with which this server has become the partition's leader. Call this before the group
+     * coordinator replays the partition's records.
      *
-     * @param load id of this load attempt, from {@link #markUnloaded}
+     * @param load identifies this attempt to replay the records; {@link #markUnloaded} returned it
      * @param newToken the fencing token that this server wrote into the partition head
      */
     synchronized void setLeaderToken(int load, String newToken) {
@@ -92,10 +96,10 @@ final class OffsetsTopicPartitionState {
     /**
      * Marks the partition as loaded, after the group coordinator has replayed all its records.
      *
-     * @param load id of this load attempt, from {@link #markUnloaded}
+     * @param load identifies this attempt to replay the records; {@link #markUnloaded} returned it
      * @param logEnd the log offset at which the replay ended
-     * @param lastOffset the offset that the coordinator expects for its next record. It can differ from
-     *     {@code logEnd}: the coordinator keeps its own count, as if it were the partition's only writer.
+     * @param lastOffset the offset that the coordinator expects for its next record. It can differ from {@code logEnd}:
+     *     the coordinator keeps its own count, as if it were the partition's only writer.
      * @param whenDone tells the coordinator that the load is complete. Must run before the coordinator receives a
      *     transaction marker.
      */
@@ -111,7 +115,10 @@ final class OffsetsTopicPartitionState {
         return isLoaded;
     }
 
-    /** Returns a counter that grows each time the coordinator starts loading this partition or unloads it. */
+    /**
+     * Returns how often the group coordinator has started to load this partition, or has unloaded it. Callers read it
+     * before and after slow work, to detect that their work is outdated.
+     */
     synchronized int loads() {
         return loads;
     }
@@ -129,8 +136,8 @@ final class OffsetsTopicPartitionState {
     }
 
     /**
-     * Called after the group coordinator's records were appended to the log. Advances the high watermark that the
-     * coordinator sees, notifies the coordinator, and returns the new value.
+     * Advances the high watermark that the group coordinator sees, after its records were appended to the log. Notifies
+     * the coordinator, and returns the new high watermark.
      *
      * @param records the number of appended records
      */

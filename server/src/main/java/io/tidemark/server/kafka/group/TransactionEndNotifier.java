@@ -34,8 +34,8 @@ final class TransactionEndNotifier {
      */
     void run(OffsetsTopicPartitionState partition) {
         if (!runIfLoaded(partition)) {
-            // If this server is the elected group coordinator, it is still loading, and the client should retry.
-            // Otherwise the client must look up the coordinator again.
+            // This server has not loaded the group's __consumer_offsets partition. If it is the elected coordinator,
+            // the client should retry here. Otherwise the client must look up the coordinator again.
             throw leaderElection.isElected(partition)
                     ? new CoordinatorLoadInProgressException("The coordinator of this group is starting.")
                     : new NotCoordinatorException("Another server coordinates this group.");

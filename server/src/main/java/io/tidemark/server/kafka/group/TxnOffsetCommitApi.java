@@ -33,7 +33,10 @@ final class TxnOffsetCommitApi {
 
     private static final int VERSION_WITH_ABORTABLE = 4;
 
-    /** First version whose clients retry after COORDINATOR_LOAD_IN_PROGRESS. Older clients stop (KAFKA-7296). */
+    /**
+     * First request version whose clients retry after COORDINATOR_LOAD_IN_PROGRESS. Older clients treat this error as
+     * fatal (KAFKA-7296).
+     */
     private static final int FIRST_VERSION_WITH_LOADING = 2;
 
     private final Tidemark tidemark;

@@ -39,14 +39,16 @@ final class UnchangedOffsetCommitFilter {
     private final LruCache<String, Boolean> modernMembers = new LruCache<>(MAX_COMMITS);
 
     /**
-     * Remembers that this group member uses the new consumer protocol (KIP-848). Called for each of its heartbeats. The
-     * filter skips its membership check for such members, because that check uses the classic protocol.
+     * Remembers that this group member uses the new consumer protocol (KIP-848). Called for each of its heartbeats.
+     *
+     * <p>Before this filter answers an offset commit, it sends a classic Heartbeat request to verify the sender's
+     * membership. That does not work with the new protocol, so the filter sends none for these members.
      */
     void heartbeat(String memberId) {
         modernMembers.put(memberId, true);
     }
 
-    /** Remembers an offset commit that was stored. */
+    /** Remembers an offset commit that was stored, so that an identical commit need not be stored again. */
     void stored(OffsetCommitRequestData commit) {
         stored.put(commit, Instant.now());
     }
@@ -88,7 +90,7 @@ final class UnchangedOffsetCommitFilter {
         return coordinator.heartbeat(context, heartbeat).thenApply(answer -> answer.errorCode() == Errors.NONE.code());
     }
 
-    /** Returns the offsets of a commit as text, so that they can be compared with {@link #committed}. */
+    /** Returns the offsets of a commit as sorted strings, for comparison with the group's stored offsets. */
     private static List<String> offsets(OffsetCommitRequestData commit) {
         List<String> offsets = new ArrayList<>();
         for (OffsetCommitRequestTopic topic : commit.topics()) {

@@ -9,8 +9,8 @@ import org.apache.kafka.common.requests.RequestContext;
  *
  * @param context the header of the request, and what is known about the connection
  * @param isOpen whether the client still waits for the response. It may change at any time.
- * @param isHeartbeatOverdue whether this server is late in storing its heartbeat, which tells other servers that it is
- *     alive. The value may change at any time.
+ * @param isHeartbeatOverdue whether this server is late in storing its regular heartbeat. If so, the server may have
+ *     been paused, and {@code isOpen} may be stale. The value may change at any time.
  */
 public record ClientRequestContext(RequestContext context, BooleanSupplier isOpen, BooleanSupplier isHeartbeatOverdue) {
     public String connectionId() {
@@ -21,8 +21,8 @@ public record ClientRequestContext(RequestContext context, BooleanSupplier isOpe
      * Returns whether this request may change a transaction. It may only if its client is certainly still connected. A
      * disconnected client may have started its next transaction, which an old request must not change.
      *
-     * <p>Also returns false while this server is late in storing its own heartbeat. The server process may have been
-     * paused, and may not have noticed the disconnect yet.
+     * <p>A server process that was paused may not have noticed a disconnect yet. The server stores a heartbeat
+     * regularly, so a late heartbeat is a sign of such a pause. This method then returns false, too.
      */
     public boolean mayChangeTransaction() {
         return !isHeartbeatOverdue.getAsBoolean() && isOpen.getAsBoolean();

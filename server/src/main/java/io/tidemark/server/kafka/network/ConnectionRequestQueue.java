@@ -105,8 +105,8 @@ final class ConnectionRequestQueue {
      * @param receiving the request that is being received
      */
     boolean isStalled(Optional<NetworkReceive> receiving, long nowMs, long maxMs) {
-        // The server cannot read a request until it has allocated memory for it. That delay is not the client's fault,
-        // so treat such a request as not started.
+        // The server cannot read a request until it has allocated memory for it. Count 0 received bytes until then, so
+        // that the server's own delay does not make the client look stalled.
         int received = receiving
                 .filter(NetworkReceive::memoryAllocated)
                 .map(NetworkReceive::bytesRead)

@@ -33,8 +33,9 @@ public final class RequestHandlerRegistry {
      *
      * @param workers runs the handlers that block
      * @param isHeartbeatOverdue returns whether this server's heartbeat to the other servers is late, for example after
-     *     a pause. Its clients may then have moved to another server and started new transactions. Their old requests
-     *     must not affect those, so this server rejects requests that change a transaction.
+     *     a pause. Its clients may then have moved to another server and started new transactions. A delayed request
+     *     could damage such a new transaction. So while the heartbeat is late, this server rejects requests that change
+     *     a transaction.
      */
     public RequestHandlerRegistry(Executor workers, BooleanSupplier isHeartbeatOverdue) {
         this.workers = workers;

@@ -39,7 +39,11 @@ public final class FetchApi {
     private final FetchMemoryLimiter memory = new FetchMemoryLimiter(MAX_UNSENT_BYTES);
     private final NewRecordsWatcher watcher;
 
-    /** @param timer runs a regular check for records that other processes have appended */
+    /**
+     * Creates the handler of Fetch requests.
+     *
+     * @param timer runs a regular check for records that other processes have appended
+     */
     public FetchApi(Tidemark tidemark, Executor workers, ScheduledExecutorService timer, Clock clock) {
         this.tidemark = tidemark;
         this.workers = workers;
@@ -83,7 +87,8 @@ public final class FetchApi {
                 return start(converted).reply();
             }
         }
-        // The worker thread also converts the request, because finding a topic by its id can need a call to AWS.
+        // Create the FetchRequestConverter on the worker thread too. It looks up topics by id, which can block on a
+        // call to AWS.
         return CompletableFuture.supplyAsync(() -> start(new FetchRequestConverter(request, topics)), workers)
                 .thenCompose(PendingFetch::reply);
     }

@@ -26,9 +26,9 @@ final class FetchMemoryLimiter {
     private static final int SPARE_BYTES = 1 << 20;
 
     /**
-     * Holds one buffer that Fetch responses reuse, for speed. Never release this buffer to {@link #POOL}. The pool
-     * frees a 16 MiB chunk when none of its buffers is in use. Keeping one buffer avoids freeing and allocating that
-     * chunk again and again.
+     * Holds one buffer that Fetch responses reuse, and that is never returned to {@link #POOL}. The pool frees a 16 MiB
+     * chunk as soon as none of the chunk's buffers is in use. Without this buffer, it would free and allocate that
+     * chunk again and again, which is slow.
      */
     private static final Queue<ByteBuffer> SPARE =
             new ConcurrentLinkedQueue<>(List.of(POOL.directBuffer(SPARE_BYTES).nioBuffer(0, SPARE_BYTES)));

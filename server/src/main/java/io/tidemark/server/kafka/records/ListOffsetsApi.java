@@ -22,7 +22,10 @@ import org.apache.kafka.common.requests.ListOffsetsResponse;
 
 /** Answers ListOffsets requests, which find offsets by timestamp. */
 public final class ListOffsetsApi {
-    /** For each of Kafka's special timestamps, the first version of the request that supports it. */
+    /**
+     * Maps special timestamps to the first ListOffsets version that supports them. In Kafka, negative timestamps are
+     * codes: for example, -3 asks for the record with the largest timestamp.
+     */
     private static final Map<Long, Integer> FIRST_VERSIONS = Map.of(-3L, 7, -4L, 8, -5L, 9, -6L, 11);
 
     private static final int FIRST_VERSION_WITH_LEADER_EPOCH = 4;

@@ -32,7 +32,7 @@ final class NewRecordsWatcher {
     private static final long FIRST_SILENCE_MS = 10_000;
     private static final long LONG_SILENCE_MS = 60_000;
 
-    /** How long a partition is still watched after its last fetch. */
+    /** How long the cached offsets of a partition are kept after its last fetch, unless a fetch is still waiting. */
     private static final long MAX_UNUSED_MS = 5_000;
 
     private final Function<List<TopicPartition>, List<ResultOrError<PartitionStatus>>> reader;
@@ -79,7 +79,11 @@ final class NewRecordsWatcher {
      */
     private record DuePartition(TopicPartition partition, long changeCount) {}
 
-    /** @param reader reads the offsets of several partitions at once */
+    /**
+     * Creates a watcher that polls partitions for new records.
+     *
+     * @param reader reads the offsets of several partitions at once
+     */
     NewRecordsWatcher(Function<List<TopicPartition>, List<ResultOrError<PartitionStatus>>> reader, Clock clock) {
         this.reader = reader;
         this.clock = clock;
@@ -213,12 +217,12 @@ final class NewRecordsWatcher {
     }
 
     /**
-     * Stores the offsets that were read, and returns the fetches to wake. A partition that cannot be read counts as
-     * changed, so that the next fetch reports the error.
+     * Handles the result of polling one partition. If its offsets have changed, caches them and returns the waiting
+     * fetches to wake. A failed poll counts as a change, so that the next fetch reports the error.
      */
     private synchronized List<Runnable> update(DuePartition read, Optional<PartitionOffsets> offsets) {
         return Optional.ofNullable(partitions.get(read.partition()))
-                // if the partition has changed while it was read, the result may be outdated
+                // Ignore the polled offsets if the partition changed during the poll: they may be stale.
                 .filter(watched -> watched.changeCount == read.changeCount())
                 .filter(watched -> offsets.isEmpty() || !watched.offsets.equals(offsets))
                 .map(watched -> change(watched, offsets))

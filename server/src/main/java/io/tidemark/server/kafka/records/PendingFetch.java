@@ -35,8 +35,9 @@ final class PendingFetch {
     private static final Duration MEMORY_PAUSE = Duration.ofMillis(20);
 
     /**
-     * Limit for reading a consumer's next records in advance on the network thread. If the last fetch returned more
-     * batches, a worker thread reads instead, so the network thread stays responsive.
+     * Decides which thread may prefetch a consumer's next records. If the last fetch returned at most this many
+     * batches, the network thread may do it. Otherwise a worker thread does it, so that the network thread stays
+     * responsive.
      */
     private static final int MAX_BATCHES_OF_CHEAP_READ = 128;
 
@@ -172,6 +173,8 @@ final class PendingFetch {
     /**
      * Starts to read the records that the consumer will probably fetch next. If the read is cheap and no other prefetch
      * exists, it runs on the calling network thread. This saves a thread switch. Otherwise a worker thread runs it.
+     *
+     * @param isCheap whether the read uses only local stores, and will probably return few batches
      */
     private void prefetch(FetchRequest read, boolean isCheap) {
         FetchPrefetcher prefetcher = tidemark.prefetcher();

@@ -29,7 +29,10 @@ final class ProduceQueue {
     /** Maximum time to wait for more requests before appending, similar to the producer's {@code linger.ms}. */
     static final Duration MAX_WAIT = Duration.ofMillis(3);
 
-    /** Once the collected requests reach this size, they are appended without waiting for more. */
+    /**
+     * The queue collects a connection's Produce requests, to combine them into one append. It stops collecting when
+     * their total size reaches this limit.
+     */
     static final int FULL_GROUP_BYTES = 512 << 10;
 
     private static final int MAX_REMEMBERED_CONNECTIONS = 1_000;
@@ -42,8 +45,9 @@ final class ProduceQueue {
     private final Map<String, Connection> busy = new HashMap<>();
 
     /**
-     * Number of requests that each connection last had in flight. A client that had five will probably send five again.
-     * So the queue waits briefly for that many requests, to combine them into one append.
+     * Number of Produce requests that each connection last had in flight. The queue uses it to decide how many requests
+     * to combine into one append. For example, a client that had five will probably send five again, so the queue waits
+     * briefly for five.
      */
     private final LruCache<String, Integer> lastUnanswered = new LruCache<>(MAX_REMEMBERED_CONNECTIONS);
 
@@ -115,8 +119,8 @@ final class ProduceQueue {
                 new CompletableFuture<>();
 
         /**
-         * Keeps the Produce requests of a connection in order. Completes when later batches can no longer overtake the
-         * batches of these requests. That can be before they are stored. The connection's next append starts only then.
+         * Completes when the batches of these requests are queued for appending; they may not be stored yet. The
+         * connection's next append waits for this future, so that its batches cannot overtake these.
          */
         private final CompletableFuture<Boolean> queued = new CompletableFuture<>();
 
@@ -141,7 +145,10 @@ final class ProduceQueue {
             return answers.thenApply(all -> all.get(index));
         }
 
-        /** Waits up to {@code maxWait} for more requests, and then appends all collected requests. */
+        /**
+         * Waits briefly for more Produce requests of the connection, and then appends all its collected requests
+         * together.
+         */
         List<List<ResultOrError<BatchAppendResult>>> append(String connectionId) {
             try {
                 boolean unused = closed.await(maxWait.toNanos(), TimeUnit.NANOSECONDS);
@@ -154,7 +161,7 @@ final class ProduceQueue {
             return rest.get();
         }
 
-        /** Closes this group for new requests, and returns the requests that it contains. */
+        /** Stops collecting requests for this append, and returns those collected so far. */
         List<Supplier<ProduceRequest>> close() {
             synchronized (ProduceQueue.this) {
                 closed.countDown();

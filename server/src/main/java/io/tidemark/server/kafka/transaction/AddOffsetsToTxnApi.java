@@ -22,7 +22,11 @@ public final class AddOffsetsToTxnApi {
     private final Tidemark tidemark;
     private final Function<String, TopicPartition> partitions;
 
-    /** @param partitions returns the partition that stores the offsets of a group */
+    /**
+     * Creates the handler for AddOffsetsToTxn requests.
+     *
+     * @param partitions maps a group id to the {@code __consumer_offsets} partition that stores the group's offsets
+     */
     public AddOffsetsToTxnApi(Tidemark tidemark, Function<String, TopicPartition> partitions) {
         this.tidemark = tidemark;
         this.partitions = partitions;

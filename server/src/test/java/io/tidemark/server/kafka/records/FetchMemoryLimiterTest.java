@@ -20,7 +20,7 @@ final class FetchMemoryLimiterTest {
 
         first.release();
         ByteBuffer reused = second.allocate(50).putInt(0, 3);
-        // The released buffer now belongs to the second reservation. Releasing the first again must not free it.
+        // The buffer that 'first' released is now reused by 'second'. Another first.release() must not free it.
         first.release();
         second.allocate(50).putInt(0, 4);
         assertThat(reused.getInt(0)).isEqualTo(3);

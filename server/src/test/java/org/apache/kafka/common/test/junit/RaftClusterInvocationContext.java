@@ -240,7 +240,7 @@ public final class RaftClusterInvocationContext implements TestTemplateInvocatio
             throw noBroker();
         }
 
-        /** Stops the only server. */
+        /** Stops the Tidemark server. Ignores the broker id, because this test cluster has only one server. */
         @Override
         public void shutdownBroker(int brokerId) {
             stop();

@@ -32,7 +32,8 @@ public final class EmbeddedKafkaCluster {
             "group.streams.min.session.timeout.ms", "100",
             "group.streams.min.heartbeat.interval.ms", "100",
             "group.min.session.timeout.ms", "0",
-            // Kafka's tests set standby replicas per group. Tidemark supports only a server-wide setting.
+            // Some Kafka Streams tests ask for one standby replica for their group. Tidemark has no such setting per
+            // group, so set it for the whole server.
             "group.streams.num.standby.replicas", "1"));
 
     /** How often maintenance aborts timed-out transactions. A Kafka broker uses the same interval. */
