@@ -74,7 +74,7 @@ final class TimeIndexAudit {
      * Reports index entries that would make a timestamp search wrongly skip the given batches.
      *
      * @param firstOffset base offset of the first batch
-     * @param lastOffset base offset of the last batch, or a later offset inside that batch
+     * @param lastOffset base offset of the last batch, or the last offset of the segment block with these batches
      * @param maxTimestampMs largest timestamp of the batches
      */
     void check(long firstOffset, long lastOffset, long maxTimestampMs) {

@@ -10,10 +10,10 @@ import java.util.Optional;
 /**
  * A record to send to a subscriber.
  *
- * @param source the partition that the record came from. If the subscriber reads a dead-letter topic, this is the
+ * @param source the partition that the record came from. When a redrive delivers a dead letter again, this is the
  *     partition where the record was originally written.
  * @param sourceOffset the record's offset in {@code source}
- * @param record the record as stored in the subscribed topic
+ * @param record the record to send, with its offset in the subscribed topic
  */
 public record DeliveredRecord(
         TopicPartition source, long sourceOffset, TimestampType timestampType, StoredRecord record) {

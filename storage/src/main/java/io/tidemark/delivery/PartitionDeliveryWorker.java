@@ -292,7 +292,7 @@ final class PartitionDeliveryWorker {
 
         /**
          * Stores a new delivery position (cursor) with compare-and-set. This fails, for example, if a user has moved
-         * the subscription to another offset meanwhile. Always returns the cursor that is now stored.
+         * the subscription to another offset meanwhile. Returns the cursor that is now stored; empty if deleted.
          */
         private Optional<SubscriptionCursor> replace(SubscriptionCursor expected, SubscriptionCursor next) {
             ConditionalWriteResult<SubscriptionCursor> outcome = subscriptions.replace(id, Optional.of(expected), next);

@@ -23,7 +23,8 @@ import java.util.TreeSet;
  * <p>The head stores up to which offset the log is compacted. If that offset has changed since this compaction started,
  * the checkpoint is stale. A stale or lost checkpoint is harmless: compaction starts again.
  *
- * @param cleaned the start of the scanned range: the first offset that was not compacted when this compaction started
+ * @param cleaned the first offset that was not compacted when this compaction started. The scanned range starts there,
+ *     or at the log start if that is higher.
  * @param mappedTo the exclusive end of the scanned range
  * @param next the offset at which the compaction continues. All segments below it are already compacted.
  * @param producers the ids of the producers with an open transaction at offset {@code next}; at most 1,000

@@ -86,7 +86,10 @@ public record Subscription(
                 ItemFormatVersion.currentCondition(), ItemCondition.equal(INCARNATION_ID, ItemValue.of(incarnationId)));
     }
 
-    /** Returns the update that saves these settings: function, batch size, tries and dead-letter topic. */
+    /**
+     * Returns the update that saves only the function, batch size, tries and dead-letter topic. So it cannot undo a
+     * concurrent pause or resume.
+     */
     public ItemUpdate settingsUpdate() {
         ItemUpdate.Builder update = ItemUpdate.builder()
                 .set(FUNCTION, ItemValue.of(settings.function()))

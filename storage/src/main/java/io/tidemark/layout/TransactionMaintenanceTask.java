@@ -10,7 +10,8 @@ import java.time.Instant;
  *
  * <p>The item has the sort key {@code due#<time>#x#<transactional id>}.
  *
- * @param at when to check the transactional id, with millisecond precision
+ * @param at when to check the transactional id, with millisecond precision. It is not rounded, so that maintenance
+ *     aborts a transaction soon after its timeout.
  */
 public record TransactionMaintenanceTask(TransactionalId id, Instant at) implements MaintenanceQueueEntry {
     private static final String INFIX = "#x#";

@@ -63,7 +63,7 @@ public sealed interface TransactionState {
      * the missing markers.
      *
      * @param transaction the producer id and epoch of the transaction. The {@link TransactionItem} already contains the
-     *     next epoch, because ending a transaction bumps the epoch.
+     *     epoch for the next transaction. EndTxn bumps the epoch only for clients since Kafka 4.0.
      */
     record Prepare(
             ProducerEpoch transaction, boolean committed, Instant startedAt, Set<PartitionInTransaction> partitions)

@@ -88,8 +88,8 @@ record FetchBatchCollector(FetchRequest request, PartitionSnapshot snapshot) {
     }
 
     /**
-     * Chooses the batches and segment blocks to read, up to the size limit of the fetch. The first batch or block may
-     * exceed the limit, so that the consumer always makes progress.
+     * Chooses the batches and segment blocks to read, up to the size limit of the fetch. Never truncates the first
+     * batch or block, because the requested offset can be anywhere in it. Otherwise the fetch could skip records.
      */
     private List<BatchByteRange> rangesToRead(long from, long end) {
         List<BatchByteRange> chosen = new ArrayList<>();

@@ -128,7 +128,8 @@ public final class FetchPrefetcher {
     }
 
     /**
-     * Answers a request like {@link PartitionFetcher#fetch(FetchRequest)}. Uses the prefetched batches if they are still valid.
+     * Answers a request like {@link PartitionFetcher#fetch(FetchRequest)}. Uses the prefetched batches if they are
+     * still valid.
      */
     FetchResult fetch(FetchRequest request) {
         return PartitionErrorConverter.guard(

@@ -53,7 +53,7 @@ final class DeleteOldItemsStep implements MaintenanceStep {
      * Result of deleting old segments and pages.
      *
      * @param conflict whether a delete failed because compaction rewrote the segment concurrently
-     * @param maxTimestampMs largest record timestamp in the old segments and pages
+     * @param maxTimestampMs largest record timestamp in the segments and pages below the log start
      */
     private record Removed(int count, boolean conflict, long maxTimestampMs) {
         static final Removed NOTHING = new Removed(0, false, SegmentOrPage.NO_TIMESTAMP);

@@ -30,8 +30,8 @@ import org.slf4j.LoggerFactory;
  * example, after a record dated 2100, pages with normal timestamps get no entry. Once that record is deleted, lookups
  * in these pages would be slow.
  *
- * <p>So this step runs when the log start has passed the record with the largest timestamp. It runs before maintenance
- * deletes that record's data. It also runs if there is no index.
+ * <p>So this step runs when the log start has passed the whole segment or page of the record with the largest
+ * timestamp. It runs before maintenance deletes that record's data. It also runs if there is no index.
  *
  * <p>Compaction can remove that record, too. This causes no rebuild, because detecting it would take a full scan.
  */

@@ -21,8 +21,8 @@ import java.util.stream.Collectors;
  *
  * <p>Each aborted transaction is stored in its own item. Maintenance can delete that item during a read, so this list
  * can miss the transaction. Such a read must fail and be retried. If the abort marker is in the tail, {@link
- * #checkTail} notices the missing item. Otherwise, maintenance has already deleted the marker's segment or page, so the
- * reader fails to load it.
+ * #checkTail} notices the missing item. Otherwise, the reader fails to load the marker's segment or page. This works
+ * because maintenance always deletes that segment or page before the item.
  *
  * @param transactions the aborted transactions that end at or above the reader's offset and begin below {@code end}, in
  *     the order of their markers

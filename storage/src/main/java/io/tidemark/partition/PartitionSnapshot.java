@@ -17,8 +17,8 @@ import java.util.Queue;
 /**
  * The state of a partition at the moment when its head was read. Used by one thread.
  *
- * <p>Methods throw {@link StalePartitionHeadException} if maintenance has moved data since then. {@link PartitionReader} catches
- * the exception and retries with a new snapshot.
+ * <p>Methods throw {@link StalePartitionHeadException} if maintenance has moved data since then.
+ * {@link PartitionReader} catches the exception and retries with a new snapshot.
  */
 public final class PartitionSnapshot {
     private final PartitionId partition;
@@ -134,7 +134,8 @@ public final class PartitionSnapshot {
     }
 
     /**
-     * Works like {@link #load} for several {@link BatchByteRange}s. Adjacent byte ranges of an object share one request.
+     * Works like {@link #load} for several {@link BatchByteRange}s. Adjacent byte ranges of an object share one
+     * request.
      */
     public List<StoredBatch> loadAll(List<BatchByteRange> ranges) {
         return loader.load(ranges);

@@ -139,8 +139,8 @@ public final class TailWriter {
     }
 
     /**
-     * Moves the tail into a page, unless another process did so first. Then moves the state of idle producers out of
-     * the head.
+     * Moves the tail into a page, and then moves the state of idle producers out of the head. Does neither if another
+     * process has sealed the tail first.
      *
      * <p>Failures are only logged, because the batches in the tail are already committed. A later append or maintenance
      * retries.

@@ -137,9 +137,8 @@ final class AppendPlan {
         long high = seen.head().offsets().high();
         if (mayBeOffloaded) {
             // The head had no sequence numbers for one of the producers when it was read. Since then, that producer may
-            // have appended through another process, and become idle. Maintenance moves the sequence numbers of idle
-            // producers out of the head, so this append would miss them. Make the update fail if that may have
-            // happened.
+            // have appended through another process. Maintenance or an append may then have moved its sequence numbers
+            // out of the head, so this append would miss them. Make the update fail if that may have happened.
             update.when(ItemCondition.atMost(PartitionHead.OFFLOADED_BELOW, high));
         }
         if (needsExactOffsets) {

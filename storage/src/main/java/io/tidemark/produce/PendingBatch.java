@@ -58,11 +58,11 @@ final class PendingBatch {
     /**
      * Cached epoch and sequence numbers of this batch's producer.
      *
-     * <p>Maintenance moves the state of an idle producer from the head into a separate item ("offloading"). This cache
-     * avoids reading that item again for each append attempt.
+     * <p>Maintenance or an append moves the state of an idle producer from the head into a separate item
+     * ("offloading"). This cache avoids reading that item again for each append attempt.
      *
-     * @param validUpTo the high watermark just before the item was read. The cache becomes stale when maintenance
-     *     offloads any producer that wrote at or above this offset.
+     * @param validUpTo the high watermark just before the item was read. The cache may be stale once any producer that
+     *     wrote at or above this offset is offloaded.
      */
     private record OffloadedState(long validUpTo, Optional<ProducerState> state) {}
 
@@ -80,7 +80,7 @@ final class PendingBatch {
          * <p>One sign is a changed {@code fencingCounter}. Ending a transaction can increment this counter in the head,
          * so that delayed appends fail.
          *
-         * <p>Ending a transaction can instead store a new producer epoch in the head. But maintenance moves idle
+         * <p>Ending a transaction can instead store a new producer epoch in the head. But maintenance and appends move
          * producers out of the head, which would hide the new epoch. So this method also returns true if the producer
          * may have been moved.
          */
@@ -183,8 +183,8 @@ final class PendingBatch {
     /**
      * Returns whether the producer state that this batch has cached is still up to date.
      *
-     * <p>Call this only if the head has no state for the producer. Maintenance may then have moved the state to a
-     * separate item, because the producer was idle. If the result is false, the caller must read that item.
+     * <p>Call this only if the head has no state for the producer. Maintenance or an append may then have moved the
+     * state to a separate item. If the result is false, the caller must read that item.
      */
     boolean knowsOffloadedState(PartitionHead head) {
         return head.fencing().offloadedBelow() <= offloaded.validUpTo();

@@ -59,7 +59,7 @@ final class ProducerBatchOrderEnforcer {
      * The progress of one batch. The same producer's next batch for the partition waits for these futures.
      *
      * @param ready completes when the batch is ready to commit, or has finished
-     * @param end completes when the batch has finished, with its retriable error, if any
+     * @param end completes when the batch has finished. Holds an error if the next batch must fail too.
      */
     private record BatchFutures(CompletableFuture<Boolean> ready, CompletableFuture<Optional<KafkaErrorDetails>> end) {}
 
@@ -81,7 +81,7 @@ final class ProducerBatchOrderEnforcer {
 
         /**
          * Returns whether this batch can join a head update without breaking its producer's order. The producer's
-         * previous batch, if any, must be in that update, or have finished without a retriable error.
+         * previous batch, if any, must be in that update, or have finished without passing an error on to this batch.
          *
          * @param batches the batches that are already in the head update
          */
@@ -107,8 +107,8 @@ final class ProducerBatchOrderEnforcer {
         /**
          * Waits until the producer's previous batch for this partition is appended or has failed.
          *
-         * @return the previous batch's retriable error, if any. The caller must then fail this batch too, to keep the
-         *     order when the client retries.
+         * @return the retriable error that the previous batch passes on, if any. The caller must then fail this batch
+         *     too, to keep the order when the client retries.
          */
         Optional<KafkaErrorDetails> awaitPrevious(Consumer<CompletableFuture<?>> waiter) {
             previous.map(BatchFutures::end).ifPresent(waiter);

@@ -7,7 +7,8 @@ import java.util.Optional;
 
 /**
  * Adds a transaction check to {@link SequenceRules}. While a producer has an open transaction in a partition, its
- * batches must belong to that transaction. Each transaction is identified by its producer epoch. Does no I/O.
+ * batches must belong to that transaction. This class tells transactions apart only by their producer epoch. Does no
+ * I/O.
  *
  * <p>Kafka's implementation is {@code ProducerAppendInfo.appendDataBatch}.
  */

@@ -193,7 +193,8 @@ public final class SubscriptionStore {
 
     /**
      * Stores a subscription's delivery progress (its cursor), unless the stored cursor has changed since it was read.
-     * Retries if the store does not answer. A retry never applies the change twice.
+     * Retries if the store does not answer. A retry recognizes its own earlier write by a random revision number, so it
+     * never applies the change twice.
      *
      * @param expected the stored cursor, as this process has read it; empty to create a new one
      * @throws StoreUnavailableException if the store does not answer; the change may have been applied
@@ -232,8 +233,9 @@ public final class SubscriptionStore {
     /**
      * Triggers delivery for all subscriptions of a partition. Does nothing if the partition was deleted.
      *
-     * <p>On AWS, delivery starts when DynamoDB Streams reports a change of the head. So this method writes a random
-     * number to the head.
+     * <p>On AWS, delivery starts when DynamoDB Streams reports a change of a head that has the
+     * {@link PartitionHead#SUBSCRIBED_FLAG}. So this method sets the flag, and writes a random number to force a
+     * change.
      */
     public void wake(PartitionId partition) {
         ItemUpdate update = ItemUpdate.builder()

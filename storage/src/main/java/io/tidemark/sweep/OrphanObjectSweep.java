@@ -36,7 +36,8 @@ public final class OrphanObjectSweep {
 
     /**
      * The sweep keeps an unreferenced segment this much longer than other unreferenced objects. The segment may belong
-     * to a slow merge that has not committed yet.
+     * to a slow merge that has not committed yet. Objects of appends need no extra time, because an append that commits
+     * too late fails.
      */
     public static final Duration SEGMENT_GRACE = Duration.ofHours(24);
 

@@ -21,7 +21,7 @@ public final class InvocationRunner {
     /**
      * Creates a runner.
      *
-     * @param commitMargin an invocation starts no new write if less than this time remains until Lambda's timeout
+     * @param commitMargin no HTTP operation or append starts if less than this time remains until Lambda's timeout
      */
     public InvocationRunner(Clock clock, Duration commitMargin, InvocationObserver observer) {
         this.clock = clock;

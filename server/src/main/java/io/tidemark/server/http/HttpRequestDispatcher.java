@@ -159,7 +159,10 @@ public final class HttpRequestDispatcher implements AutoCloseable {
                 || path.startsWith(LambdaInvokeApi.PREFIX);
     }
 
-    /** Handles a request whose response can be large. {@link #largeCalls} limits how many run at once. */
+    /**
+     * Handles a request whose response can be large. {@link #largeCalls} limits how many run at once. The request
+     * counts until its response is sent, because the response stays in memory until then.
+     */
     private void handleLarge(HttpRequest request, HttpExchange exchange, boolean mayWait) {
         Optional<BooleanSupplier> isAbandoned =
                 mayWait ? Optional.of(() -> exchange.ended().isDone()) : Optional.empty();

@@ -27,13 +27,13 @@ final class ServerSentEventStream {
     private static final String TYPE = "text/event-stream";
 
     /**
-     * Query parameters that are not copied from the client's request. The stream reads its records with a series of
-     * fetch requests, and chooses their position and limits itself.
+     * Query parameters that are not copied into each fetch request. The client's values say where the whole stream
+     * starts and ends. The stream computes the position and limit of each fetch from them.
      */
     private static final List<String> OWN_PARAMETERS = List.of("offset", "from", "limit", "max_wait_ms");
 
     private static final int MAX_FETCHED_RECORDS = 500;
-    /** Used in place of the {@code limit} query parameter if its value is not a valid number. */
+    /** Replaces a malformed {@code limit} parameter. The first fetch rejects it, so the client gets an error. */
     private static final long INVALID = -1;
 
     private static final int UNAVAILABLE = 503;

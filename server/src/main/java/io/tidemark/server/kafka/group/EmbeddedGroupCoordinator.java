@@ -121,7 +121,7 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
 
     /**
      * Lets this server become the leader of {@code __consumer_offsets} partitions that have none. In a single-server
-     * setup, leaders never change, so only the first call does anything.
+     * setup, leaders never change, so calls after the first successful one do nothing.
      */
     private void runElection() {
         if (!hasLooked || servers.hasOthers()) {

@@ -218,7 +218,7 @@ final class NewRecordsWatcher {
 
     /**
      * Handles the result of polling one partition. If its offsets have changed, caches them and returns the waiting
-     * fetches to wake. A failed poll counts as a change, so that the next fetch reports the error.
+     * fetches to wake. An error for the partition counts as a change, so that the next fetch reports the error.
      */
     private synchronized List<Runnable> update(DuePartition read, Optional<PartitionOffsets> offsets) {
         return Optional.ofNullable(partitions.get(read.partition()))

@@ -156,8 +156,8 @@ public final class ProduceApi {
     }
 
     /**
-     * Returns the error code to send. Kafka 3.8 and 3.9 clients cannot abort their transaction after INVALID_TXN_STATE,
-     * so they get TRANSACTION_ABORTABLE instead.
+     * Returns the error code to send. Kafka 3.8 and 3.9 clients get TRANSACTION_ABORTABLE instead of
+     * INVALID_TXN_STATE. This tells them to abort the transaction.
      */
     private static short errorCode(short version, KafkaError error) {
         return error == KafkaError.INVALID_TXN_STATE && version == VERSION_WITH_ABORTABLE

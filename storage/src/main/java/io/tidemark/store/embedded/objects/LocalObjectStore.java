@@ -24,8 +24,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /**
- * Stores objects in a local directory. Small objects are packed together into files ({@link SmallObjectDiskStore}). Large
- * objects, and those that are written in parts, have a file each ({@link FileObjectStore}). Thread-safe.
+ * Stores objects in a local directory. Small objects are packed together into files ({@link SmallObjectDiskStore}).
+ * Large objects, and those that are written in parts, have a file each ({@link FileObjectStore}). Thread-safe.
  *
  * <p>New small objects stay in memory until {@link #sync}, so that many of them share one fsync.
  */
