@@ -21,8 +21,8 @@ record AuditOptions(DataLocation location, AuditScope scope) {
           --data DIR         data directory; no server may be using it (default ./.tidemark)
           --table TABLE      DynamoDB table; credentials come from the environment
           --bucket BUCKET    S3 bucket
-          --region REGION    AWS region of both (default: from the environment)
-          --endpoint URL     endpoint of both, such as LocalStack
+          --region REGION    AWS region of the table and the bucket (default: from the environment)
+          --endpoint URL     URL of an AWS emulator, such as LocalStack
           --deep             read every byte of every batch; otherwise only check that its object exists
           --topic TOPIC      check only this topic; may be repeated
           --garbage-days N   report orphan objects older than N days if no sweep has started

@@ -35,6 +35,7 @@ record ServerOptions(
         HttpAccessSettings access) {
     static final String USAGE = """
         usage: tidemark local [--port PORT] [--kafka-port PORT] [--host HOST] [--log-level LEVEL]
+                              [--allow-host NAME] [--allow-origin URL]
                               [--maintenance-interval SECONDS | off] [--max-transaction-timeout SECONDS]
                               [--advertise HOST:PORT] [--data DIR | --in-memory |
                                --table TABLE --bucket BUCKET [--region REGION] [--endpoint URL]]
@@ -49,8 +50,8 @@ record ServerOptions(
           --in-memory        keep the data in memory; it is lost when the server stops
           --table TABLE      DynamoDB table of a deployment; credentials come from the environment
           --bucket BUCKET    S3 bucket of the deployment
-          --region REGION    AWS region of both (default: from the environment)
-          --endpoint URL     endpoint of both, such as LocalStack
+          --region REGION    AWS region of the table and the bucket (default: from the environment)
+          --endpoint URL     URL of an AWS emulator, such as LocalStack
           --advertise HOST:PORT
                              address at which Kafka clients, and the server itself, reach the Kafka port
                              (default: the address of --host, or 127.0.0.1 for 0.0.0.0). With --table, servers
@@ -61,7 +62,7 @@ record ServerOptions(
           --max-transaction-timeout SECONDS
                              longest timeout that a producer can request (default 900)
           --log-level LEVEL  error, warn, info or debug; the log goes to standard error (default warn).
-                             From info on, it has one line for each HTTP request
+                             The levels info and debug log each HTTP request
           --help             print this and exit
 
         When the server is ready, it prints one line with both addresses. Stop it with SIGTERM or Ctrl-C.
