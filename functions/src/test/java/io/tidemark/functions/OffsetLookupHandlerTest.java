@@ -153,7 +153,7 @@ class OffsetLookupHandlerTest {
                 "{\"partitions\":[{\"topic_name\":\"a\",\"partition_id\":0}]} | timestamp is missing",
                 "{\"partitions\":[{\"topic_name\":\"a\",\"partition_id\":0,\"timestamp\":\"now\"}]} | whole number",
                 "{\"partitions\":[{\"topic_name\":\"a\",\"partition_id\":0,\"timestamp\":1779235200}]} | looks like seconds",
-                "{\"partitions\":[],\"isolation_level\":\"x\"} | give one of read_committed, read_uncommitted",
+                "{\"partitions\":[],\"isolation_level\":\"x\"} | must be one of read_committed, read_uncommitted",
                 "{\"partitions\":[],\"include_timestamps\":1} | include_timestamps is neither true nor false",
             })
     void listOffsetsWithInvalidBodyIsRejected(String body, String message) {

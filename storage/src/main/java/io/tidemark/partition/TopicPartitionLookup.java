@@ -54,8 +54,7 @@ public final class TopicPartitionLookup {
         if (topic.hasPartition(partition)) {
             return ResultOrError.of(new ResolvedPartition(topic, topic.partition(partition)));
         }
-        return ResultOrError.failure(unknown("Topic " + topic.name() + " has no partition " + partition + "; it has "
-                + topic.partitionCount() + ", numbered from 0."));
+        return ResultOrError.failure(unknown("Topic " + topic.name() + " has no partition " + partition + ". Its highest partition number is " + (topic.partitionCount() - 1) + "."));
     }
 
     /**

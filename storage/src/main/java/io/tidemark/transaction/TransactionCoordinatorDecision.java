@@ -30,6 +30,6 @@ sealed interface TransactionCoordinatorDecision {
         return refused(
                 KafkaError.INVALID_PRODUCER_ID_MAPPING,
                 "The transactional id \"" + transactionalId + "\" does not have the producer id " + producerId
-                        + ". Get the current one with InitProducerId.");
+                        + ". Get the current one with InitProducerId (over HTTP: POST /producers).");
     }
 }

@@ -33,7 +33,7 @@ public final class JsonFieldReader {
      */
     public static JsonFieldReader of(String where, JsonNode node, List<String> known) {
         if (!(node instanceof ObjectNode object)) {
-            throw HttpErrorException.badRequest(where + " is not a JSON object.");
+            throw HttpErrorException.badRequest(where + " is not a JSON object. Send an object; its allowed fields are " + String.join(", ", known) + ".");
         }
         List<String> unknown = new ArrayList<>();
         object.fieldNames().forEachRemaining(unknown::add);
@@ -84,7 +84,7 @@ public final class JsonFieldReader {
                 .map(value -> Optional.ofNullable(choices.get(value))
                         .orElseThrow(() -> invalid(
                                 name,
-                                "is \"" + ErrorTextShortener.text(value) + "\": give one of "
+                                "is \"" + ErrorTextShortener.text(value) + "\", but must be one of "
                                         + String.join(", ", new TreeMap<>(choices).keySet()))));
     }
 
