@@ -256,7 +256,7 @@ public final class Tidemark {
         return deleteRecords.delete(request);
     }
 
-    /** Returns the registry of the Tidemark servers that use these stores and serve Kafka clients. */
+    /** Returns the registry that lists the servers of this deployment that accept Kafka clients. */
     public ServerRegistry servers() {
         return servers;
     }

@@ -49,7 +49,7 @@ class DailyEmptyEventTest {
             new TransactionsHandler(service));
 
     @Test
-    void emptyEventIsASilentNoOp() {
+    void httpFunctionsSilentlyIgnoreAnEmptyLambdaEvent() {
         StoreUsage before = meter.reading();
         List<String> logged = logLinesOf(() -> assertThat(handlers)
                 .allSatisfy(handler -> assertThat(statusOfEmptyEvent(handler)).isEqualTo(204)));
@@ -59,7 +59,7 @@ class DailyEmptyEventTest {
     }
 
     @Test
-    void maintenanceWithoutWorkCausesNoLogLineAndNoMetric() {
+    void idleMaintenanceWritesNoLogsOrMetrics() {
         MaintenanceHandler maintenance = new MaintenanceHandler(service);
         // The first invocation is not idle: it does the daily cleanup.
         maintenance.handleRequest(Map.of(), FixedLambdaContext.with(Duration.ofMinutes(1)));
@@ -71,7 +71,7 @@ class DailyEmptyEventTest {
 
     /** Maintenance runs every minute, so its store reads cost money even if the log is idle. */
     @Test
-    void idleMaintenanceStaysWithinItsReadBudget() {
+    void idleMaintenanceCostsOnlySixteenReadUnits() {
         MaintenanceHandler maintenance = new MaintenanceHandler(service);
         maintenance.handleRequest(Map.of(), FixedLambdaContext.with(Duration.ofMinutes(1)));
         StoreUsage before = meter.reading();

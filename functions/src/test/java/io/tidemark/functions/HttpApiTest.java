@@ -118,7 +118,7 @@ class HttpApiTest {
     }
 
     @Test
-    void eventWithoutHttpMethodIsRejected() {
+    void lambdaEventWithoutHttpMethodIsRejected() {
         APIGatewayV2HTTPEvent event =
                 APIGatewayV2HTTPEvent.builder().withVersion("1.0").build();
         APIGatewayV2HTTPResponse response = answer(dispatcher(request -> ApiReply.noContent()), event);

@@ -20,7 +20,7 @@ class MetricSettingsTest {
     }
 
     @Test
-    void metricLinesContainTheNameOfTheFunction() {
+    void metricsContainTheNameOfTheLambdaFunction() {
         assertThat(metrics(Map.of("AWS_LAMBDA_FUNCTION_NAME", "prod-fetch")))
                 .contains(new MetricLogLine("Tidemark", "prod-fetch", Map.of()));
         assertThat(metrics(Map.of())).contains(new MetricLogLine("Tidemark", "local", Map.of()));

@@ -79,7 +79,7 @@ class OffsetLookupHandlerTest {
     }
 
     @Test
-    void lookupWithoutOffsetTypeIsRejected() {
+    void lookupWithoutTheOffsetTypeParameterIsRejected() {
         HttpAnswer rejected = api.get(TOPICS + "/orders/partitions/1/offset");
         assertThat(rejected.json().path("message").textValue())
                 .isEqualTo("The query parameter offset_type is missing: give one of earliest, earliest_and_latest,"

@@ -41,7 +41,7 @@ class SlowMaintenanceAlarmTest {
     private static final int PARTITIONS = 1_000;
 
     @Test
-    void overloadedMaintenanceExceedsTheAlarmThreshold() throws IOException {
+    void overloadedMaintenanceTakesLongerThanTheAlarmThreshold() throws IOException {
         PassingTime time = new PassingTime();
         Tidemark tidemark = tidemark(time);
         produce(tidemark);

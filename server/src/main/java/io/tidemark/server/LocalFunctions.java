@@ -27,7 +27,10 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Tidemark's Lambda handlers except {@code deliver}, running in one local process with shared stores. */
+/**
+ * Tidemark's Lambda handlers, running in one local process with shared stores. The handler that delivers records to
+ * subscribers is not among them.
+ */
 record LocalFunctions(
         Map<HttpLambdaFunction, LocalLambdaFunction<APIGatewayV2HTTPEvent, APIGatewayV2HTTPResponse>> byName,
         LocalLambdaFunction<?, ?> maintenance,

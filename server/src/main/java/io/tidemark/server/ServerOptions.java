@@ -149,7 +149,7 @@ record ServerOptions(
                 return Optional.of(Duration.ofSeconds(seconds));
             }
         } catch (NumberFormatException e) {
-            // The interval is not a number. The exception below tells the user.
+            // The value of --maintenance-interval is not a number. The exception below tells the user.
         }
         throw new IllegalArgumentException(
                 "--maintenance-interval " + text + " is neither off nor a number of seconds of 1 or more");

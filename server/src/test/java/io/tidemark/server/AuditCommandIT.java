@@ -85,7 +85,7 @@ class AuditCommandIT {
     }
 
     @Test
-    void onlyDeepAuditFindsChangedByte() throws Exception {
+    void auditFindsCorruptBatchOnlyWithTheDeepOption() throws Exception {
         Path object = objectOf("payments");
         byte[] content = Files.readAllBytes(object);
         content[content.length - 3] ^= 1;

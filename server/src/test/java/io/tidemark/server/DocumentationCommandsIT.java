@@ -27,8 +27,8 @@ class DocumentationCommandsIT {
 
     @Test
     void readmeCommandsPrintTheDocumentedOutput(@TempDir Path directory) throws Exception {
-        // Only commands in "console" code blocks are run, but the README also has two commands in its prose. Append
-        // these two as a console block to a copy of the README.
+        // This test runs only commands in "console" code blocks. The README shows streaming records and deleting the
+        // topic outside such blocks. To test these two commands too, add them as a block to a copy of the README.
         String readme = Files.readString(Path.of("..", "README.md"));
         String stream = "-N -H 'Accept: text/event-stream'";
         String delete = "curl -X DELETE \"$topics/orders\"";

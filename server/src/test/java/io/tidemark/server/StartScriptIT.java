@@ -145,7 +145,7 @@ class StartScriptIT {
     }
 
     @Test
-    void startScriptReportsJavaWithoutCompiler() throws Exception {
+    void startScriptFailsIfOnlyAJreIsInstalled() throws Exception {
         Path root = Files.createDirectory(directory.resolve("without compiler"));
         Files.createDirectory(root.resolve("server"));
         Path script = Files.copy(SCRIPT, root.resolve("tidemark"), StandardCopyOption.COPY_ATTRIBUTES);

@@ -103,13 +103,11 @@ final class PartitionCreator {
     }
 
     /**
-     * Creates the head of a new partition.
+     * Creates the head of a new partition. The head may already exist, if an earlier attempt to add the partition has
+     * failed. Then this method only raises its outdated {@code objectCutoffMs}.
      *
-     * <p>A head has a minimum creation time for appended objects, because the sweep may have deleted older ones. A
-     * failed attempt may have left a head behind, whose minimum is stale by now. In that case, this method only raises
-     * the minimum.
-     *
-     * @param objectCutoffMs the minimum creation time, in epoch milliseconds
+     * @param objectCutoffMs the partition rejects appends of objects created before this time (epoch milliseconds),
+     *     because the sweep may have deleted them
      */
     private void putHead(PartitionId partition, long objectCutoffMs) {
         ItemKey key = PartitionHead.key(partition);
@@ -135,9 +133,10 @@ final class PartitionCreator {
             for (int i = current.partitionCount(); i < grown.partitionCount(); i++) {
                 subscriptions.createCursor(subscription, grown.partition(i), () -> 0);
                 if (!subscription.paused()) {
-                    // The subscription is active, but delivery in this partition may still be paused. This happens if
-                    // an earlier attempt to add the partition failed while the subscription was paused. Resuming the
-                    // subscription then skipped the partition, because it was not part of the topic yet.
+                    // Delivery in this partition may still be paused, after these events:
+                    // 1. The user paused the subscription.
+                    // 2. An attempt to add this partition set up its delivery as paused, and then failed.
+                    // 3. The user resumed the subscription. That skipped this partition: it was not in the topic yet.
                     subscriptions.resume(subscription, grown.partition(i));
                 }
                 subscriptions.wake(grown.partition(i));

@@ -105,11 +105,11 @@ public final class TopicAdmin {
     }
 
     /**
-     * Makes sure that partitions being added right now do not miss a new subscription. Call this method after storing
-     * the subscription.
+     * Forces running {@link #grow} calls, which add partitions to the topic, to retry. Call this method after storing a
+     * new subscription.
      *
-     * <p>A subscription needs a stored delivery position in every partition. A running {@link #grow} call may not know
-     * the new subscription, and would add partitions without this position. So this method forces such calls to retry.
+     * <p>A subscription needs a stored delivery position in every partition. A call that started earlier may not know
+     * the new subscription. Without a retry, it would add partitions that lack this position.
      *
      * @return the topic with its current number of partitions, or UNKNOWN_TOPIC_OR_PARTITION
      */

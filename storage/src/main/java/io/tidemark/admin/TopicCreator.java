@@ -41,10 +41,11 @@ final class TopicCreator {
     static final Duration MAX_TIME = Duration.ofMinutes(15);
 
     /**
-     * A new partition accepts batches from objects that are dated up to this long before the partition was created.
+     * Allowed clock skew for writers to a new partition.
      *
-     * <p>It rejects older objects, because the sweep may have deleted them. The margin allows for clock skew: if a
-     * writer's clock is behind, its new objects look old.
+     * <p>A partition rejects an append if its object is too old, because the sweep may have deleted that object. For a
+     * new partition, the limit is its creation time minus this margin. Without the margin, it could reject new objects
+     * from a writer whose clock is behind.
      */
     static final Duration OBJECT_CUTOFF_MARGIN = Duration.ofMinutes(5);
 

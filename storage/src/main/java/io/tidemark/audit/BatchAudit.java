@@ -35,8 +35,9 @@ record BatchAudit(
     }
 
     /**
-     * Checks that the object that a batch reference points to really contains the batch. With the {@code deep} option,
-     * reads and checks the whole batch. Otherwise reads only its last byte, to see whether the object is long enough.
+     * Checks that a batch really is in the object where the log expects it. Normally reads only the batch's last byte,
+     * to see whether the object is long enough. If the audit runs with {@code --deep}, reads and checks the whole
+     * batch.
      */
     private void checkObject(BatchReferenceWithOffset batch, BatchReference.InObject reference, String where) {
         String key = reference.object().objectKey();

@@ -73,7 +73,7 @@ public final class DataIntegrityAudit {
         ItemKey key = TopicItem.key(name);
         Item item = items.get(key).orElseThrow(() -> missing(name));
         decodeTopic(new ItemQueryResult.ItemWithKey(key, item), findings).ifPresent(topic -> {
-            // Item keys replace "." with "_". So a lookup of the topic "a.b" can return the topic "a_b".
+            // The topic names "a.b" and "a_b" have the same DynamoDB key. So the item may belong to another topic.
             if (!topic.name().equals(name) || topic.deleting()) {
                 throw missing(name);
             }

@@ -116,9 +116,11 @@ record PartitionAudit(
     }
 
     /**
-     * Checks that a page or segment continues the log without a gap, and reports a finding if not.
+     * Reports an audit finding unless a page or segment continues the log without a gap.
      *
      * @param expected the first offset after the pages or segments that were already checked
+     * @param first the first offset of this page or segment
+     * @param last its last offset
      * @return the offset at which the log must continue after this page or segment
      */
     private long checkNext(long expected, long first, long last, String kind) {
@@ -146,10 +148,11 @@ record PartitionAudit(
     }
 
     /**
-     * Reports segments that are stored for offsets that the head says are not merged yet.
+     * Reports unexpected segments. The head stores the offset up to which the log is merged. Normally, no segment
+     * begins at or above that offset.
      *
-     * <p>An unfinished merge can leave one such segment, because it writes the segment before it updates the head. So a
-     * segment is not reported if it begins at the first unmerged offset and ends before the tail.
+     * <p>An unfinished merge is the exception, because it writes its segment before it updates the head. So a segment
+     * is allowed if it begins exactly at that offset and ends before the tail.
      */
     private void checkSegmentsAhead() {
         long merged = partition.offsets().merged();
@@ -161,10 +164,10 @@ record PartitionAudit(
     }
 
     /**
-     * Reports pages that are stored for offsets that the head says are not sealed yet.
+     * Reports unexpected pages. Normally, all pages come before the first offset of the tail.
      *
-     * <p>Unfinished sealing can leave one such page, because it writes the page before it updates the head. So a page
-     * is not reported if it begins with the same batches as the tail.
+     * <p>Unfinished sealing is the exception, because it copies the tail into a page before it updates the head. So a
+     * page is allowed if it begins with the same batches as the tail.
      */
     private void checkPagesAhead() {
         long sealed = partition.offsets().sealed();

@@ -25,11 +25,11 @@ final class TimeIndexAudit {
 
     private final List<TimeIndexEntry> byOffset;
     /**
-     * Lets the audit avoid comparing each batch with every later entry of the time index.
+     * Lets the audit stop early when it compares a batch with the entries of the time index.
      *
-     * <p>Each entry states a maximum timestamp for the batches before it. This array holds the lowest of these values
-     * from each entry to the last. For example, entries with 500, 900, 700 give 500, 700, 700. A batch with timestamp
-     * 600 then needs no check against the last two entries.
+     * <p>Each entry claims an upper limit for the timestamps of earlier batches. Element {@code i} is the lowest limit
+     * of entry {@code i} and all later entries. A batch that stays within this limit cannot contradict any of these
+     * entries.
      */
     private final long[] lowestPreviousMax;
 
@@ -50,8 +50,8 @@ final class TimeIndexAudit {
     }
 
     /**
-     * Loads the entries of the partition's time index. A rebuilt index gets a new version. Like time lookups, this
-     * method reads only the version that the head names.
+     * Loads the entries of the partition's time index. Each rebuild of the index creates a new version, and the head
+     * stores the current version number. Entries of other versions are ignored, as in a time lookup.
      */
     static TimeIndexAudit load(ItemStore items, PartitionUnderAudit partition, AuditReportBuilder findings) {
         PartitionHead.SealedMax sealedMax = partition.head().sealedMax();
@@ -71,7 +71,8 @@ final class TimeIndexAudit {
     }
 
     /**
-     * Reports index entries that would make a timestamp search wrongly skip the given batches.
+     * Checks the time index against the batches in one offset range. Reports each index entry that understates their
+     * largest timestamp, because a time lookup could then skip them.
      *
      * @param firstOffset base offset of the first batch
      * @param lastOffset base offset of the last batch, or the last offset of the segment block with these batches

@@ -89,12 +89,12 @@ final class TransactionAudit {
     }
 
     /**
-     * Checks the first offset of an aborted transaction. It must be below the offset of the abort marker.
+     * Reports an aborted transaction whose stored first offset is impossible.
      *
-     * <p>Each abort also stores the last stable offset, below which all transactions had already ended. So a
-     * transaction that is aborted later cannot start below that offset.
+     * <p>A transaction must start before its own abort marker. It also cannot start below a last stable offset that an
+     * earlier abort recorded. All transactions below that offset had already ended by then.
      *
-     * @param stableOffset the highest last stable offset that earlier aborts stored
+     * @param stableOffset the highest last stable offset that earlier aborts recorded
      */
     private void checkAborted(AbortedTransaction transaction, long stableOffset) {
         aborted.put(transaction.markerOffset(), transaction);

@@ -48,9 +48,9 @@ final class AbortedTransactionLoader {
             ItemQueryResult.ItemWithKey entry = entries.next();
             AbortedTransaction aborted = AbortedTransaction.decode(entry.key(), entry.item());
             loaded.add(aborted);
-            // Check whether we can stop reading. We read the transactions in the order in which they were aborted. All
-            // transactions that were aborted after this one start at or above its stableOffset. So we already have
-            // every aborted transaction that starts below that offset.
+            // Stop when the requested range is covered, or when too many transactions are in memory. We read the
+            // transactions in the order in which they were aborted. Each one stores a stableOffset: transactions that
+            // were aborted later have no records below it. So our list is already complete below that offset.
             long stableOffset = aborted.stableOffset();
             boolean isFull = loaded.size() >= MAX_LOADED && stableOffset > from;
             if (stableOffset >= to || isFull) {

@@ -19,8 +19,8 @@ record CompactionStartPoint(long mapTo, long next, Set<Long> openProducers, bool
     /**
      * Returns where to resume an unfinished compaction, or else where to start a new one.
      *
-     * <p>Compaction first collects the record keys below the offset {@link #mapTo}. Then it rewrites segments without
-     * the older records of these keys.
+     * <p>Compaction first scans the log up to an end offset ({@link #mapTo}), and collects the record keys. Then it
+     * rewrites segments without the older records of these keys.
      *
      * <p>Never raise that offset when resuming. Compaction would collect more keys, but would not return to the
      * segments that it has already rewritten. Outdated records with those keys would stay there.

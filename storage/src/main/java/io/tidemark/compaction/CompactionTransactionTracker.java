@@ -28,12 +28,12 @@ final class CompactionTransactionTracker {
     /**
      * Creates a tracker that starts at the offset where compaction starts reading.
      *
-     * @param known the aborted transactions, whose batches compaction can remove
+     * @param aborts the aborted transactions, whose batches compaction can remove
      * @param openProducers ids of the producers that have an open transaction at the start offset
      */
-    CompactionTransactionTracker(List<AbortedTransaction> known, Set<Long> openProducers) {
+    CompactionTransactionTracker(List<AbortedTransaction> aborts, Set<Long> openProducers) {
         this.openProducers = new HashSet<>(openProducers);
-        known.forEach(each -> aborted.computeIfAbsent(each.producerId(), id -> new TreeMap<>())
+        aborts.forEach(each -> aborted.computeIfAbsent(each.producerId(), id -> new TreeMap<>())
                 .put(each.firstOffset(), each.markerOffset()));
     }
 
@@ -48,9 +48,10 @@ final class CompactionTransactionTracker {
     }
 
     /**
-     * Remembers that this batch's transaction still has data, so that its commit or abort marker is kept. A marker must
-     * outlive all batches of its transaction. So call this for every data batch, even for one that compaction is about
-     * to remove. A later compaction can then remove the marker.
+     * Remembers that this batch's transaction still has data, so that compaction keeps its commit or abort marker.
+     *
+     * <p>Call this for every data batch, even for one that compaction is about to remove. The marker must stay until
+     * all batches of its transaction are gone, so only a later compaction may remove it.
      */
     void addBatch(StoredBatch batch) {
         if (batch.isTransactional()) {

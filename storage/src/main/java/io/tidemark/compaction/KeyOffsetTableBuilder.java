@@ -36,8 +36,8 @@ final class KeyOffsetTableBuilder {
     }
 
     /**
-     * Returns the offset at which compaction's key-to-offset map ends. Records from this offset on are left for the
-     * next compaction.
+     * Returns the offset at which this compaction stops collecting record keys. Records from this offset on are left
+     * for the next compaction.
      */
     long end() {
         return end;

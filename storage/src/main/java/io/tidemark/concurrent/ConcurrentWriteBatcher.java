@@ -82,8 +82,8 @@ public final class ConcurrentWriteBatcher<Q, R> {
     }
 
     /**
-     * Queues a write request if the maximum number of commits is already running; otherwise returns at once. After
-     * queuing, blocks until another thread has committed the request, or has told this thread to commit it.
+     * Blocks until this thread may commit the write request, or until another thread has committed it. Only a limited
+     * number of commits may run at once. Below that limit, this thread may commit without waiting.
      */
     private Waiting<Q, R> enter(Q request) {
         Waiting<Q, R> own = new Waiting<>(request, new CompletableFuture<>());

@@ -10,8 +10,8 @@ import java.util.Optional;
 /**
  * A record to send to a subscriber.
  *
- * @param source the partition that the record came from. When a redrive delivers a dead letter again, this is the
- *     partition where the record was originally written.
+ * @param source the partition that the record came from. For a failed record that is delivered again from a dead-letter
+ *     topic, this is its original partition.
  * @param sourceOffset the record's offset in {@code source}
  * @param record the record to send, with its offset in the subscribed topic
  */

@@ -277,7 +277,7 @@ final class PartitionDeliveryWorker {
          * lease is stored in the cursor, together with the delivery position.
          *
          * @return empty if this worker can stop. If another process has changed the cursor meanwhile, returns the
-         *     changed cursor, so that the worker can decide again.
+         *     changed cursor. The worker must then check again whether it has records to deliver.
          */
         private Optional<SubscriptionCursor> releaseLease(SubscriptionCursor cursor) {
             boolean hasLease =
@@ -291,8 +291,10 @@ final class PartitionDeliveryWorker {
         }
 
         /**
-         * Stores a new delivery position (cursor) with compare-and-set. This fails, for example, if a user has moved
-         * the subscription to another offset meanwhile. Returns the cursor that is now stored; empty if deleted.
+         * Stores a new delivery position (cursor) with compare-and-set. Stores nothing if the cursor has changed, for
+         * example because a user has moved the subscription to another offset.
+         *
+         * @return the cursor that is now stored; empty if the cursor was deleted
          */
         private Optional<SubscriptionCursor> replace(SubscriptionCursor expected, SubscriptionCursor next) {
             ConditionalWriteResult<SubscriptionCursor> outcome = subscriptions.replace(id, Optional.of(expected), next);

@@ -51,8 +51,8 @@ public record DeliveryRetryTimer(Instant at, SubscribedPartition partition) {
     }
 
     /**
-     * Returns the item to store for this timer. It holds only a format version, because {@link #key} already says when
-     * the timer fires and for which partition.
+     * Encodes this timer, which schedules a delivery retry, as an item. The item holds only a format version, because
+     * its key already contains the time, the partition and the subscription.
      */
     public Item encode() {
         return new ItemBuilder().build();

@@ -122,7 +122,7 @@ public record ObjectId(Bytes bytes) {
         return Byte.toUnsignedInt(bytes.at(SIZE_BYTES - 1));
     }
 
-    /** Returns the object key prefix for a number from 0 to 255. For example, 10 gives {@code data/0a}. */
+    /** Returns one of the 256 key prefixes over which objects are spread. Prefix 10 is {@code data/0a}. */
     public static String keyPrefix(int prefixNumber) {
         return KEY_PREFIX + HexFormat.of().toHexDigits((byte) prefixNumber);
     }

@@ -30,8 +30,8 @@ public record OffloadedProducerItem(long producerId, ProducerState state, Instan
     }
 
     /**
-     * Returns the query for the stored states of a partition's idle producers. Maintenance moves these states from the
-     * head into separate items, so that the head stays small.
+     * Returns the query for the stored states of a partition's idle producers. Maintenance and appends move these
+     * states from the head into separate items, so that the head stays small.
      */
     public static ItemRangeQuery range(PartitionId partition, int limit) {
         return ItemRangeQuery.ascending(

@@ -47,11 +47,11 @@ public record OrphanSweepCursor(Instant begunAt, int fromPrefix, int toPrefix, S
     }
 
     /**
-     * Returns a copy of this cursor that covers fewer object keys. The sweep needs this if the ids of the referenced
-     * objects do not fit in memory. Key prefixes are hexadecimal numbers: with 0x80, the range ends before {@code
-     * data/80}.
+     * Returns a copy of this cursor with a smaller range of object keys. The sweep keeps the ids of all referenced
+     * objects of the range in memory. If they do not fit, it shrinks the range, and checks the rest later.
      *
-     * @param prefixNumber the new end of the range, exclusive
+     * @param prefixNumber the new end of the range, exclusive. For example, with 0x80 the range ends before the key
+     *     prefix {@code data/80}.
      */
     public OrphanSweepCursor narrowedTo(int prefixNumber) {
         return new OrphanSweepCursor(begunAt, fromPrefix, prefixNumber, after, done);

@@ -78,7 +78,8 @@ public record PartitionHead(
      * @param maxTimestampMs the largest timestamp from {@code fromOffset} on; -1 if there is none
      * @param indexVersion the version of the time index that lookups by timestamp must use; 0 if there is no index.
      *     Each rebuild of the index creates a new version.
-     * @param fromOffset the first offset that {@code maxTimestampMs} covers
+     * @param fromOffset the log start when the index was last built or reset. If records were deleted since then,
+     *     {@code maxTimestampMs} can belong to a deleted record.
      */
     public record SealedMax(long maxTimestampMs, long indexVersion, long fromOffset) {}
 
@@ -91,8 +92,9 @@ public record PartitionHead(
      * @param fencingCounter incremented to make all in-flight appends fail, such as one that timed out but may still
      *     arrive
      * @param offloadedBelow the state of an idle producer moves from the head to its own {@link OffloadedProducerItem}.
-     *     All moved producers wrote their last batch below this offset; 0 if none was moved. An append checks this
-     *     value, so that it does not mistake a moved producer for a new one.
+     *     All moved producers wrote their last batch below this offset; 0 if none was moved. An append that does not
+     *     find its producer in the head uses this value to decide whether to read that item. Otherwise it could mistake
+     *     a moved producer for a new one.
      * @param leaderToken only one server, the leader, may append to a partition of {@code __consumer_offsets}. Each new
      *     leader writes a unique token here, so that appends of the old leader fail. Empty for ordinary topics.
      */

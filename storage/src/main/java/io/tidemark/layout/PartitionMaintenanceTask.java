@@ -35,8 +35,8 @@ public record PartitionMaintenanceTask(TopicName topic, PartitionId partition, I
     private static final String TOPIC = "topic";
 
     /**
-     * Creates a maintenance queue entry for a partition. Its due time is {@code time}, rounded up to a multiple of
-     * {@link #STEP}.
+     * Creates a maintenance queue entry that is due at or after {@code time}. Rounds the time up to a multiple of ten
+     * minutes ({@link #STEP}), so that a busy partition has few entries.
      */
     public static PartitionMaintenanceTask notBefore(TopicName topic, PartitionId partition, Instant time) {
         long toNextMs = STEP.toMillis() - 1;
@@ -45,8 +45,8 @@ public record PartitionMaintenanceTask(TopicName topic, PartitionId partition, I
     }
 
     /**
-     * Creates a maintenance queue entry for a partition. Its due time is {@code time}, rounded down to a multiple of
-     * {@link #STEP}.
+     * Creates a maintenance queue entry that is due at or before {@code time}. Rounds the time down to a multiple of
+     * ten minutes ({@link #STEP}), so that a busy partition has few entries.
      */
     public static PartitionMaintenanceTask notAfter(TopicName topic, PartitionId partition, Instant time) {
         long stepMs = STEP.toMillis();

@@ -34,7 +34,7 @@ public final class SmallObjectItem {
                 .map(id -> new ItemKey(PARTITION_KEY_PREFIX + id.prefixNumber() / SHARDS, sortKey(objectKey)));
     }
 
-    /** Returns the key of the object that is stored in the item with this key. */
+    /** Converts the DynamoDB key of a small object back to its object key, which starts with {@code data/}. */
     public static String objectKey(ItemKey key) {
         return ObjectId.KEY_PREFIX + key.sortKey();
     }

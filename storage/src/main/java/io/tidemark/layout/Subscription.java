@@ -14,12 +14,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A subscription: a function that gets the records of a topic. Its item has the partition key {@code V} and the sort
- * key {@code <topic id>#<name>}. For each partition, a cursor ({@link SubscriptionCursor}) stores how far delivery has
- * come.
+ * A subscription, which makes Tidemark deliver the records of a topic to a user's function. For each partition, a
+ * {@link SubscriptionCursor} stores the progress of delivery.
  *
- * @param deadLetters the topic for records that the function cannot handle; empty if delivery must wait at such a
- *     record
+ * <p>The subscription's DynamoDB item has the partition key {@code V} and the sort key {@code <topic id>#<name>}.
+ *
+ * @param deadLetters the topic for records that the function cannot handle. If there is none, such a record blocks the
+ *     delivery of its partition.
  * @param paused whether delivery is paused; each cursor has a copy of this flag
  * @param incarnationId a random id, so that a recreated subscription ignores the cursors of the deleted subscription
  */
@@ -87,8 +88,8 @@ public record Subscription(
     }
 
     /**
-     * Returns the update that saves only the function, batch size, tries and dead-letter topic. So it cannot undo a
-     * concurrent pause or resume.
+     * Returns the DynamoDB update that saves the editable settings of this subscription. The update does not write the
+     * {@code paused} flag, so it cannot undo a concurrent pause or resume.
      */
     public ItemUpdate settingsUpdate() {
         ItemUpdate.Builder update = ItemUpdate.builder()

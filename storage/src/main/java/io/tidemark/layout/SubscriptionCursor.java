@@ -104,8 +104,8 @@ public record SubscriptionCursor(
     /**
      * Returns the cursor of a new subscription.
      *
-     * <p>A subscription that redelivers dead letters works only on request, like an SQS redrive. So its cursor starts
-     * with an empty offset range. A redrive request then raises the end of this range ({@link #until}).
+     * <p>Some subscriptions redeliver dead letters, like an SQS redrive. They must deliver nothing until a user
+     * requests it. So their end offset ({@link #until}) equals their start offset at first, and the request raises it.
      *
      * @param next the offset at which delivery starts
      */
@@ -138,8 +138,9 @@ public record SubscriptionCursor(
     }
 
     /**
-     * Returns the offset before which delivery must stop for now. Normally this is the last stable offset. When a user
-     * asks to redeliver dead letters, that request sets an end offset ({@link #until}). Then the lower offset applies.
+     * Returns the offset before which delivery must stop for now. Normally this is the last stable offset. A
+     * subscription that redelivers dead letters also has its own end offset ({@link #until}), and stops at whichever
+     * comes first.
      */
     public long end(PartitionHead head) {
         return Math.min(head.lastStableOffset(), until.orElse(Long.MAX_VALUE));
@@ -177,7 +178,8 @@ public record SubscriptionCursor(
     }
 
     /**
-     * Returns the conditions for a compare-and-set write. They fail if the stored cursor differs from this revision.
+     * Returns the conditions for a compare-and-set write of the cursor. The write then fails if the stored cursor has
+     * changed since this copy was read or written.
      */
     public List<ItemCondition> unchangedConditions() {
         return List.of(ItemFormatVersion.currentCondition(), ItemCondition.equal(REVISION, ItemValue.of(revision)));

@@ -22,7 +22,7 @@ import java.util.List;
  * @param timestampMs the largest timestamp of the page or segment that contains {@code offset}; 0 or above. A search
  *     for 501 uses the first entry whose {@code timestampMs} is at least 501.
  * @param offset the base offset of the first batch with a timestamp above {@code previousMaxMs}
- * @param previousMaxMs the largest timestamp of the batches before this page or segment
+ * @param previousMaxMs the largest timestamp of the batches before the page or segment that contains {@code offset}
  * @param fromOffset the first offset for which the guarantee is valid
  */
 public record TimeIndexEntry(long timestampMs, long offset, long previousMaxMs, long fromOffset) {

@@ -62,8 +62,9 @@ public sealed interface TransactionState {
      * The decision to commit or abort is stored. Some partitions may not have their marker yet. Any process may write
      * the missing markers.
      *
-     * @param transaction the producer id and epoch of the transaction. The {@link TransactionItem} already contains the
-     *     epoch for the next transaction. EndTxn bumps the epoch only for clients since Kafka 4.0.
+     * @param transaction the producer id and epoch of the transaction that is ending. They can differ from the
+     *     producer's current ones in {@link TransactionItem}. For example, EndTxn bumps the epoch for clients since
+     *     Kafka 4.0.
      */
     record Prepare(
             ProducerEpoch transaction, boolean committed, Instant startedAt, Set<PartitionInTransaction> partitions)

@@ -88,8 +88,9 @@ record FetchBatchCollector(FetchRequest request, PartitionSnapshot snapshot) {
     }
 
     /**
-     * Chooses the batches and segment blocks to read, up to the size limit of the fetch. Never truncates the first
-     * batch or block, because the requested offset can be anywhere in it. Otherwise the fetch could skip records.
+     * Chooses the batches and segment blocks to read, up to the size limit of the fetch. The first one is always read
+     * in full, even if it exceeds the limit. The requested offset can be anywhere in it, so a partial read could skip
+     * records.
      */
     private List<BatchByteRange> rangesToRead(long from, long end) {
         List<BatchByteRange> chosen = new ArrayList<>();
@@ -102,8 +103,8 @@ record FetchBatchCollector(FetchRequest request, PartitionSnapshot snapshot) {
             }
             if (chosen.isEmpty()) {
                 chosen.add(range);
-                // A segment block has many batches. Those before the fetch offset are read, but not returned. So do not
-                // count the first block toward the size limit. Otherwise the response could be far too small.
+                // The fetch offset can be near the end of the first segment block, so that little of it is returned. So
+                // do not count this block toward the size limit. Otherwise the response could be far too small.
                 left -= range.isBlock() ? 0 : range.sizeBytes();
             } else if (range.isBlock() || range.sizeBytes() <= left) {
                 chosen.add(range.cutTo(left));

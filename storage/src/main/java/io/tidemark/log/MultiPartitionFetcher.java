@@ -54,8 +54,8 @@ public final class MultiPartitionFetcher {
     }
 
     /**
-     * Returns how many of the next partitions to fetch in parallel. Together, their size limits must fit into the space
-     * that remains in the response. Always returns at least 1.
+     * Returns how many partitions to fetch in parallel, counted from the start of the list. The sum of their size
+     * limits must fit into the space that remains in the response. Always returns at least 1.
      */
     private static int countFitting(List<FetchRequest> requests, long remainingBytes) {
         int count = 1;

@@ -110,8 +110,9 @@ final class DeleteOldItemsStep implements MaintenanceStep {
     /**
      * Deletes the obsolete entries of the time index: those at or below the log start offset.
      *
-     * <p>The index is sorted by timestamp, not by offset, so obsolete and valid entries can be mixed. The scan
-     * therefore stops only at a valid entry whose timestamp is later than all the deleted records.
+     * <p>The index is sorted by timestamp, not by offset, so an obsolete entry can follow a valid one. The scan
+     * therefore cannot stop at the first valid entry. It continues to a valid entry that is newer than all records in
+     * the deleted segments and pages.
      */
     private void removeIndexEntries(PartitionId partition, PartitionHead head, Removed removed) {
         int limit = Math.min(removed.count() + 1, ITEMS_PER_QUERY);

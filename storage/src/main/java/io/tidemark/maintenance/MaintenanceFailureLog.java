@@ -45,7 +45,7 @@ final class MaintenanceFailureLog {
     }
 
     /**
-     * Reports that maintenance failed before it could start any work on the partition, such as sealing or merging.
+     * Reports that maintenance of a partition failed before any step (such as sealing or merging) had started.
      *
      * @param partition the partition number, or -1 if the failure affects the whole topic
      */

@@ -11,8 +11,9 @@ import java.time.Duration;
  *     {@link #MIN_MERGE_MAX_AGE}
  * @param sweepGrace grace period before an unused object is deleted; at least {@link OrphanObjectSweep#MIN_GRACE}
  * @param parallel number of partitions maintained at once, 1 to {@link #MAX_PARALLEL}. Each can need 100 MiB of memory.
- * @param isOnlyProcess true if no other process uses the stores, so that unused data can be deleted sooner. Maintenance
- *     runs then never overlap, so a sweep cannot delete the segment of a running merge.
+ * @param isOnlyProcess true if no other process uses the stores, so that unused data can be deleted sooner. This is
+ *     safe because maintenance runs then never overlap. So the sweep cannot delete a segment that a merge has uploaded
+ *     but not yet committed.
  */
 public record MaintenanceSettings(Duration mergeMaxAge, Duration sweepGrace, int parallel, boolean isOnlyProcess) {
     public static final Duration MIN_MERGE_MAX_AGE = Duration.ofMinutes(1);

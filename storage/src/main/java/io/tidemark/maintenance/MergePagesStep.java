@@ -136,8 +136,9 @@ final class MergePagesStep implements MaintenanceStep {
     }
 
     /**
-     * Returns the segment that an earlier merge has stored but not committed, for example because it crashed. This
-     * merge can commit that segment instead of writing a new one.
+     * Returns the segment of an unfinished earlier merge, if there is one. A merge first stores its segment, and then
+     * commits it by updating the head. If it stops in between, the next merge can commit that segment instead of
+     * writing a new one.
      */
     private Optional<LogSegment> readUncommitted(MaintenanceStepInput job) {
         ItemKey key = LogSegment.key(job.partition(), job.head().offsets().merged());

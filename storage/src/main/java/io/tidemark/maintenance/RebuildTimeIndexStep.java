@@ -30,10 +30,12 @@ import org.slf4j.LoggerFactory;
  * example, after a record dated 2100, pages with normal timestamps get no entry. Once that record is deleted, lookups
  * in these pages would be slow.
  *
- * <p>So this step runs when the log start has passed the whole segment or page of the record with the largest
- * timestamp. It runs before maintenance deletes that record's data. It also runs if there is no index.
+ * <p>So this step watches the segment or page that contains the largest timestamp. Once all its records are below the
+ * log start offset, the step rebuilds the index. This happens before maintenance deletes that segment or page. The step
+ * also runs if there is no index.
  *
- * <p>Compaction can remove that record, too. This causes no rebuild, because detecting it would take a full scan.
+ * <p>Compaction can also remove the record with the largest timestamp. This causes no rebuild, because detecting it
+ * would take a full scan.
  */
 final class RebuildTimeIndexStep implements MaintenanceStep {
     /** Maximum number of attempts to switch to the new time index. A concurrent seal makes an attempt fail. */

@@ -40,8 +40,8 @@ final class TimeIndexEntryMerger {
                 new TimeIndexEntry(highest.timestampMs(), lowest.offset(), lowest.previousMaxMs(), lowest.fromOffset());
         if (items.put(key(partition, version, highest), replacement.encode(), List.of(highest.unchangedCondition()))
                 instanceof ConditionalWriteResult.ConditionFailed) {
-            // Another process has changed the highest index entry, so we could not overwrite it with the replacement.
-            // Do not delete the other entries: without the replacement, time lookups still need them.
+            // We tried to combine several index entries into one, by overwriting the last of them. That failed, because
+            // another process has changed that entry. Keep the other entries: time lookups still need them.
             return;
         }
         for (TimeIndexEntry entry : entries.subList(0, entries.size() - 1)) {
@@ -50,9 +50,11 @@ final class TimeIndexEntryMerger {
     }
 
     /**
-     * Returns the time-index entries that point into the pages that were just merged into a segment. The lowest
-     * timestamp comes first. The list may be incomplete. That is harmless: a missed entry stays in the index and is
-     * still valid.
+     * Finds the entries of the time index that can be combined after pages were merged into a segment. The time index
+     * maps timestamps to offsets.
+     *
+     * <p>Returns the entries whose offsets are in the merged pages, lowest timestamp first. The list may be incomplete.
+     * That is harmless: a missed entry stays in the index and is still valid.
      */
     private List<TimeIndexEntry> entries(PartitionId partition, PartitionHead head, List<BatchReferencePage> merged) {
         long version = head.sealedMax().indexVersion();

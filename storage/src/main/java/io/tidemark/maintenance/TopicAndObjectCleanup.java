@@ -37,9 +37,10 @@ final class TopicAndObjectCleanup {
     private volatile Instant nextCheck = Instant.MIN;
 
     /**
-     * Number of upcoming maintenance runs that sweep even if no sweep is due. These extra sweeps free space soon after
-     * a topic deletion or a merge. One extra sweep is not enough, because a sweep skips recently written objects. Extra
-     * sweeps run only if this process is the only user of the stores.
+     * Number of upcoming maintenance runs that must sweep, even if no sweep is due.
+     *
+     * <p>A topic deletion or a merge leaves unused objects. If no other process uses the stores, the next few runs
+     * sweep to free that space early. One run is not enough, because a sweep skips recently written objects.
      */
     private volatile int sweepsLeft;
 

@@ -44,9 +44,9 @@ public record AbortedTransactionList(List<AbortedTransaction> transactions, long
             stored.nextPage().forEach(entry -> found.add(AbortedTransaction.decode(entry.key(), entry.item())));
             if (stored.hasNextPage() && !found.isEmpty()) {
                 AbortedTransaction last = found.get(found.size() - 1);
-                // More aborted transactions may be stored, but the reader may not need them. No transaction that was
-                // aborted after the last loaded one begins below last.stableOffset(). So the list is complete up to
-                // that offset. Let the reader stop there, instead of querying the rest.
+                // Avoid another query if the reader can make progress without it. The aborted transactions that are not
+                // loaded yet have no records below last.stableOffset(). So the reader can safely read up to that
+                // offset, and must stop there.
                 if (last.stableOffset() > offset) {
                     checkTail(head, found, offset, last.markerOffset());
                     return new AbortedTransactionList(found, Math.min(lastStable, last.stableOffset()));
@@ -58,9 +58,9 @@ public record AbortedTransactionList(List<AbortedTransaction> transactions, long
     }
 
     /**
-     * Keeps a READ_COMMITTED reader from returning aborted records. Each abort marker in the tail must belong to one of
-     * the aborted transactions that were loaded. Checks only markers in the given offset range. A transaction can be
-     * missing if maintenance deleted its item after the head was read.
+     * Checks that an aborted transaction was loaded for each abort marker in the tail, within the given offsets. One
+     * can be missing if maintenance deleted its item after the head was read. Without this check, a READ_COMMITTED
+     * reader would then return aborted records.
      *
      * <p>An abort that is still in progress may have no item yet. This is safe, because the reader stops before the
      * records of that transaction.

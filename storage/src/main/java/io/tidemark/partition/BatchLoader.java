@@ -34,10 +34,10 @@ public final class BatchLoader {
     }
 
     /**
-     * Returns the byte ranges of the batches in these segments and pages, grouped into chunks. Each chunk is small
-     * enough to {@link #load} into memory at once.
+     * Splits the batches of these segments and pages into chunks that each fit into memory. A chunk is a list of byte
+     * ranges, which the caller can read with {@link #load}.
      *
-     * @param from ranges that end below this log offset are left out
+     * @param from the first log offset that the caller needs. Byte ranges with only earlier records are left out.
      */
     public static List<List<BatchByteRange>> chunks(
             PartitionId partition, List<? extends SegmentOrPage> parts, long from) {

@@ -38,7 +38,10 @@ public final class LogIterator<T extends SegmentOrPage> implements Iterator<T> {
     private final Iterator<BatchReferenceWithOffset> tail;
     private Iterator<ItemQueryResult.ItemWithKey> entries = Collections.emptyIterator();
 
-    /** Segments and pages are loaded with DynamoDB queries. This is the first offset that needs a new query. */
+    /**
+     * End (exclusive) of the offset range in the last DynamoDB query for segments or pages. When the iterator reaches
+     * this offset, it queries again.
+     */
     private long entriesEnd;
 
     /** How many more segments or pages the iterator may take from its last DynamoDB query. At 0, it queries again. */
@@ -140,8 +143,8 @@ public final class LogIterator<T extends SegmentOrPage> implements Iterator<T> {
     }
 
     private ItemRangeQuery pages() {
-        // The start offset may be in the middle of a page, so finding the first page normally takes an extra query.
-        // That query is not needed directly after the last segment, because a page always begins there.
+        // The caller may start reading in the middle of a page. So it normally takes an extra query to find where that
+        // page begins. That query is not needed directly after the last segment, because a page always begins there.
         boolean isPageBegin = next == bounds.merged();
         if (isFirst() && !(expectedBytes > 0 && isPageBegin)) {
             return BatchReferencePage.atOrBelow(partition, next);

@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
  */
 final class MaintenanceScheduler {
     /**
-     * How long after an append maintenance should visit the partition. An earlier visit could not seal a short tail,
-     * because maintenance waits until the tail is this old.
+     * Delay between an append and the maintenance that it schedules. Maintenance seals a short tail only when the tail
+     * is this old, so it should not run earlier.
      */
     private static final Duration DELAY = Duration.ofMinutes(10);
 

@@ -32,16 +32,16 @@ import java.util.concurrent.Executor;
  * process may append for the same producer, and then move the newer state out of the head.
  *
  * <p>To detect this race, the head stores an offset above the last batch of every moved producer
- * ({@link PartitionHead.Fencing#offloadedBelow}). The append does not commit if this offset has passed the high
- * watermark that it saw earlier.
+ * ({@link PartitionHead.Fencing#offloadedBelow}). The append remembers the high watermark from before it read the item.
+ * If the stored offset is now higher, the item may have changed, so the append does not commit.
  */
 public final class OffloadedProducerStore {
     /** If the head holds more producers than this, the state of idle producers moves to separate items. */
     public static final int OFFLOAD_IDLE_ABOVE = 8;
 
     /**
-     * If the head holds more producers than this, even active ones are moved into separate items. The least recently
-     * used producer is moved first.
+     * Limit for the number of producer states in the head. Idle producers move to separate items to keep the head
+     * small. Above this limit, active producers move too, the least recently used first.
      */
     static final int OFFLOAD_ANY_ABOVE = 64;
 
@@ -154,8 +154,10 @@ public final class OffloadedProducerStore {
     }
 
     /**
-     * Returns the priority for moving a producer out of the head: normally its idle time in minutes. A request with an
-     * {@code Idempotency-Key} has its own producer, which appends only once. Such a producer gets the highest priority.
+     * Returns the priority for moving a producer's state out of the head: normally its idle time in minutes.
+     *
+     * <p>Each request with an {@code Idempotency-Key} has its own producer. That producer never appends a second batch,
+     * so it gets the highest priority.
      */
     private static int rank(long producerId, ProducerState state, Instant now) {
         return IdempotencyKey.isProducerId(producerId) ? Integer.MAX_VALUE : state.idleMinutes(now);

@@ -37,8 +37,8 @@ public final class PartitionHeadStore {
     /**
      * A partition head in the cache.
      *
-     * @param requestedAt value of a counter that this process increases before each request to read or update heads. A
-     *     higher value means that the head was requested later.
+     * @param requestedAt tells how fresh the head is. This process numbers its requests to read or update heads, in
+     *     increasing order. This is the number of the request for this head.
      */
     public record CachedHead(PartitionHead head, long requestedAt) {
         /**
@@ -68,8 +68,8 @@ public final class PartitionHeadStore {
     }
 
     /**
-     * Returns a lower bound for creation times. New objects must get a later time, even if this process's clock is
-     * behind.
+     * Returns the time before which objects count as too old to append. A new object must get a later creation time,
+     * even if this process's clock is behind.
      *
      * <p>The sweep deletes unused objects that were created before a certain time, the cutoff. It first stores the
      * cutoff in each head. The partition then rejects appends of older objects, because they may be deleted. This

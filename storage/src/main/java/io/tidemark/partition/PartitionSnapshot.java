@@ -60,8 +60,9 @@ public final class PartitionSnapshot {
     /**
      * Returns the aborted transactions for a READ_COMMITTED read that starts at {@code offset}.
      *
-     * <p>Call this before {@link #batchRangesFrom}. Otherwise maintenance could delete the item that records an abort
-     * between the two calls. The aborted records would then look committed.
+     * <p>Call this before you look up the batches with {@link #batchRangesFrom}. In the opposite order, you could find
+     * aborted batches just before maintenance deletes the item that marks them as aborted. Their records would then
+     * look committed.
      */
     public AbortedTransactionList abortedFrom(long offset) {
         return AbortedTransactionList.read(items, partition, head, offset);

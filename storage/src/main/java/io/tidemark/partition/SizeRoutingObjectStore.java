@@ -118,8 +118,9 @@ public final class SizeRoutingObjectStore implements ObjectStore {
     }
 
     /**
-     * Reads the byte ranges in parallel. One DynamoDB request reads up to {@link ItemStore#MAX_KEYS} small objects. If
-     * the objects are on this machine, reads them one by one instead.
+     * Reads byte ranges of several objects. On AWS, the requests run in parallel, and one DynamoDB request reads up to
+     * {@link ItemStore#MAX_KEYS} small objects. A local store has no network latency, so it reads the ranges one by
+     * one.
      */
     @Override
     public List<Optional<Bytes>> getAll(List<ObjectRange> ranges) {
@@ -172,8 +173,8 @@ public final class SizeRoutingObjectStore implements ObjectStore {
     @Override
     public List<StoredObject> list(String prefix, String after, int limit) {
         List<StoredObject> found = new ArrayList<>(objects.list(prefix, after, limit));
-        // Add the small objects from DynamoDB to the objects from S3. If S3 alone has filled the limit, keys after its
-        // last key cannot be in the result. So query DynamoDB only up to that key.
+        // The listing has the first `limit` keys of S3 and DynamoDB together. If S3 alone returned that many, no key
+        // after S3's last one can be among them. The DynamoDB query can then stop at that key.
         String last = found.size() == limit ? found.get(limit - 1).key() : prefix + HIGHEST;
         found.addAll(listSmall(prefix, after, last, limit));
         found.sort(Comparator.comparing(StoredObject::key));

@@ -65,12 +65,12 @@ sealed interface AppendDecision {
         /**
          * Returns the state that the producer has after the append.
          *
-         * @param newest the batch that is appended
+         * @param appended the batch that is appended
          * @param minute the time of the append, from {@link ProducerState#minuteOf}
          */
-        ProducerState after(ProducerState.Batch newest, int minute) {
+        ProducerState after(ProducerState.Batch appended, int minute) {
             List<ProducerState.Batch> batches = new ArrayList<>();
-            batches.add(newest);
+            batches.add(appended);
             batches.addAll(next.kept());
             return new ProducerState(idAndSequence.producerEpoch(), next.nextSequence(), minute, batches);
         }
@@ -170,8 +170,7 @@ sealed interface AppendDecision {
      * Detects a batch that reuses a sequence number of an earlier transaction. Such a batch looks like a duplicate, but
      * may have new records: KafkaJS reuses numbers after a lost response.
      *
-     * @return empty if no number is reused. Otherwise, the producer's next sequence number and recent batches. The head
-     *     must store these if the batch is appended as new.
+     * @return the producer state to store if the batch is appended as new; empty if the batch reuses no number
      */
     private static Optional<SequenceRules.Verdict.Next> reuse(
             ProducerState known, PendingBatch batch, PartitionHead head) {

@@ -37,7 +37,8 @@ final class AppendPlan {
     private boolean needsExactOffsets;
 
     /**
-     * A producer's last batch among the batches that one head update appends.
+     * The last batch that a producer has added to the planned head update. One update can append several batches of a
+     * producer, and each is checked against the one before it.
      *
      * @param count how many batches the producer has in the update
      * @param offsetsBefore how many records come before the batch in the update
@@ -73,8 +74,8 @@ final class AppendPlan {
     }
 
     /**
-     * Returns whether the planned head update has no room for this batch. An update has a limit on its batches in
-     * total, and a limit per producer.
+     * Returns whether the planned head update has no room for this batch. One update can append only a limited number
+     * of batches, both in total and per producer.
      */
     boolean isFullFor(PendingBatch batch) {
         return batches.size() == room
@@ -136,14 +137,16 @@ final class AppendPlan {
                 .setFrom(PartitionHead.producerOffset(id), PartitionHead.HIGH, newest.offsetsBefore()));
         long high = seen.head().offsets().high();
         if (mayBeOffloaded) {
-            // The head had no sequence numbers for one of the producers when it was read. Since then, that producer may
-            // have appended through another process. Maintenance or an append may then have moved its sequence numbers
-            // out of the head, so this append would miss them. Make the update fail if that may have happened.
+            // One producer looks new, because the head had no sequence numbers for it when we read it. Since then, it
+            // may have appended through another process. Maintenance or an append may then have moved its sequence
+            // numbers out of the head. It would still look new, and we could append a duplicate. Make the update fail
+            // if that may have happened.
             update.when(ItemCondition.atMost(PartitionHead.OFFLOADED_BELOW, high));
         }
         if (needsExactOffsets) {
-            // This update appends several batches of one producer, and stores their offsets in the producer's state.
-            // These offsets were computed from the high watermark. So fail if another append has moved it.
+            // This head update appends several batches of one producer, and stores their offsets in the producer's
+            // state. We computed these offsets from the high watermark, so they are wrong if another append comes
+            // first. Make the update fail in that case.
             update.when(ItemCondition.atMost(PartitionHead.HIGH, high));
         }
         // Each partition of __consumer_offsets has a leader: the only server that may append to it. Make the update

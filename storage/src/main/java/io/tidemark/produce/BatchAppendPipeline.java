@@ -122,10 +122,10 @@ final class BatchAppendPipeline {
     }
 
     /**
-     * Detects duplicates and invalid sequence numbers before the upload, and adds partitions to transactions.
-     *
-     * <p>While a producer has an earlier batch in flight, its next sequence number is not known. Its later batches are
-     * therefore uploaded first, and checked when they are appended.
+     * Detects duplicates and invalid sequence numbers before the upload. Also adds the partition of a transactional
+     * batch to the producer's transaction, if needed. Checks only each producer's first batch in flight, because the
+     * next valid sequence number depends on its result. The producer's later batches are checked when they are
+     * appended.
      */
     private void checkProducers(List<PendingBatch> batches) {
         List<PendingBatch> first = new ArrayList<>(batches);
@@ -234,9 +234,9 @@ final class BatchAppendPipeline {
     }
 
     /**
-     * Appends the batches of concurrent requests together, after they were stored in one object. This saves head
-     * updates. Tries only once, and only for the first batch's partition. Any batch that remains is appended later by
-     * the thread of its own request.
+     * Saves head updates by appending the batches of concurrent requests together, after their upload in one object.
+     * Tries only once, and only for the first batch's partition. If a batch has no result afterwards, the thread of its
+     * own request appends it.
      */
     private void appendTogether(List<PendingBatch> stored) {
         PartitionId partition = stored.get(0).partition();
@@ -269,8 +269,8 @@ final class BatchAppendPipeline {
     }
 
     /**
-     * Appends uploaded batches to one partition. Each round first tries to append all remaining batches together. Then
-     * it retries the first unfinished batch alone, so that each round finishes at least one batch.
+     * Appends uploaded batches to one partition. Tries them all together, then retries the first unfinished batch alone
+     * until it has a result. Repeats both steps until every batch has a result.
      */
     private void commit(List<PendingBatch> batches) {
         for (PendingBatch batch : batches) {
@@ -334,8 +334,8 @@ final class BatchAppendPipeline {
         }
         TopicName topic = batch.name().topic();
         if (isLate(batch)) {
-            // The request's deadline has passed, so do not seal the tail. Still schedule maintenance if the tail was
-            // empty, because only the first append to a tail does that.
+            // The request's deadline has passed, so do not seal the tail. But the first append to an empty tail must
+            // still schedule maintenance, because later appends rely on that.
             tails.scheduleIfBegun(topic, batch.partition(), appended.head(), appended.added());
         } else {
             tails.appended(topic, batch.partition(), appended.head(), appended.added());

@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
  */
 final class BatchObjectWriter {
     /**
-     * Maximum number of objects that this writer uploads at the same time on AWS. Further produce requests wait, and
-     * then share an object. For a store on this machine the limit is 1 instead, which saves fsyncs.
+     * Maximum number of concurrent object uploads to AWS. Further produce requests wait, and their batches are then
+     * uploaded as one object. With local storage the limit is 1 instead, which saves fsyncs.
      */
     private static final int MAX_PARALLEL = 3;
 
@@ -49,8 +49,8 @@ final class BatchObjectWriter {
     /**
      * Creates the writer.
      *
-     * @param appendTogether commits batches to their partitions. The writer calls it after storing several requests in
-     *     one object on this machine. In all other cases, including S3, each request commits its own batches.
+     * @param appendTogether commits the batches of several produce requests to their partitions. It is called only with
+     *     local storage, when the requests share one object. Otherwise each request commits its own batches.
      */
     BatchObjectWriter(
             ObjectStore objects,
@@ -101,9 +101,9 @@ final class BatchObjectWriter {
     /**
      * Returns a new object id, which contains the object's creation time.
      *
-     * <p>Each partition has a minimum creation time for appended objects, because the sweep may have deleted older
-     * ones. If our clock is behind, even a new object could be too old. In that case, the id gets a later time: just
-     * after the highest minimum that this process has seen.
+     * <p>A partition rejects the append of an object that is too old, because the sweep may have deleted it. If our
+     * clock is behind, even a new object could look too old. The id then gets a later time, which is new enough for all
+     * partition heads seen so far.
      */
     private ObjectId newId() {
         long timeMs = Math.max(environment.clock().millis(), heads.highestObjectCutoffMs() + 1);

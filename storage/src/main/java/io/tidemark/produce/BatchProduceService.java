@@ -59,10 +59,10 @@ public final class BatchProduceService {
     }
 
     /**
-     * Validates produce requests that a client sent without waiting for responses. Queues their batches so that they
-     * stay in order, but does not append them yet.
+     * Validates several produce requests of one client, and queues their batches without appending them yet. A client
+     * can send requests without waiting for earlier responses; the queue keeps their batches in order.
      *
-     * @param source the sender, such as a connection. The order is kept per sender.
+     * @param source identifies the client, for example by its connection
      * @return a supplier that appends the batches. Always call it. Otherwise later batches are blocked.
      */
     public Supplier<List<ResultOrError<BatchAppendResult>>> beginAll(List<ProduceRequest> requests, Object source) {
@@ -102,7 +102,8 @@ public final class BatchProduceService {
     }
 
     /**
-     * Rejects a transactional batch without a transactional id, and a batch that misuses a reserved producer id.
+     * Rejects a transactional batch if its request has no transactional id. Also rejects a batch with a reserved
+     * producer id if its request has no {@code Idempotency-Key}.
      *
      * <p>Producer ids of 2^62 or more are reserved for requests with an {@code Idempotency-Key}. A partition accepts
      * only one batch for each reserved id. If a normal producer used such an id, its later batches would be dropped as

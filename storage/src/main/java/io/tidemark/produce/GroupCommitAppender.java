@@ -120,10 +120,10 @@ final class GroupCommitAppender {
     }
 
     /**
-     * Makes one attempt to append batches of one partition, with a single head update. Unlike {@link #append}, does not
-     * queue them to be combined with other requests. The caller has already combined the batches of several requests.
+     * Makes one attempt to append batches of one partition, with a single head update. Use it if you have already
+     * collected the batches of several requests. Unlike {@link #append}, it does not queue them to collect more.
      *
-     * @return the outcome by batch. A batch without an entry was not appended.
+     * @return the outcome of each batch. A batch that is missing from the map was not appended.
      */
     Map<PendingBatch, Supplier<Outcome>> tryOnce(List<PendingBatch> batches) {
         return new Group(batches.get(0).partition(), batches).run(1);
@@ -141,9 +141,9 @@ final class GroupCommitAppender {
          * Maximum number of batches per producer in one head update. Drops to 1 after a write conflict, to make another
          * conflict less likely.
          *
-         * <p>The head stores the offsets of each producer's recent batches. If an update adds one batch of a producer,
-         * the item store computes that offset itself. If it adds several, we must compute their offsets from the head
-         * that we last saw. Such an update fails if any other append commits first.
+         * <p>The reason is that the update must also store each batch's offset in the producer's state. For a single
+         * batch, DynamoDB computes that offset during the update. For several batches, this process must compute the
+         * offsets in advance, from the head that it last saw. Such an update fails if any other append commits first.
          */
         private int maxPerProducer = ProducerState.MAX_BATCHES;
 
@@ -218,8 +218,8 @@ final class GroupCommitAppender {
 
         private void send(AppendPlan plan, PartitionHead before) {
             try {
-                // The head update is conditional, so it can fail if another writer has changed the head. In that case
-                // update() caches the current head for the next attempt.
+                // If another writer has changed the head, the update's conditions can be false. Then heads.update()
+                // caches the changed head, so the next attempt can use it.
                 if (heads.update(partition, plan.update())
                         instanceof ConditionalWriteResult.Applied<PartitionHead> applied) {
                     PartitionHead head = applied.item();
@@ -259,8 +259,8 @@ final class GroupCommitAppender {
         }
 
         /**
-         * Sets the produce result of each appended batch. Call this before the next group commit starts. That commit
-         * may contain a producer's next batch, and must know whether the previous batch was appended.
+         * Sets the produce result of each appended batch. Call this before this process appends more batches to the
+         * partition. To append a producer's next batch, it must know whether the previous one is in the log.
          */
         private void appended(List<PendingBatch> batches, long baseOffset, PartitionHead head) {
             long offset = baseOffset;

@@ -64,8 +64,8 @@ final class PartitionRecords {
     /**
      * Returns the result of each record, keyed by its index in the request.
      *
-     * @param storedTimestamps used if the client has retried a request whose records were already stored. Maps their
-     *     offsets to their original timestamps.
+     * @param storedTimestamps the timestamps of records that an earlier attempt of this request has stored, by offset.
+     *     A client that retries gets these original timestamps.
      */
     Map<Integer, ResultOrError<RecordAppendResult>> answers(
             ResultOrError<BatchAppendResult> produced, ResultOrError<Map<Long, Long>> storedTimestamps) {

@@ -61,28 +61,28 @@ final class PendingBatch {
      * <p>Maintenance or an append moves the state of an idle producer from the head into a separate item
      * ("offloading"). This cache avoids reading that item again for each append attempt.
      *
-     * @param validUpTo the high watermark just before the item was read. The cache may be stale once any producer that
-     *     wrote at or above this offset is offloaded.
+     * @param validUpTo the high watermark just before the item was read. If the producer writes again and is offloaded
+     *     again, the item changes. The head does not say which producers were offloaded. So the cache counts as stale
+     *     once any offloaded producer has a batch at or above this offset.
      */
     private record OffloadedState(long validUpTo, Optional<ProducerState> state) {}
 
     /**
      * A transaction that the coordinator has confirmed as open. It can still end before the batch is appended. To
-     * detect that, {@code fencingCounter} and {@code highWatermark} are copied from the head before asking the
-     * coordinator. They are later compared with the current head.
+     * detect that later, this record keeps two values that the head had before the coordinator was asked.
      *
-     * @param fencingCounter a counter in the head that is incremented to make in-flight appends fail
+     * @param fencingCounter a counter in the head. Ending a transaction can increment it, so that delayed appends to
+     *     that transaction fail.
      */
     private record ConfirmedTransaction(ProducerTransaction transaction, long fencingCounter, long highWatermark) {
         /**
          * Returns whether the transaction may have ended since the coordinator confirmed that it is open.
          *
-         * <p>One sign is a changed {@code fencingCounter}. Ending a transaction can increment this counter in the head,
-         * so that delayed appends fail.
+         * <p>Ending a transaction can increment the head's {@code fencingCounter}. So a changed counter gives true.
          *
-         * <p>Ending a transaction can instead store a new producer epoch in the head. But maintenance and appends move
-         * producers out of the head, which would hide the new epoch. So this method also returns true if the producer
-         * may have been moved.
+         * <p>Ending a transaction can instead raise the producer's epoch in the head. But maintenance or an append can
+         * later move the producer's state to a separate item. The head then no longer shows the new epoch. So the
+         * result is also true if such a move may have happened.
          */
         boolean mayHaveEnded(PartitionHead now) {
             return now.fencing().fencingCounter() != fencingCounter
@@ -137,21 +137,20 @@ final class PendingBatch {
     }
 
     /**
-     * Returns the leader id of the server that writes this batch to an internal topic. The append is rejected if the
-     * partition has another leader by now. Empty for a client's batch.
+     * Returns the fencing token of the server that writes this batch to an internal topic. Only the partition's leader
+     * may write there, so the append fails if another server has become leader. Empty for a client's batch.
      */
     Optional<String> leaderToken() {
         return client.leader().map(ProduceRequest.Leader::leaderToken);
     }
 
     /**
-     * Returns the moment up to which cached heads count as stale for this batch.
+     * Returns when this batch arrived or, if later, when the coordinator confirmed its transaction.
      *
-     * <p>A head that was read before the batch arrived may lack the producer's latest writes. So may a head that was
-     * read before the coordinator confirmed the batch's transaction. Never use such a head to reject the batch or to
-     * report a duplicate.
+     * <p>A partition head that was read before then may lack the producer's latest writes. Never use such a head to
+     * reject the batch or to report a duplicate.
      *
-     * @return the later of these two moments, as a value of a counter that orders events in this process
+     * @return not a clock time, but a value of a counter that orders events in this process
      */
     long staleUntil() {
         return staleUntil;
@@ -181,10 +180,10 @@ final class PendingBatch {
     }
 
     /**
-     * Returns whether the producer state that this batch has cached is still up to date.
+     * Returns whether this batch has an up-to-date copy of its producer's state.
      *
-     * <p>Call this only if the head has no state for the producer. Maintenance or an append may then have moved the
-     * state to a separate item. If the result is false, the caller must read that item.
+     * <p>The state of an idle producer moves from the head to a separate item. This batch caches that item. If the
+     * result is false, the caller must read the item. Call this only if the head has no state for the producer.
      */
     boolean knowsOffloadedState(PartitionHead head) {
         return head.fencing().offloadedBelow() <= offloaded.validUpTo();
@@ -195,11 +194,11 @@ final class PendingBatch {
     }
 
     /**
-     * Caches the state of this batch's producer for later append attempts. The state of an idle producer is in a
-     * separate item, not in the head, so reading it costs extra.
+     * Caches the state of this batch's producer. An idle producer's state is in a separate item, not in the head. With
+     * the cache, later append attempts need not read that item again.
      *
-     * @param before the partition head. Read it before the producer's item. Otherwise an outdated state could look up
-     *     to date.
+     * @param before the partition head, used to detect later whether the cache is stale. Read the head before the
+     *     producer's item. Otherwise a stale state could look up to date.
      */
     void setOffloadedState(PartitionHead before, Optional<ProducerState> state) {
         offloaded = new OffloadedState(before.offsets().high(), state);
@@ -214,7 +213,7 @@ final class PendingBatch {
     }
 
     /**
-     * Returns whether the batch may be appended to this transaction.
+     * Returns whether this batch may become part of the given transaction.
      *
      * <p>A delayed batch must not join its producer's next transaction. The epoch cannot prevent that, because clients
      * before Kafka 4.0 keep one epoch for many transactions. So the batch remembers the first transaction that it finds
@@ -231,8 +230,8 @@ final class PendingBatch {
     }
 
     /**
-     * Remembers that the coordinator has confirmed this batch's transaction as open in this partition. Heads that were
-     * cached earlier may be stale, so they must not be used to reject this batch.
+     * Remembers that the coordinator has confirmed this batch's transaction as open in this partition. A head that was
+     * cached before the confirmation may be stale. It must not be used to reject this batch.
      *
      * @param before the head, read before asking the coordinator
      * @param confirmedAt when the coordinator responded. This is not a clock time, but a value of a counter that orders
@@ -248,8 +247,9 @@ final class PendingBatch {
      * Returns whether Tidemark has rejected this batch once on purpose, and the client has sent it again.
      *
      * <p>Some clients reuse a sequence number from an earlier transaction. Their new batch then looks like a delayed
-     * duplicate. To tell the two apart, Tidemark rejects the batch once. No client waits for a delayed duplicate, so
-     * only a new batch is retried. Tidemark accepts that retry.
+     * duplicate of an old batch. To tell the two apart, Tidemark rejects the batch once. If the batch is new, the
+     * client retries, and Tidemark accepts the retry. If it is old, the client no longer waits for a response, and does
+     * not retry.
      */
     boolean isSentAgain() {
         return isSentAgain;

@@ -30,7 +30,7 @@ public record ProduceRequest(
      * Only one server, the leader, may append to each partition of such a topic.
      *
      * <p>The leader's transactional batches come from Kafka's group coordinator, which always uses sequence number 0.
-     * So the append assigns the real sequence numbers.
+     * So Tidemark numbers these batches itself when it appends them.
      *
      * @param leaderToken fencing token; the append fails if another server now leads the partition
      * @param transaction the batch's transaction; the append fails if it has ended

@@ -30,17 +30,17 @@ final class ProducerBatchOrderEnforcer {
      *
      * @param source where the request came from, such as a connection. Batches without a producer id are ordered per
      *     source. If the source is empty, they are not ordered.
-     * @param logicalTime when the request arrived, as a number that orders the events of this process. It is used to
-     *     recognize cached heads that are older than the request.
+     * @param arrivalNumber the request's number, from a counter that also numbers this process's reads and updates of
+     *     heads. A cached head with a lower number is older than the request, and may be stale.
      */
-    synchronized void enter(List<PendingBatch> batches, Optional<Object> source, long logicalTime) {
+    synchronized void enter(List<PendingBatch> batches, Optional<Object> source, long arrivalNumber) {
         for (PendingBatch batch : batches) {
             Optional<QueuePosition> queuePosition = batch.content()
                     .producer()
                     .<Object>map(idAndSequence -> idAndSequence.producerId())
                     .or(() -> source)
                     .map(id -> addLast(new Sender(batch.partition(), id)));
-            batch.arrived(logicalTime, queuePosition);
+            batch.arrived(arrivalNumber, queuePosition);
         }
     }
 
@@ -80,8 +80,9 @@ final class ProducerBatchOrderEnforcer {
         }
 
         /**
-         * Returns whether this batch can join a head update without breaking its producer's order. The producer's
-         * previous batch, if any, must be in that update, or have finished without passing an error on to this batch.
+         * Returns whether one head update may append this batch after the given batches, keeping the producer's order.
+         * If the producer's previous batch is still in progress, it must be among the given batches. If it has failed
+         * and this batch must be retried too, the result is false.
          *
          * @param batches the batches that are already in the head update
          */
@@ -107,8 +108,8 @@ final class ProducerBatchOrderEnforcer {
         /**
          * Waits until the producer's previous batch for this partition is appended or has failed.
          *
-         * @return the retriable error that the previous batch passes on, if any. The caller must then fail this batch
-         *     too, to keep the order when the client retries.
+         * @return an error if an earlier batch has failed and this batch must not be appended. The caller must fail
+         *     this batch with that error, so that the client retries the batches in order.
          */
         Optional<KafkaErrorDetails> awaitPrevious(Consumer<CompletableFuture<?>> waiter) {
             previous.map(BatchFutures::end).ifPresent(waiter);
@@ -130,9 +131,11 @@ final class ProducerBatchOrderEnforcer {
         }
 
         /**
-         * Returns the error for the producer's next batch, after this batch has failed. Returns empty if the next batch
-         * may still be appended. It must not overtake a retry of this batch, or an earlier batch that is not yet
-         * appended.
+         * Decides whether the producer's next batch must fail too, now that this batch has failed. To keep the order,
+         * it must fail if the client may retry this batch. It must also fail if an earlier batch is still in progress
+         * or may be retried.
+         *
+         * @return the error for the next batch, or empty if that batch may be appended
          */
         private Optional<KafkaErrorDetails> errorForNextBatch(KafkaErrorDetails failure) {
             boolean isRetriable = failure.error().retriable();

@@ -62,8 +62,8 @@ public final class RecordProduceService {
     public List<ResultOrError<RecordAppendResult>> produce(ProduceRecordsRequest request) {
         Set<Integer> named = new HashSet<>();
         request.records().forEach(entry -> entry.partition().ifPresent(named::add));
-        // guard() turns an exception of the topic lookup into a Kafka error. It requires a partition number, but uses
-        // it only in the error message. So it does not matter which number we pass.
+        // If the topic lookup throws, guard() turns the exception into a Kafka error. guard() needs a partition only
+        // for the error message, so we can pass any partition.
         int anyPartition = named.isEmpty() ? 0 : Collections.min(named);
         ResultOrError<Topic> topic = PartitionErrorConverter.guard(
                 new TopicPartition(request.topic(), anyPartition), () -> partitions.topic(request.topic(), named));

@@ -56,8 +56,8 @@ final class UncertainAppendResolver {
         record NotAppended() implements Result {}
 
         /**
-         * The append may or may not have taken effect. The store is unavailable, or the log could not be searched
-         * fully.
+         * It is still unknown whether an append that got no response has taken effect. Either the store is unavailable,
+         * or the search for the batch in the log could not be completed.
          */
         record Unclear() implements Result {}
     }
@@ -90,8 +90,9 @@ final class UncertainAppendResolver {
     }
 
     /**
-     * Increments the head's fencing counter, so that appends that are still in flight fail their condition. Retries
-     * after a store failure, because incrementing twice is harmless.
+     * Cancels the partition's appends that are still in flight, so that none is applied after we report it as failed.
+     * Each append is conditional on a counter in the head, and this method increments that counter. Retries after a
+     * store failure, because incrementing twice is harmless.
      */
     private Optional<ConditionalWriteResult<PartitionHead>> incrementFencingCounter(PartitionId partition) {
         ItemUpdate update = ItemUpdate.builder()

@@ -15,16 +15,17 @@ public final class IdempotencyKey {
     public static final int MAX_LENGTH = 255;
 
     /**
-     * The lowest producer id that is computed from a request's {@code Idempotency-Key}. The producer ids that
-     * InitProducerId returns are lower, because they are counted from 0.
+     * Start of the producer ids that are reserved for requests with an {@code Idempotency-Key}. To detect retries,
+     * Tidemark treats each key as an idempotent producer with such an id. The ids that InitProducerId returns are
+     * lower, because they are counted from 0.
      */
     public static final long LOWEST_PRODUCER_ID = 1L << 62;
 
     private IdempotencyKey() {}
 
     /**
-     * Returns the producer id, epoch and sequence number for the records of a request with this {@code
-     * Idempotency-Key}.
+     * Converts a request's {@code Idempotency-Key} to a producer id, epoch and sequence number. A retry gets the same
+     * values, so the partition recognizes its batch as a duplicate.
      */
     public static ProducerIdAndSequence idAndSequence(TopicId topic, String key) {
         long hash = ByteBuffer.wrap(sha256(topic + "/" + key)).getLong();

@@ -71,8 +71,7 @@ record BatchBytes(Bytes bytes, DefaultRecordBatch kafka) {
                     MemoryRecords.readableRecords(bytes.unguarded()).batches().iterator();
             return batches.hasNext() ? Optional.of(batches.next()) : Optional.empty();
         } catch (CorruptRecordException | IllegalArgumentException e) {
-            // IllegalArgumentException also means a corrupt batch. Kafka throws it if the length field is close to
-            // Integer.MAX_VALUE.
+            // Kafka's parser throws IllegalArgumentException if a corrupt length field is close to Integer.MAX_VALUE.
             throw new CorruptBatchException(
                     KafkaError.CORRUPT_MESSAGE,
                     "the record batch has an invalid length or magic: " + e.getMessage(),

@@ -24,9 +24,8 @@ public final class BatchValidator {
     /**
      * Highest configurable limit for the decompressed size of a new batch.
      *
-     * <p>Tidemark refuses to read a stored batch that decompresses to more than 256 MiB. A batch can grow after it was
-     * accepted: encoding tiny records again can triple their size. So a new batch may use only a quarter of the 256
-     * MiB.
+     * <p>Tidemark refuses to read a stored batch that decompresses to more than 256 MiB. A new batch may use only a
+     * quarter of that, to leave room for growth. If Tidemark later rewrites the batch, tiny records can triple in size.
      */
     public static final int HIGHEST_LIMIT_BYTES = StoredBatch.MAX_READ_INFLATED_BYTES / 4;
 

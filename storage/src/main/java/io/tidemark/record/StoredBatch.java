@@ -31,8 +31,8 @@ public final class StoredBatch {
     public static final int MAX_TIMESTAMP_POSITION = 35;
 
     /**
-     * Time lookups need only the offset and timestamp of a record, so they skip the content of large records. Records
-     * up to this size are parsed completely, because that is faster than skipping.
+     * Record size above which a time lookup skips the content of a record. The lookup needs only the offset and
+     * timestamp, but for small records, parsing everything is faster than skipping.
      */
     private static final int SMALL_RECORD_BYTES = 4_000;
 
@@ -174,7 +174,7 @@ public final class StoredBatch {
     public interface RecordSink {
         boolean take(StoredRecord record);
 
-        /** Receives only the offset of a record that is too large to read. {@link #take} is not called for it. */
+        /** Is called instead of {@link #take} for a record that is too large to read. Returns true to continue. */
         boolean tooLarge(long offset);
     }
 

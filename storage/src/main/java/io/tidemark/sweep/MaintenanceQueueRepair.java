@@ -38,8 +38,8 @@ final class MaintenanceQueueRepair {
     static final int MAX_RESTORED = 10_000;
 
     /**
-     * Maximum number of maintenance queue entries that the repair remembers, to avoid adding them again. If the queue
-     * has more, a partition may get a second entry, which does no harm.
+     * Maximum number of existing maintenance queue entries to keep in memory. This class uses them to find out which
+     * entries are missing. If the queue is longer, a partition may get a second entry, which does no harm.
      */
     private static final int MAX_QUEUED = 1_000_000;
 

@@ -36,8 +36,8 @@ public final class OrphanObjectSweep {
 
     /**
      * The sweep keeps an unreferenced segment this much longer than other unreferenced objects. The segment may belong
-     * to a slow merge that has not committed yet. Objects of appends need no extra time, because an append that commits
-     * too late fails.
+     * to a slow merge that has not committed yet. An object uploaded by an append needs no extra time, because an
+     * append that commits too late fails.
      */
     public static final Duration SEGMENT_GRACE = Duration.ofHours(24);
 
@@ -176,7 +176,8 @@ public final class OrphanObjectSweep {
         }
 
         /**
-         * Returns a callback that counts the partitions that the sweep reads.
+         * Returns the callback to run after the sweep has read a partition. It counts the partitions for the sweep's
+         * result.
          *
          * <p>A sweep that is just beginning also repairs the maintenance queue. Entries can be missing there, because a
          * process can crash before it writes them. This method adds the missing entries for transactions. The callback
@@ -238,8 +239,8 @@ public final class OrphanObjectSweep {
         }
 
         /**
-         * Returns whether the object may be deleted: nothing refers to it, and it is too old to be committed. Returns
-         * false if the key is not in Tidemark's format.
+         * Returns whether the object may be deleted. It must be unreferenced, and so old that no running append or
+         * merge can still add a reference. Returns false if the key is not in Tidemark's format.
          */
         private boolean isOrphan(String key, ReferencedObjectIds referenced) {
             Optional<ObjectId> segment = LogSegment.objectOfKey(key);

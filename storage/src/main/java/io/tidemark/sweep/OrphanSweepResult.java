@@ -6,11 +6,12 @@ import io.tidemark.layout.OrphanSweepCursor;
  * Result of the scan for orphan objects (the sweep) in one maintenance run.
  *
  * @param finished whether all objects were checked; if not, the next run continues the sweep
- * @param partitionsRead number of partitions that were read; a partition that was read several times counts each time
+ * @param partitionsRead number of partitions that were read to find out which objects are still in use. A partition
+ *     that was read twice counts twice.
  * @param objectsListed number of objects that were checked
  * @param objectsDeleted number of objects that were deleted, because no item refers to them
  * @param bytesDeleted total size of the deleted objects
- * @param dueRestored number of lost maintenance tasks that the sweep noticed and scheduled again
+ * @param dueRestored number of entries that were missing from the maintenance queue, and that the sweep added again
  * @param cursor where the next run continues
  */
 public record OrphanSweepResult(

@@ -86,10 +86,10 @@ public final class ReferencedObjectIds {
     }
 
     /**
-     * Returns the number of the key prefix at which this set ends, exclusive.
+     * Returns the exclusive end of the range of key prefixes for which this set stores object ids.
      *
      * <p>Objects are spread over 256 numbered key prefixes. When the set is full, it makes room by dropping the ids of
-     * its highest prefixes. So the result can decrease, for example from 256 to 128.
+     * its highest prefixes. For example, after it has dropped prefixes 128 to 255, this method returns 128.
      */
     public synchronized int toPrefix() {
         return toPrefix;
@@ -101,8 +101,9 @@ public final class ReferencedObjectIds {
             return;
         }
         sort();
-        // The set of object ids is full. Halve the range of key prefixes that it tracks, and drop the other ids. Repeat
-        // until a quarter of the set is free, so that it does not fill up again at once.
+        // The set of object ids is full. Objects are spread over numbered key prefixes, so make room by dropping whole
+        // prefixes. For example, go from prefixes 0-255 to 0-127. Repeat until a quarter of the set is free, so that it
+        // does not fill up again at once.
         while (count > maxIds - Math.max(1, maxIds / 4)) {
             if (toPrefix - fromPrefix == 1) {
                 throw new IllegalStateException("more than " + maxIds + " referenced objects with one key prefix");

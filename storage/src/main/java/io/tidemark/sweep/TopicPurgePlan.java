@@ -13,7 +13,10 @@ import java.util.Optional;
 enum TopicPurgePlan {
     /** Do nothing yet, because a process may still be creating or deleting the topic. */
     WAIT,
-    /** Keep the topic's items, because the topic is in use. Only remove the stored request to delete them. */
+    /**
+     * A stored request asks to delete the topic's items, but the topic is still in use. This happens, for example, if
+     * DeleteTopics crashed right after storing the request. Remove the request, and keep the items.
+     */
     DELETE_ENTRY,
     /**
      * Delete the topic's items, but keep the stored request for this cleanup. Writes that are still in flight can

@@ -138,9 +138,9 @@ record TransactionEndPlan(ProducerTransaction transaction, BatchReference.Marker
                         + ": its abort marker is at offset " + markerOffset.get());
             }
             // An earlier attempt wrote the abort marker, but did not finish the abort.
-            // Each abort stores the last stable offset from the moment when its marker was written. It tells readers
-            // when to stop searching for more aborted transactions. That value is no longer known, so store 0.
-            // Do not use the current last stable offset: it may be higher, and readers could then miss an abort.
+            // Each abort is stored with the last stable offset (LSO) at the time of its marker. Readers use this LSO to
+            // stop their search for aborted transactions early. The LSO of that time is no longer known, so store 0,
+            // which is never too high. The current LSO may be too high, and readers could then miss an abort.
             return closeAborted(head, markerOffset.get(), 0);
         }
         if (head.transactions().firstOffset(transaction).isEmpty()) {
@@ -148,7 +148,8 @@ record TransactionEndPlan(ProducerTransaction transaction, BatchReference.Marker
                     .filter(state -> state.epoch() > transaction.producer().epoch())
                     .isPresent();
             if (hasNextEpoch) {
-                // Delayed batches of this transaction will be rejected anyway: the head has a newer producer epoch.
+                // Delayed batches of this transaction must not be appended after it has ended. The head already rejects
+                // them, because it has a newer producer epoch.
                 return new Step.NothingToDo();
             }
             return new Step.IncrementFencingCounter(ItemUpdate.builder()

@@ -67,7 +67,7 @@ public final class TransactionMarkerWriter {
             boolean committed,
             boolean newEpoch) {
         ProducerEpoch producer = transaction.producer();
-        // Adding 1 cannot overflow, because no producer gets an epoch above Short.MAX_VALUE - 1.
+        // Incrementing the epoch cannot overflow, because no producer gets an epoch above Short.MAX_VALUE - 1.
         short markerEpoch = (short) (producer.epoch() + (newEpoch ? 1 : 0));
         BatchReference.Marker marker = new BatchReference.Marker(
                 new ProducerEpoch(producer.producerId(), markerEpoch),

@@ -159,8 +159,8 @@ final class TransactionStateStore {
     }
 
     /**
-     * The remaining results of one query for transactional ids. The ids are stored under several partition keys. So
-     * listing them in order merges the results of several queries.
+     * One input of the merge that lists all transactional ids in order. The ids are spread over several DynamoDB
+     * partition keys, and each key needs its own query. This record holds one query's results that are not merged yet.
      */
     private record MergeInput(ItemQueryResult.ItemWithKey next, ItemIterator rest) {}
 }

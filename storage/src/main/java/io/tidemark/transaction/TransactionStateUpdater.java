@@ -33,11 +33,11 @@ final class TransactionStateUpdater {
     }
 
     /**
-     * Updates the state of a transactional id as {@code rule} decides. After a commit or abort, also writes the
-     * transaction markers. If that fails, the transaction stays committed or aborted, and maintenance writes the
-     * markers later.
+     * Updates the stored state of a transactional id. After a commit or abort, also writes the transaction markers. If
+     * writing the markers fails, the transaction stays committed or aborted, and maintenance writes them later.
      *
-     * @return the new item, or the error if the request is refused
+     * @param rule decides from the current state what to do, such as writing a new state or rejecting the request
+     * @return the new state, or the error if the request is refused
      */
     ResultOrError<TransactionItem> apply(
             TransactionalId id, Function<Optional<TransactionItem>, TransactionCoordinatorDecision> rule) {
@@ -51,8 +51,11 @@ final class TransactionStateUpdater {
     }
 
     /**
-     * Updates the state of a transactional id, and retries after a conflict. To save a read, the first attempt uses the
-     * cached state. The cache may be stale, so a conditional write or a fresh read must confirm the result.
+     * Updates the state of a transactional id, and retries after a conflict.
+     *
+     * <p>To save a read, the first attempt uses the cached state, which may be stale. Writing is still safe, because
+     * the write is conditional. Before any other action, such as rejecting the request, this method reads the stored
+     * state and decides again.
      *
      * @param rule decides from the current state what to do, such as writing a new state or rejecting the request
      */

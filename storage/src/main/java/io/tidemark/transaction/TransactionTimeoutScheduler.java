@@ -20,9 +20,11 @@ import org.slf4j.LoggerFactory;
  */
 final class TransactionTimeoutScheduler {
     /**
-     * Maintenance runs scheduled checks to abort transactions that have timed out. To save a write, a new transaction
-     * reuses the check scheduled for the producer's previous transaction. That check must be more than this far in the
-     * future. Otherwise it could run before the new transaction is stored, and miss it.
+     * A scheduled timeout check can be reused only if it is more than this far in the future.
+     *
+     * <p>Maintenance runs these checks to abort transactions that have timed out. To save a write, a new transaction
+     * reuses the check of the producer's previous transaction. A check that is due too soon could run before the new
+     * transaction is stored, and miss it.
      */
     static final Duration MIN_AHEAD = Duration.ofSeconds(30);
 
@@ -43,7 +45,8 @@ final class TransactionTimeoutScheduler {
     }
 
     /**
-     * Ensures that maintenance checks this id for a timed-out transaction, at the given time or earlier.
+     * Ensures that maintenance will check whether the transaction of this transactional id has timed out. The check is
+     * scheduled for the given time or earlier.
      *
      * @throws StoreUnavailableException if the entry for the maintenance queue could not be stored
      */
@@ -64,8 +67,8 @@ final class TransactionTimeoutScheduler {
      * <p>A check was scheduled before the transaction was stored. If storing was slow, that check may have run too
      * early and missed the transaction. In that case, this method schedules a new check.
      *
-     * <p>The new check must have a later time, because the time is part of its item's key. With the same key,
-     * maintenance could delete the new check when it deletes the finished one.
+     * <p>The new check must have a later time, because the time is part of its key in the maintenance queue. With the
+     * same key, maintenance could delete the new check when it deletes the finished one.
      */
     void rescheduleIfDue(TransactionalId id) {
         Instant latestHandled = environment.clock().instant().plus(MAX_CLOCK_SKEW);

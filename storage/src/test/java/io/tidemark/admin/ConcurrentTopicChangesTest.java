@@ -47,7 +47,7 @@ final class ConcurrentTopicChangesTest {
     }
 
     @Test
-    void concurrentCreationsWithCollidingNamesCreateOneTopic() throws InterruptedException {
+    void oneConcurrentCreationFailsIfNamesDifferOnlyInDotVersusUnderscore() throws InterruptedException {
         for (long seed : seeds()) {
             TopicAdminEnvironment env = new TopicAdminEnvironment(seed);
             StoreCallScheduler scheduler = scheduler(env, seed, 0);

@@ -74,10 +74,9 @@ final class PartitionCreatorTest {
             if (call == GROW_CALLS && stop == Stop.AFTER) {
                 assertThat(error(again)).as(description).isEqualTo(KafkaError.INVALID_PARTITIONS);
             } else {
-                // The sweep deletes old unused objects, so a head rejects appends of objects older than objectCutoffMs.
-                // Normally the sweep keeps that time up to date. But the crash may have left heads that are not yet
-                // part of the topic. The sweep does not see them, so the retried grow() must update their
-                // objectCutoffMs.
+                // A head must reject objects older than its objectCutoffMs, because the sweep may have deleted them.
+                // The first grow() crashed a day ago, and may have left heads that are not yet part of the topic. The
+                // sweep does not update objectCutoffMs in such heads, so the second grow() must do it.
                 long objectCutoffMs = crashed.now().minusSeconds(300).toEpochMilli();
                 assertThat(crashed.head(given(again).partition(2)).objectCutoffMs())
                         .as(description)

@@ -125,7 +125,7 @@ final class AuditTest extends AuditTestLog {
     }
 
     @Test
-    void auditAcceptsUncommittedPageOnlyIfItMatchesTheTail() {
+    void pageFromUnfinishedSealingIsValidOnlyIfItMatchesTheTail() {
         List<BatchReference> tail = env.head(partition).tail();
         items.put(
                 BatchReferencePage.key(partition, SEALED),
@@ -141,7 +141,7 @@ final class AuditTest extends AuditTestLog {
     }
 
     @Test
-    void auditReportsUncommittedSegment() {
+    void auditReportsSegmentThatStartsBeyondTheMergedOffsets() {
         LogSegment segment = segment();
         LogSegment ahead = new LogSegment(MERGED + 1, SEALED - 1, segment.object(), segment.sizeBytes(), 5, List.of());
         items.put(LogSegment.key(partition, MERGED + 1), ahead.encode(), List.of());
@@ -176,7 +176,7 @@ final class AuditTest extends AuditTestLog {
     }
 
     @Test
-    void auditReportsOnlyOldOrphansAsErrors() {
+    void unusedObjectsAreErrorsOnlyIfTheyAreOld() {
         env.garbage(Duration.ofDays(2));
         env.segmentGarbage(partition, Duration.ofDays(3));
         AuditReport young = env.audit(QUICK);
@@ -192,7 +192,7 @@ final class AuditTest extends AuditTestLog {
 
     /** A merge leaves the old batch objects as orphans. They are an error only if the daily orphan sweep is overdue. */
     @Test
-    void auditReportsOrphansOnlyIfTheSweepIsOverdue() {
+    void unusedObjectsAreErrorsOnlyIfTheSweepIsOverdue() {
         env.passes(Duration.ofDays(5));
         env.swept();
         env.mergeAll();

@@ -56,8 +56,11 @@ abstract class AuditTestLog {
     }
 
     /**
-     * Runs the audit, a consistency check of the stored data, and expects at least one error. All errors must have the
-     * given rule and location. Ignores errors about orphan objects, because most kinds of damage also create orphans.
+     * Asserts that the audit, a consistency check of the stored data, reports at least one error. Ignores errors about
+     * orphan objects, because most kinds of damage also create orphans.
+     *
+     * @param rule the consistency rule that every error must report as broken
+     * @param where the location of the damage that every error must report
      */
     void assertFound(AuditScope scope, AuditRule rule, String where) {
         assertThat(env.audit(scope).findings())

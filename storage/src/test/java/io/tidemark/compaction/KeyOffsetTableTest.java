@@ -62,7 +62,7 @@ final class KeyOffsetTableTest {
     }
 
     @Test
-    void smallestKeyTableHoldsOneKey() {
+    void tableHoldsOneKeyEvenIfItsMemoryLimitIsTiny() {
         KeyOffsetTable keys = new KeyOffsetTable(5, 1);
         assertThat(keys.put(key(1), 7)).isTrue();
         assertThat(keys.put(key(2), 8)).isFalse();

@@ -27,7 +27,7 @@ final class UncompactedRangeTest {
 
     @ParameterizedTest
     @CsvSource({
-        // Compaction gets a range of offsets, but stops early if the range ends inside a segment.
+        // If the offset range to compact ends inside a segment, compaction stops before that segment.
         // Input columns: start of the range; end of the range (exclusive).
         // Expected columns: offset at which compaction stops; bytes already compacted; bytes to compact.
         "0, 30, 30, 0, 600",
@@ -103,7 +103,7 @@ final class UncompactedRangeTest {
     }
 
     @Test
-    void compactionIsCheckedAgainAfterMinOrMaxLag() {
+    void compactionIsRescheduledForWhenMinOrMaxLagExpires() {
         TopicConfig config = config("max.compaction.lag.ms", "5000");
         UncompactedRange range = new UncompactedRange(10, 20, 1_000, 1, Optional.of(Instant.ofEpochMilli(7_000)));
         assertThat(range.nextCheck(config, Optional.of(1_000L))).contains(Instant.ofEpochMilli(6_001));

@@ -43,7 +43,7 @@ class LruCacheTest {
     }
 
     @Test
-    void cacheMergeCombinesOldAndNewValue() {
+    void mergingAnExistingKeyCombinesOldAndNewValue() {
         cache.merge("a", 1, Integer::sum);
         cache.merge("a", 2, Integer::sum);
         assertThat(cache.get("a")).contains(3);

@@ -48,7 +48,7 @@ final class DeliveryCostTest {
     }
 
     @Test
-    void longBacklogCostsOneWriteUnitForEachBatch() {
+    void deliveringABacklogCostsOneWriteUnitPerSubscriberCall() {
         env.append(0, IntStream.range(0, 800).mapToObj(Integer::toString).toArray(String[]::new));
         env.subscribe();
 

@@ -120,8 +120,8 @@ final class PartitionDeliveryWorkerTest {
         env.subscribe();
         env.answer(values -> {
             env.log.passes(Duration.ofMinutes(3));
-            // The subscriber function is slow, and then fails. While it is busy, run the periodic check for crashed
-            // deliveries. This check must not delay the retry after the failure.
+            // The subscriber function has now run for 3 minutes, so the delivery may look crashed. Run the periodic
+            // check that restarts crashed deliveries. The function then fails, and its retry must still be on time.
             env.process.subscriptions().wakeDue(lost -> {});
             return failed();
         });
@@ -135,7 +135,7 @@ final class PartitionDeliveryWorkerTest {
     }
 
     @Test
-    void onlyTheRecordReportedAsFailedIsRetried() {
+    void onlyTheRecordThatTheSubscriberReportsAsFailedIsRetried() {
         env.subscribe();
         env.answer(values -> values.contains("bad")
                 ? new Answer.Failed(Optional.of(values.indexOf("bad")), "no such account")
@@ -217,7 +217,7 @@ final class PartitionDeliveryWorkerTest {
     }
 
     @Test
-    void deliveryStartsLaterIfItsStartRequestIsLost() {
+    void recordsAreDeliveredLaterIfTheWorkerFailsToStart() {
         env.subscribe();
         env.append(0, "a");
         env.loseStarts();

@@ -31,7 +31,7 @@ final class SubscriptionServiceTest {
     private final SubscriptionService subscriptions = env.process.subscriptions();
 
     @Test
-    void repeatedSubscriptionRequestChangesNothing() {
+    void creatingTheSameSubscriptionAgainChangesNothing() {
         env.subscribe();
         env.append(0, "a");
         env.deliver();
@@ -191,7 +191,7 @@ final class SubscriptionServiceTest {
     }
 
     @Test
-    void failedCreatePartitionsDoesNotLeaveDeliveryPaused() {
+    void resumedSubscriptionDeliversFromPartitionWhoseCreationFailedAtFirst() {
         env.subscribe();
         value(subscriptions.pause(TOPIC, NAME));
         FaultInjector crash = new FaultInjector()

@@ -18,7 +18,7 @@ final class AbortedTransactionTest {
     private static final StoredItemExample GOLDEN = StoredItemExample.read("aborted-transaction.txt");
 
     @Test
-    void encodingMatchesGoldenFile() {
+    void encodedAbortedTransactionMatchesGoldenFile() {
         assertThat(new StoredItemExample(AbortedTransaction.key(PARTITION, 1_045), ABORTED.encode()))
                 .isEqualTo(GOLDEN);
         assertThat(AbortedTransaction.decode(GOLDEN.key(), GOLDEN.item())).isEqualTo(ABORTED);
@@ -44,7 +44,7 @@ final class AbortedTransactionTest {
     }
 
     @Test
-    void storedItemWithMissingOrInvalidAttributeIsRejected() {
+    void decodingFailsIfAnAttributeIsMissingOrInvalid() {
         for (String attribute : List.of("v", "producer", "first", "stable")) {
             assertThatThrownBy(() -> AbortedTransaction.decode(GOLDEN.key(), GOLDEN.without(attribute)))
                     .isInstanceOf(UnreadableItemException.class)

@@ -113,7 +113,7 @@ final class BatchReferenceTest {
     }
 
     @Test
-    void batchReferenceWithTheLargestValuesHasTheMaximumSize() {
+    void encodedSizeOfLargestBatchReferenceEqualsTheDeclaredMaximum() {
         ObjectId newest = new ObjectId(StoredItemExample.bytes("ffffffffffff00000000000000000000"));
         BatchReference largest =
                 new InObject(newest, true, Integer.MAX_VALUE, Integer.MAX_VALUE, Integer.MAX_VALUE, Long.MAX_VALUE);

@@ -30,7 +30,7 @@ final class CompactionCursorTest {
     }
 
     @Test
-    void cursorNeedsAtMostTenBytesPerProducerId() {
+    void eachProducerIdIsEncodedInAtMostTenBytes() {
         Random random = new Random(1_000);
         Set<Long> producers = new HashSet<>(Set.of(0L, Long.MAX_VALUE));
         while (producers.size() < 1_000) {
@@ -47,7 +47,7 @@ final class CompactionCursorTest {
     }
 
     @Test
-    void compactionCannotDeleteTheCursorOfAnotherCompaction() {
+    void compactionCannotDeleteTheSavedProgressOfAnotherCompaction() {
         ItemStore items = EmbeddedStore.inMemory().items();
         items.put(GOLDEN.key(), GOLDEN.item(), List.of());
         CompactionCursor earlier = new CompactionCursor(1_039, 2_081, 523, Set.of());

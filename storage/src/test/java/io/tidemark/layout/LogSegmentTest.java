@@ -22,7 +22,7 @@ final class LogSegmentTest {
     private static final StoredItemExample GOLDEN = StoredItemExample.read("segment.txt");
 
     @Test
-    void encodingMatchesGoldenFile() {
+    void encodedSegmentMatchesGoldenFile() {
         assertThat(new StoredItemExample(LogSegment.key(PARTITION, 40), SEGMENT.encode()))
                 .isEqualTo(GOLDEN);
         assertThat(LogSegment.decode(GOLDEN.key(), GOLDEN.item())).isEqualTo(SEGMENT);

@@ -34,7 +34,7 @@ final class OrphanSweepCursorTest {
     }
 
     @Test
-    void onlyANewCursorIsAtTheBeginning() {
+    void onlyANewCursorIsAtTheStartOfTheSweep() {
         OrphanSweepCursor begin = OrphanSweepCursor.begin(Instant.EPOCH);
 
         assertThat(begin.isAtBeginning()).isTrue();

@@ -16,7 +16,7 @@ final class PartitionMaintenanceTaskTest {
             new PartitionId(TopicId.parse("5d1bd9c0-5a3f-4b5e-9a5e-000000000001"), 3);
 
     @Test
-    void encodingMatchesGoldenFile() {
+    void encodedMaintenanceTaskMatchesGoldenFile() {
         StoredItemExample golden = StoredItemExample.read("due-entry.txt");
         PartitionMaintenanceTask entry =
                 new PartitionMaintenanceTask(ORDERS, PARTITION, Instant.ofEpochMilli(1_700_000_400_000L));
@@ -33,10 +33,10 @@ final class PartitionMaintenanceTaskTest {
         "599999, 600000, 0",
         "600000, 600000, 600000",
         "600001, 1200000, 600000",
-        // Rounding Long.MAX_VALUE up would overflow, so even notBefore() rounds it down.
+        // notBefore() normally rounds a time up. For Long.MAX_VALUE that would overflow, so it rounds down.
         "9223372036854775807, 9223372036854600000, 9223372036854600000"
     })
-    void maintenanceTimesAreRoundedToTenMinutes(long timeMs, long notBeforeMs, long notAfterMs) {
+    void dueTimeOfATaskIsRoundedToTenMinutes(long timeMs, long notBeforeMs, long notAfterMs) {
         Instant time = Instant.ofEpochMilli(timeMs);
 
         assertThat(PartitionMaintenanceTask.notBefore(ORDERS, PARTITION, time)

@@ -43,7 +43,7 @@ final class PendingTopicPurgeTest {
     }
 
     @Test
-    void rangeQueryCoversAllPendingPurges() {
+    void oneQueryCoversAllTopicsThatAwaitCleanup() {
         ItemRangeQuery range = PendingTopicPurge.range(5);
 
         assertThat(PendingTopicPurge.key(CREATING.topic()).partitionKey()).isEqualTo(range.partition());
@@ -54,7 +54,7 @@ final class PendingTopicPurgeTest {
     }
 
     @Test
-    void decodingRejectsUnknownVersionOrCause() {
+    void decodingRejectsUnknownFormatVersionOrReasonForCleanup() {
         StoredItemExample golden = StoredItemExample.read("purge-creating.txt");
 
         assertThatThrownBy(() -> PendingTopicPurge.decode(

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 final class ProducerIdBlockTest {
     @Test
-    void encodingMatchesGoldenFile() {
+    void encodedProducerIdBlockMatchesGoldenFile() {
         ProducerIdBlock third = new ProducerIdBlock(3_000);
 
         assertThat(new StoredItemExample(ProducerIdBlock.key(), third.encode()))

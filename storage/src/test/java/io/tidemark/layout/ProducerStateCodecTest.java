@@ -48,7 +48,7 @@ final class ProducerStateCodecTest {
     }
 
     @Test
-    void packedStateDoesNotContainTheNewestBatchOffset() {
+    void binaryEncodingOfProducerStateOmitsTheNewestBatchOffset() {
         ProducerState one = new ProducerState((short) 1, 5, 9, List.of(new Batch(2, 100), new Batch(3, 50)));
         ProducerState other = new ProducerState((short) 1, 5, 9, List.of(new Batch(2, 777), new Batch(3, 50)));
 

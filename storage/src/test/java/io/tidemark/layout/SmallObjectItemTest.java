@@ -17,7 +17,7 @@ final class SmallObjectItemTest {
     private static final String OBJECT_KEY = "data/ae/41hf7yate8yvvzhyftzfyfvzne";
 
     @Test
-    void encodingMatchesGoldenFile() {
+    void encodedSmallObjectMatchesGoldenFile() {
         StoredItemExample golden = StoredItemExample.read("small-object.txt");
         ItemKey key = SmallObjectItem.key(OBJECT_KEY).orElseThrow();
 
@@ -55,7 +55,7 @@ final class SmallObjectItemTest {
     }
 
     @Test
-    void listingObjectsSkipsShardsOutsideTheKeyRange() {
+    void objectListingQueriesOnlyDynamoDbPartitionsInTheRequestedRange() {
         assertThat(SmallObjectItem.between("data/", "data/~", 9)).hasSize(16);
         assertThat(SmallObjectItem.between("", "~", 9)).isEqualTo(SmallObjectItem.between("data/", "data/~", 9));
         assertThat(SmallObjectItem.between("segments/", "segments/~", 9)).isEmpty();

@@ -56,7 +56,7 @@ final class SubscriptionTest {
     }
 
     @Test
-    void cursorEncodingMatchesGoldenFile() {
+    void deliveryPositionIsEncodedAsInGoldenFile() {
         StoredItemExample golden = StoredItemExample.read("subscription-cursor.txt");
 
         assertThat(new StoredItemExample(SubscriptionCursor.key(PARTITION), CURSOR.encode()))
@@ -66,7 +66,7 @@ final class SubscriptionTest {
     }
 
     @Test
-    void initialCursorEncodingMatchesGoldenFile() {
+    void initialDeliveryPositionIsEncodedAsInGoldenFile() {
         StoredItemExample golden = StoredItemExample.read("subscription-cursor-new.txt");
         SubscriptionCursor first = SubscriptionCursor.first(SUBSCRIPTION, 7);
 
@@ -76,7 +76,7 @@ final class SubscriptionTest {
     }
 
     @Test
-    void deliveryRetryTimerEncodingMatchesGoldenFile() {
+    void timerForDeliveryRetryIsEncodedAsInGoldenFile() {
         StoredItemExample golden = StoredItemExample.read("delivery-reminder.txt");
         DeliveryRetryTimer retryTimer =
                 DeliveryRetryTimer.notBefore(Instant.ofEpochMilli(1_699_999_980_001L), PARTITION);
@@ -89,7 +89,7 @@ final class SubscriptionTest {
     }
 
     @Test
-    void cursorWithMissingOrInvalidAttributeIsRejected() {
+    void storedDeliveryPositionWithMissingOrInvalidAttributeIsRejected() {
         StoredItemExample golden = StoredItemExample.read("subscription-cursor.txt");
         for (String attribute : List.of(
                 "v",

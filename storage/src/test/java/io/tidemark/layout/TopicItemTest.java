@@ -47,7 +47,7 @@ final class TopicItemTest {
     }
 
     @Test
-    void dotAndUnderscoreInTopicNameGiveTheSameKey() {
+    void topicNamesCollideIfTheyDifferOnlyInDotVersusUnderscore() {
         assertThat(TopicItem.key(new TopicName("a.b"))).isEqualTo(TopicItem.key(new TopicName("a_b")));
         assertThat(TopicItem.key(new TopicName("a.b"))).isNotEqualTo(TopicItem.key(new TopicName("a-b")));
     }

@@ -67,7 +67,7 @@ final class TransactionItemTest {
     }
 
     @Test
-    void eachTransactionalIdIsListedByExactlyOneQuery() {
+    void listingOfTransactionalIdsCoversEachIdExactlyOnce() {
         for (String id : Set.of("!", "orders", "\u0001", "\uD83D\uDE00", "~~")) {
             ItemKey key = TransactionItem.key(new TransactionalId(id));
             assertThat(TransactionItem.ranges(5))

@@ -26,7 +26,7 @@ final class TransactionMaintenanceTaskTest {
     }
 
     @Test
-    void queueEntryOfAPartitionIsNotDecodedAsATransactionEntry() {
+    void maintenanceTaskForAPartitionIsNotDecodedAsATransactionTask() {
         PartitionMaintenanceTask partition = PartitionMaintenanceTask.notBefore(
                 new TopicName("orders"), new PartitionId(TopicId.parse("0f8fad5b-d9cb-469f-a165-70867728950e"), 1), AT);
 
@@ -35,7 +35,7 @@ final class TransactionMaintenanceTaskTest {
     }
 
     @Test
-    void queueEntryIsNotFoundBeforeItsScheduledTime() {
+    void maintenanceTaskIsNotDueBeforeItsScheduledTime() {
         ItemRangeQuery before = PartitionMaintenanceTask.due(3, AT.minusMillis(1), 5);
         ItemRangeQuery then = PartitionMaintenanceTask.due(3, AT, 5);
 

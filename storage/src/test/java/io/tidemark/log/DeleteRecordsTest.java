@@ -82,7 +82,7 @@ final class DeleteRecordsTest {
     }
 
     @Test
-    void deleteRecordsSucceedsAfterAnotherProcessChangedTheCleanupPolicy() {
+    void deleteRecordsSucceedsAfterAnotherProcessAddsDeleteToCleanupPolicy() {
         value(process.topics().create(new NewTopic("policy", Optional.of(1), Map.of("cleanup.policy", "compact"))));
         assertRefused(deleteOf("policy"), KafkaError.POLICY_VIOLATION);
         value(env.process()

@@ -37,7 +37,7 @@ final class FetchPrefetcherTest {
     private final Tidemark server = env.process(calls);
 
     @Test
-    void fetchReturnsPrefetchedBatchesWithCurrentPartitionOffsets() {
+    void prefetchedResponseHasCurrentLogStartAndHighWatermark() {
         append(PARTITION, 4);
         prefetch(oneBatch(2));
         append(PARTITION, 1);

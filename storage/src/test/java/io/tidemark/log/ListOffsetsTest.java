@@ -44,7 +44,7 @@ final class ListOffsetsTest {
     private final Tidemark process = env.process();
 
     @Test
-    void lookupInEmptyPartitionReturnsOffsetZeroOrNoMatch() {
+    void emptyPartitionEndsAtOffsetZeroAndMatchesNoTimestamp() {
         assertThat(list(process, 0, LATEST)).isEqualTo(offset(0));
         assertThat(list(process, 0, EARLIEST)).isEqualTo(offset(0));
         assertThat(list(process, 0, MAX_TIMESTAMP)).isEqualTo(ResultOrError.of(OffsetLookupResult.NO_MATCH));
@@ -139,7 +139,7 @@ final class ListOffsetsTest {
     }
 
     @Test
-    void duplicatePartitionIsRejectedWithoutFailingOtherPartitions() {
+    void listOffsetsRejectsOnlyThePartitionThatIsRequestedTwice() {
         List<ResultOrError<OffsetLookupResult>> answers = process.listOffsets(request(
                 entry(0, LATEST, Optional.empty()),
                 entry(1, LATEST, Optional.empty()),

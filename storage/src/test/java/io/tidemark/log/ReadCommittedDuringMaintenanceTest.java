@@ -94,9 +94,11 @@ final class ReadCommittedDuringMaintenanceTest {
     }
 
     /**
-     * Two maintenance runs overlap. The first deletes the items below the log start offset. The second merges a page
-     * with an aborted record into a segment. That record is still in the log. So the first run must keep the item that
-     * marks the record's transaction as aborted.
+     * Tests a race between two maintenance runs. The first run deletes the data below the log start offset. Meanwhile,
+     * the second run merges a page with an aborted record into a segment.
+     *
+     * <p>That record is still in the log, and a separate item says that its transaction was aborted. The first run must
+     * not delete this item. Otherwise consumers would see the record.
      */
     @Test
     void abortedRecordStaysHiddenIfPagesAreMergedDuringDeletion() {

@@ -187,7 +187,7 @@ final class CompactLogStepTest {
     }
 
     @Test
-    void mostlyCleanLogIsCompactedAfterMaxCompactionLag() {
+    void logWithLowDirtyRatioIsCompactedAfterMaxCompactionLag() {
         CompactedTopicEnvironment compacted = new CompactedTopicEnvironment(9, "max.compaction.lag.ms", "7200000");
         for (int i = 0; i < 20; i++) {
             compacted.append("a" + i + "=1@" + compacted.now().toEpochMilli());

@@ -51,8 +51,8 @@ final class CompactionCostTest {
         assertThat(cost.itemWrites().puts()).isEqualTo(1);
         assertThat(cost.itemWrites().updates()).isEqualTo(1);
         assertThat(cost.itemWrites().deletes()).isZero();
-        // Compaction gets 4 items: the topic (twice), the head, and its own saved progress. It also runs 6 queries: 5
-        // for segments and 1 for aborted transactions.
+        // Compaction makes 4 single-item reads: the topic (twice), the head, and its own saved progress. It also runs 6
+        // queries: 5 for segments and 1 for aborted transactions.
         assertThat(cost.itemReads().gets()).isEqualTo(4);
         assertThat(cost.itemReads().queries()).isEqualTo(6);
     }

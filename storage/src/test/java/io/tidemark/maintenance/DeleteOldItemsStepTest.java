@@ -53,7 +53,7 @@ final class DeleteOldItemsStepTest {
 
         StoreUsage cost = log.costOf(new DeleteOldItemsStep(log.items()));
 
-        // Allowed reads: the 2 merged pages, 3 time-index entries, and the first item to keep, where the scan stops.
+        // The cleanup may read the 2 merged pages, 3 time-index entries, and the first item that it must keep.
         assertThat(cost.itemReads().returned()).isLessThanOrEqualTo(2 + 3 + 1);
         assertThat(offsets(log)).isEqualTo(LogWithStoreCallCounter.begins(1, PARTS));
     }

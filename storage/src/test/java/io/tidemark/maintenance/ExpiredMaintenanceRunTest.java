@@ -32,9 +32,9 @@ final class ExpiredMaintenanceRunTest {
     void maintenanceStopsWritingToPartitionsAfterItsTimeLimit(MaintenanceStepConflict conflict) {
         Paused whole = new Paused(conflict, Integer.MAX_VALUE);
         assertThat(whole.run().done()).containsEntry(conflict.step, ConcurrentChangeEnvironment.PARTITIONS);
-        // To exceed the time limit at different points, the loop freezes maintenance when it reads the clock. It tries
-        // the 2nd clock read, then the 3rd, and so on. All partitions are handled alike, so the loop stops soon after
-        // the number of reads that one partition needs.
+        // A maintenance run has a time limit. Each iteration below freezes one run until that limit has passed. The
+        // first run freezes at its 2nd read of the clock, the next run at its 3rd, and so on. All partitions are
+        // handled alike, so it is enough to cover the clock reads for one partition, plus a few.
         int last = whole.readings / ConcurrentChangeEnvironment.PARTITIONS + 4;
         int tooLate = 0;
         for (int at = 2; at <= last; at++) {

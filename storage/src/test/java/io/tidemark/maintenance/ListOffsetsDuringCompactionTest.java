@@ -27,7 +27,7 @@ final class ListOffsetsDuringCompactionTest {
      * records.
      */
     @Test
-    void timestampLookupFindsARecordIfCompactionIsEnabledConcurrently() {
+    void timeLookupSucceedsWhileCompactionIsBeingEnabled() {
         for (long asked : new long[] {450, -3}) {
             for (int at = 1; at <= 8; at++) {
                 CompactedTopicEnvironment compacted =
@@ -55,7 +55,7 @@ final class ListOffsetsDuringCompactionTest {
      * the matching record. The lookup must return the removed record or a later match.
      */
     @Test
-    void timestampLookupFindsARecordDespiteConcurrentCommitAndCompaction() {
+    void timeLookupSucceedsDuringACommitAndACompaction() {
         for (long asked : new long[] {450, -3}) {
             for (int at = 1; at <= 8; at++) {
                 CompactedTopicEnvironment compacted =
@@ -95,7 +95,7 @@ final class ListOffsetsDuringCompactionTest {
     }
 
     @Test
-    void timestampOfEarliestRecordIsHiddenUntilCommit() {
+    void readCommittedLookupOfEarliestOffsetOmitsTimestampUntilCommit() {
         CompactedTopicEnvironment compacted = new CompactedTopicEnvironment(6);
         compacted.appendIn(FIRST, "k=undecided@102");
 

@@ -24,8 +24,8 @@ final class LogIteratorTest {
     private final ConcurrentChangeEnvironment env = new ConcurrentChangeEnvironment();
 
     /**
-     * Appends a page of records that are past their retention time. Then appends a page of current records, and a tail
-     * of expired records.
+     * Appends a page of old records, a page of new records, and a tail of old records. The old records are past their
+     * retention time.
      */
     private MaintenanceStepInput appendThreeParts() {
         env.append(ConcurrentChangeEnvironment.CONTESTED, PAGE, 11);

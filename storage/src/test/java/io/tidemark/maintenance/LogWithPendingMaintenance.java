@@ -23,7 +23,7 @@ final class LogWithPendingMaintenance {
     /** The first offset that is not deleted: the second record of the second segment. */
     static final long LOG_START = RECORDS_A_BATCH * BATCHES_A_SEGMENT + 1;
 
-    /** The offset at which the two segments of this test partition end and its pages begin. */
+    /** The first offset that is stored in pages. All earlier batches were merged into two segments. */
     static final long PAGED = 2L * RECORDS_A_BATCH * BATCHES_A_SEGMENT;
 
     private static final Duration BUDGET = Duration.ofMinutes(10);
@@ -50,8 +50,8 @@ final class LogWithPendingMaintenance {
     }
 
     /**
-     * Appends batches with unordered timestamps. The sixth batch of the log gets the largest timestamp of all. The
-     * constructor later deletes that batch, so lookups must ignore its timestamp.
+     * Appends batches with unordered timestamps. The sixth batch of the log gets the largest timestamp, but lies below
+     * {@link #LOG_START}. This tests that lookups ignore the timestamps of deleted records.
      */
     private void append(int count, int daysAgo) {
         long fromMs = SweepEnvironment.START.minus(Duration.ofDays(daysAgo)).toEpochMilli();

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class LookupDuringMaintenanceTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void maintenanceRunsAllExpectedStepsOnTheTestLog(boolean expires) {
+    void maintenanceSealsReindexesMergesAndSweepsTheTestLog(boolean expires) {
         LogWithPendingMaintenance log = new LogWithPendingMaintenance(expires);
 
         MaintenanceReport report = log.run(new FaultInjector());
@@ -84,7 +84,7 @@ final class LookupDuringMaintenanceTest {
                     @Override
                     public <T> T intercept(StoreCall call, Supplier<T> action) {
                         if (!call.isWrite()) {
-                            // Hold back only the writes of maintenance. Its reads cannot change the result of a lookup.
+                            // A read by maintenance cannot affect a concurrent lookup, so there is no race to test.
                             return action.get();
                         }
                         OneTimeAction<T> write = new OneTimeAction<>(action);

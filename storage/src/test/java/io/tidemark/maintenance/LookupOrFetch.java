@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A lookup or fetch that a test sends to a {@link LogWithPendingMaintenance}. Each request can check whether its
- * response is correct.
+ * A lookup or fetch for tests that read a partition while maintenance moves or deletes its data. Each request can check
+ * whether its response is correct.
  */
 sealed interface LookupOrFetch {
     /** Returns lookups and fetches for each part of the log: the segments, the pages and the tail. */

@@ -101,7 +101,7 @@ final class MaintenanceLagsTest {
     }
 
     @Test
-    void reportedMergeLagIsAgeOfOldestUnmergedBatch() {
+    void maintenanceReportsTheAgeOfTheOldestUnmergedBatch() {
         Topic topic = env.create("orders", 2);
         for (int partition = 0; partition < 2; partition++) {
             for (int i = 0; i < 16; i++) {

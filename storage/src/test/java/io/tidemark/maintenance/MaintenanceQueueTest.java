@@ -29,7 +29,7 @@ final class MaintenanceQueueTest {
      * they are the same item, so the old one must not be deleted.
      */
     @Test
-    void reschedulingToTheSameTimeKeepsTheQueueEntry() {
+    void reschedulingATaskToTheSameTimeKeepsItsQueueEntry() {
         queue.put(entry);
         queue.put(transaction);
 
@@ -41,7 +41,7 @@ final class MaintenanceQueueTest {
     }
 
     @Test
-    void reschedulingToALaterTimeReplacesTheQueueEntry() {
+    void postponingATaskReplacesItsQueueEntry() {
         queue.put(entry);
 
         queue.replace(entry, Optional.of(TEN.plusMillis(1)));

@@ -160,7 +160,10 @@ enum MaintenanceStepConflict {
         other.accept(env);
     }
 
-    /** Returns whether the maintenance step has finished in the partition where it raced with another process. */
+    /**
+     * Returns whether the maintenance step under test, such as a merge, has finished. Checks only the partition that
+     * the test changes concurrently.
+     */
     boolean isDone(ConcurrentChangeEnvironment env) {
         boolean removed = step != MaintenanceStepName.REMOVE
                 || env.items().get(LogSegment.key(env.contested, 0)).isEmpty();
@@ -171,8 +174,8 @@ enum MaintenanceStepConflict {
     }
 
     /**
-     * Returns whether {@code call} commits the result of the maintenance step. Matches only the partition where the
-     * step races with another process.
+     * Returns whether this store call commits the maintenance step under test, such as a merge. Matches only calls for
+     * the partition that the test changes concurrently.
      */
     boolean isCommit(StoreCall call, ConcurrentChangeEnvironment env) {
         String key = PartitionHead.key(env.contested).partitionKey();
@@ -185,8 +188,8 @@ enum MaintenanceStepConflict {
     }
 
     /**
-     * Returns whether {@code call} reads the input of the maintenance step: the head or the list of segments. Matches
-     * only the partition where the step races with another process.
+     * Returns whether this store call reads the input of the maintenance step under test. The input is the head or the
+     * list of segments. Matches only calls for the partition that the test changes concurrently.
      */
     boolean isRead(StoreCall call, ConcurrentChangeEnvironment env) {
         String key = PartitionHead.key(env.contested).partitionKey();

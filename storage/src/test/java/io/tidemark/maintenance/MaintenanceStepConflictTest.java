@@ -52,8 +52,8 @@ final class MaintenanceStepConflictTest {
                 assertThat(skipped.topic()).isEqualTo("orders");
                 assertThat(skipped.partition()).isEqualTo(ConcurrentChangeEnvironment.CONTESTED);
             });
-            // The test changed the partition during maintenance, so the tested step was skipped. The same change can
-            // also make earlier steps skip. So expect the tested step to be the last skipped step, not the only one.
+            // Maintenance skips a step if another process changes its data. The test's change can also affect earlier
+            // steps. So the tested step must be the last skipped step, but need not be the only one.
             assertThat(report.skipped())
                     .as(where)
                     .last()
@@ -102,8 +102,8 @@ final class MaintenanceStepConflictTest {
     }
 
     /**
-     * Runs {@code test} for each point at which another process could change the data that a maintenance step has read.
-     * Example: the step reads in store call 3 and commits in call 5. Then {@code test} runs with 4 and with 5.
+     * Runs {@code test} once for each store call after a maintenance step's read, up to and including its commit. The
+     * test gets the index of the call, so that it can inject a conflicting change just before it.
      */
     private static void eachCallBeforeTheCommit(MaintenanceStepConflict conflict, IntConsumer test) {
         ConcurrentChangeEnvironment dry = conflict.prepared();
@@ -146,15 +146,16 @@ final class MaintenanceStepConflictTest {
 
     /**
      * Returns the head's fields that must stay unchanged when a maintenance step gives up after a conflict. Omits
-     * {@code objectCutoffMs}, because the sweep can update that field independently of the step.
+     * {@code objectCutoffMs}, the oldest upload time that the head accepts for an append. The sweep can update that
+     * field independently of the step.
      */
     private static List<Object> withoutObjectCutoff(PartitionHead head) {
         return List.of(head.offsets(), head.sealedMax(), head.tail(), head.producers(), head.sizeBytes());
     }
 
     /**
-     * Returns the pages, segments and index entries of the partition that two processes change concurrently in this
-     * test. Omits items below the log start, which maintenance may delete.
+     * Returns the pages, segments and index entries of the partition in which the test causes a conflict. Omits items
+     * below the log start, which maintenance may delete.
      */
     private static List<ItemQueryResult.ItemWithKey> readItems(ConcurrentChangeEnvironment env) {
         PartitionHead head = env.head();

@@ -70,7 +70,7 @@ final class OffloadIdleProducersStepTest {
     }
 
     @Test
-    void leastRecentlyUsedProducersLeaveTheHeadFirst() {
+    void leastRecentlyUsedStateIsMovedOutOfTheHeadFirst() {
         for (int id = 0; id < 12; id++) {
             setProducer(id, heads.now().minus(Duration.ofMinutes(20 - id)));
         }
@@ -83,7 +83,7 @@ final class OffloadIdleProducersStepTest {
 
     @ParameterizedTest
     @ValueSource(ints = {63, 64, 65, 66, 200})
-    void activeProducersAreMovedOutOfTheHeadIfThereAreTooMany(int count) {
+    void stateOfActiveProducersIsMovedIfTheHeadHasTooMany(int count) {
         for (int id = 0; id < count; id++) {
             setProducer(id, heads.now());
         }
@@ -113,7 +113,7 @@ final class OffloadIdleProducersStepTest {
     }
 
     @Test
-    void producerThatAppendsDuringMaintenanceStaysInTheHead() {
+    void headKeepsProducerStateIfTheProducerAppendsDuringMaintenance() {
         for (int id = 0; id < 9; id++) {
             setProducer(id, heads.now().minus(Duration.ofMinutes(20 - id)));
         }
@@ -128,7 +128,7 @@ final class OffloadIdleProducersStepTest {
     }
 
     @Test
-    void producerWithAnOpenTransactionStaysInTheHead() {
+    void headKeepsStateOfAProducerWithAnOpenTransaction() {
         for (int id = 0; id < 12; id++) {
             setProducer(id, heads.now().minus(Duration.ofMinutes(20 - id)));
         }
@@ -141,7 +141,7 @@ final class OffloadIdleProducersStepTest {
     }
 
     @Test
-    void producerStateIsDeletedOneDayAfterLeavingTheHead() {
+    void producerStateOutsideTheHeadIsDeletedAfterOneDay() {
         offloadAll(idempotent(idAndSequence(5, 0, 0), "a", 1));
         Instant offloadedAt = heads.now();
         heads.passes(OffloadIdleProducersStep.EXPIRATION.minusHours(2));
@@ -185,7 +185,7 @@ final class OffloadIdleProducersStepTest {
     }
 
     @Test
-    void producerContinuesItsSequenceAfterLeavingTheHead() {
+    void sequenceNumbersContinueAfterMaintenanceMovesTheProducerState() {
         Bytes first = idempotent(idAndSequence(5, 0, 0), "a", 1, 2);
         offloadAll(first);
 
@@ -203,7 +203,7 @@ final class OffloadIdleProducersStepTest {
     }
 
     @Test
-    void producerKeepsItsSequenceNumberAfterLeavingTheHeadTwice() {
+    void sequenceNumberIsKeptAfterMaintenanceMovesTheProducerStateTwice() {
         offloadAll(idempotent(idAndSequence(5, 0, 0), "a", 1));
         offloadAll(idempotent(idAndSequence(5, 0, 1), "b", 2));
 
@@ -213,7 +213,7 @@ final class OffloadIdleProducersStepTest {
     }
 
     @Test
-    void delayedDuplicateIsRejectedAfterItsProducerLeftTheHead() {
+    void delayedDuplicateIsRejectedAfterMaintenanceMovesTheProducerState() {
         FaultInjector faults = new FaultInjector().lose(StoreCall::isHeadUpdate, 1, Loss.LATE);
         assertThat(append(faults, idempotent(idAndSequence(5, 3, 0), "a", 7)))
                 .isInstanceOf(ResultOrError.Success.class);

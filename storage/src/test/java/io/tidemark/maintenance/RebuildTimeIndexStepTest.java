@@ -59,8 +59,8 @@ final class RebuildTimeIndexStepTest {
     private static MaintenanceStepResult runWithTimeFor(LogWithStoreCallCounter log, int parts) {
         Instant end = log.env.now().plusSeconds(1);
         int[] readings = {0};
-        // The time index rebuild reads the clock once at its start and once per page. So this clock counts its
-        // readings, and jumps to the deadline after the given number of pages.
+        // Make the time index rebuild time out after the given number of pages. It reads the clock once at its start
+        // and once per page. So this clock counts its readings, and then jumps to the rebuild's deadline.
         Clock clock = clock(() -> readings[0]++ > parts ? end : log.env.now());
         MaintenanceStepInput job =
                 new MaintenanceStepInput(log.env.topic, log.env.partition, log.head(), log.env.now(), end);
@@ -121,9 +121,11 @@ final class RebuildTimeIndexStepTest {
     }
 
     /**
-     * The time index needs a rebuild when the record with the largest timestamp is deleted. Maintenance detects this by
-     * reading the pages below the log start. Here the record with the next largest timestamp is deleted during the
-     * rebuild. So maintenance must check those pages again before it removes them.
+     * Deleting the record with the largest timestamp triggers a rebuild of the time index. During that rebuild, this
+     * test also deletes the record with the next largest timestamp. That requires a second rebuild.
+     *
+     * <p>Maintenance detects such a deletion by reading the pages of deleted records. So it must read them again after
+     * the first rebuild, before it removes them.
      */
     @Test
     void timeIndexIsRebuiltAgainIfRecordsAreDeletedDuringRebuild() {
@@ -150,7 +152,10 @@ final class RebuildTimeIndexStepTest {
                         LogWithStoreCallCounter.timestampMs(PARTS - 1), 3, LogWithStoreCallCounter.begin(2)));
     }
 
-    /** The time index needs no rebuild, because deleting all records resets the largest timestamp in the head. */
+    /**
+     * Deleting the record with the largest timestamp normally triggers a rebuild of the time index. Deleting all
+     * records does not, because it resets the largest timestamp that is stored in the head.
+     */
     @Test
     void deletingAllRecordsCausesNoTimeIndexRebuild() {
         LogWithStoreCallCounter log = logWithLargestTimestampFirst();
@@ -166,7 +171,7 @@ final class RebuildTimeIndexStepTest {
     }
 
     @Test
-    void decidingWhetherToRebuildReadsOnlyItemsBelowLogStart() {
+    void checkForOutdatedTimeIndexReadsOnlyItemsBelowLogStart() {
         LogWithStoreCallCounter log = new LogWithStoreCallCounter(150, 150);
         log.moveLow(4);
 
@@ -218,7 +223,7 @@ final class RebuildTimeIndexStepTest {
         LogWithStoreCallCounter log = logWithLargestTimestampFirst();
         log.moveLow(1);
         int runs = 0;
-        // Each run indexes three pages and then times out. The next run resumes at the last of these pages.
+        // Each attempt to rebuild the time index times out after three pages. The next one resumes at the third page.
         while (runWithTimeFor(log, 3) instanceof MaintenanceStepResult.Unfinished) {
             runs++;
             assertThat(runs).isLessThan(PARTS);
@@ -229,7 +234,7 @@ final class RebuildTimeIndexStepTest {
     }
 
     @Test
-    void interruptedRebuildRestartsIfTheIndexedRecordsWereDeleted() {
+    void interruptedTimeIndexRebuildRestartsIfIndexedRecordsWereDeleted() {
         LogWithStoreCallCounter log = logWithLargestTimestampFirst();
         log.moveLow(1);
         runWithTimeFor(log, 2);
@@ -252,9 +257,9 @@ final class RebuildTimeIndexStepTest {
     }
 
     /**
-     * A rebuild of the time index is interrupted, and then all records are deleted. The rebuild must start over, and
-     * forget the largest timestamp that it has seen. It indexes only pages that exceed this timestamp, so it could
-     * otherwise skip new pages.
+     * The time index lists a page only if it has a larger timestamp than all earlier pages. So a rebuild remembers the
+     * largest timestamp so far. Here a rebuild is interrupted, and then all records are deleted. The rebuild must
+     * forget that timestamp and start over. Otherwise it could skip new pages with smaller timestamps.
      */
     @Test
     void interruptedTimeIndexRebuildRestartsIfAllRecordsWereDeleted() {
@@ -275,7 +280,7 @@ final class RebuildTimeIndexStepTest {
 
     /** Old versions of the time index remain if maintenance crashes right after switching to a new version. */
     @Test
-    void timeIndexRebuildDeletesEntriesOfAllOldVersions() {
+    void rebuildDeletesAllOldVersionsOfTheTimeIndex() {
         LogWithStoreCallCounter log = logWithLargestTimestampFirst();
         log.moveLow(1);
         log.set(ItemUpdate.builder().set(PartitionHead.INDEX, ItemValue.of(10)));

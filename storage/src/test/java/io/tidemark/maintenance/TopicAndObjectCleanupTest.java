@@ -97,7 +97,7 @@ final class TopicAndObjectCleanupTest {
     }
 
     @Test
-    void idleMaintenanceReadsOnlyItsQueue() {
+    void maintenanceReadsOnlyItsQueueIfNoWorkIsDue() {
         StoreUsageCounter meter = new StoreUsageCounter();
         MaintenanceRunner metered =
                 new MaintenanceRunner(env.objects(), new MeteredItemStore(env.items(), meter), env.environment());

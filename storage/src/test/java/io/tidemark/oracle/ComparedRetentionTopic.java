@@ -54,8 +54,8 @@ final class ComparedRetentionTopic {
     /** Returns a batch with one record. The whole batch is exactly {@code sizeBytes} long. */
     static Bytes batch(long timestampMs, int sizeBytes) {
         int about = sizeBytes - (filled(timestampMs, sizeBytes).size() - sizeBytes);
-        // The value size computed above can be off by a few bytes, because record lengths are varints. So measure the
-        // batch again, and adjust the value size by the difference.
+        // The record's value must pad the batch to exactly sizeBytes. The first estimate can be off by a few bytes,
+        // because lengths are stored as varints. So build a trial batch, and correct the estimate by the difference.
         Bytes batch = filled(
                 timestampMs, about + sizeBytes - filled(timestampMs, about).size());
         assertThat(batch.size()).isEqualTo(sizeBytes);

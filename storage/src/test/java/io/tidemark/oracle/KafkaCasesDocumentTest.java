@@ -17,7 +17,7 @@ class KafkaCasesDocumentTest {
     private static final Path TESTS = Path.of("src/test/java/io/tidemark/oracle");
 
     @Test
-    void testsReferOnlyToDocumentedCases() throws IOException {
+    void everyKafkaCaseNumberInATestTagIsDocumented() throws IOException {
         assertThat(casesInTests()).isNotEmpty().isSubsetOf(casesInPage("(?m)^\\| D(\\d\\d) "));
     }
 

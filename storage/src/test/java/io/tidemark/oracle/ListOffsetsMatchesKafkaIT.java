@@ -57,7 +57,7 @@ class ListOffsetsMatchesKafkaIT {
 
     @Tag("D02")
     @Test
-    void earliestPendingUploadOffsetOfEmptyLogIsZero_differsFromKafka() {
+    void emptyLogReturnsZeroForEarliestPendingUpload_differsFromKafka() {
         String topic = both.topic();
         assertThat(both.broker().listOffset(topic, EARLIEST_PENDING_UPLOAD)).isEqualTo(Listed.NO_MATCH);
         assertThat(both.tidemark().listOffset(topic, EARLIEST_PENDING_UPLOAD)).isEqualTo(Listed.of(0, -1));

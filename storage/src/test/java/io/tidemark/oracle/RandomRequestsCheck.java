@@ -50,7 +50,7 @@ final class RandomRequestsCheck {
     /**
      * Prepares a run of random requests, which are generated from the seed.
      *
-     * @param log creates the Tidemark log that the test checks, from the stores and the clock of the test
+     * @param log factory for the Tidemark log under test
      */
     RandomRequestsCheck(
             long seed,

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class RandomRequestsTest {
     @Test
-    void responsesToRandomRequestsMatchTheModel() throws InterruptedException {
+    void responsesToRandomRequestsMatchAnInMemoryReferenceImplementation() throws InterruptedException {
         SeededTestRunner.forEach(
                 30, 100, seed -> new RandomRequestsCheck(seed, TestStores.inMemory(), Optional.empty()).run());
     }

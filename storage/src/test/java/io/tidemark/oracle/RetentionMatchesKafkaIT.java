@@ -145,8 +145,8 @@ class RetentionMatchesKafkaIT {
     }
 
     /**
-     * Returns new stores in memory, in which Tidemark keeps its data. A subclass overrides this method to run the same
-     * tests through Tidemark's Kafka port.
+     * Returns new stores in memory, in which Tidemark keeps its data. The returned object also decides how the tests
+     * call Tidemark. A subclass overrides this method to call it through its Kafka port.
      */
     TestStores stores() {
         return TestStores.inMemory();

@@ -111,8 +111,9 @@ class TransactionalProducerMatchesKafkaIT {
         sends(Errors.NONE, 0, 1);
         sends(Errors.NONE, 0, 0);
         ends("same id, epoch 1", 0, true);
-        // The commit above raised the producer epoch from 0 to 1. The broker finishes the commit asynchronously, and
-        // only then rejects the old epoch. The next line waits for that: it retries on CONCURRENT_TRANSACTIONS.
+        // The commit raised the producer epoch from 0 to 1, but the broker finishes it asynchronously. Only then does
+        // it reject epoch 0. So first send a batch with epoch 1, which is retried until the commit has finished. That
+        // batch has a wrong sequence number, so it is not stored.
         sends(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, 1, 2);
         sends(Errors.INVALID_PRODUCER_EPOCH, 0, 2);
         sends(Errors.NONE, 1, 0);

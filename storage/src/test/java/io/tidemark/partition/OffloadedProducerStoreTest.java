@@ -59,7 +59,7 @@ final class OffloadedProducerStoreTest {
     }
 
     @Test
-    void slowOffloadDoesNotOverwriteNewerProducerState() {
+    void slowMoveOfProducerStateDoesNotOverwriteNewerState() {
         append(0);
         FaultInjector slow = new FaultInjector().beforeFirst(call -> call.kind() == Kind.PUT, () -> {
             append(1);
@@ -73,7 +73,7 @@ final class OffloadedProducerStoreTest {
     }
 
     @Test
-    void slowSecondOffloadDoesNotOverwriteNewerProducerState() {
+    void slowUpdateOfProducerItemDoesNotOverwriteNewerState() {
         append(0);
         offloadAll(StoreInterceptor.NONE);
         append(1);
@@ -89,8 +89,12 @@ final class OffloadedProducerStoreTest {
         assertThat(append(3)).isEqualTo(3);
     }
 
+    /**
+     * The state of idle producers moves from the head into separate items. The head stores an offset that is above the
+     * last batch of each moved producer. A slow move must not lower this offset after another process has raised it.
+     */
     @Test
-    void offsetBoundOfOffloadedProducersNeverDecreases() {
+    void slowMoveOfProducerStateKeepsHigherOffsetInTheHead() {
         append(0);
         ItemUpdate raise = ItemUpdate.builder()
                 .set(PartitionHead.OFFLOADED_BELOW, ItemValue.of(100))
@@ -108,7 +112,7 @@ final class OffloadedProducerStoreTest {
      * head.
      */
     @Test
-    void duplicateIsDetectedAfterItsProducerWasOffloaded() {
+    void duplicateIsDetectedAfterProducerStateMovesOutOfTheHead() {
         Bytes batch = idempotent(idAndSequence(5, 0, 0), "a", 1);
         FaultInjector slow = new FaultInjector().beforeFirst(StoreCall::isHeadUpdate, () -> {
             value(produce(env.process(), 0, batch));
@@ -126,7 +130,7 @@ final class OffloadedProducerStoreTest {
      */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void slowAppendDoesNotReopenTheTransactionOfAnOffloadedProducer(boolean offloadedStateIsDeleted) {
+    void slowAppendDoesNotReopenTransactionAfterProducerStateIsMoved(boolean offloadedStateIsDeleted) {
         ProducerEpoch producer = value(
                 env.process().initProducer(InitProducerIdParameters.begin(Optional.of("t"), Duration.ofMinutes(1))));
         ProduceRequest request = new ProduceRequest(

@@ -51,7 +51,7 @@ final class ParallelCallsTest {
      * The calls run in groups of 3. The calling thread runs one call of each group itself, so the executor gets only 2.
      */
     @Test
-    void groupsOfParallelCallsRunOneAfterAnother() {
+    void callsAboveTheConcurrencyLimitWaitForEarlierCalls() {
         List<Runnable> submitted = new ArrayList<>();
         List<Integer> seen = new ArrayList<>();
         List<Integer> elements = IntStream.range(0, 7).boxed().toList();

@@ -69,7 +69,7 @@ class SizeRoutingObjectStoreTest extends SizeRoutingObjectStoreContract {
     }
 
     @Test
-    void wrappingAStoreTwiceIsANoOp() {
+    void storeThatAlreadyRoutesBySizeIsNotWrappedAgain() {
         ObjectStore routing = objects();
         assertThat(SizeRoutingObjectStore.of(routing, items(), PARALLEL)).isSameAs(routing);
     }

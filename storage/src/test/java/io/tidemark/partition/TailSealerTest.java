@@ -48,7 +48,7 @@ final class TailSealerTest {
     }
 
     @Test
-    void timeIndexPointsToFirstBatchNewerThanAllEarlierPages() {
+    void timeIndexEntryPointsToFirstBatchThatRaisesMaxTimestamp() {
         append(500);
         seal.seal(partition, env.head(0));
         append(500);
@@ -112,7 +112,7 @@ final class TailSealerTest {
     }
 
     @Test
-    void sealerReusesLeftoverPageEvenIfTheTailHasGrown() {
+    void pageOfCrashedSealIsReusedEvenIfTailHasGrown() {
         append(300);
         PartitionHead shorter = env.head(0);
         append(100);
@@ -144,7 +144,7 @@ final class TailSealerTest {
     }
 
     @Test
-    void sealerReusesLeftoverPageWithMoreBatchesThanExpected() {
+    void sealerWithStaleHeadReusesLongerPageOfCrashedSeal() {
         append(300);
         PartitionHead shorter = env.head(0);
         append(100);

@@ -61,7 +61,7 @@ final class TopicCacheTest {
     }
 
     @Test
-    void freshReadReplacesTheCachedTopic() {
+    void readingATopicFromTheStoreUpdatesTheCache() {
         put("orders");
         reader.cachedOrRead(ORDERS);
         Topic second = put("orders");

@@ -45,7 +45,7 @@ final class AppendDecisionTest {
     private static final long ARRIVED = 50;
 
     @Test
-    void batchWithoutProducerIsAppended() {
+    void batchWithoutProducerIdIsAppended() {
         assertThat(decide(head(Map.of()), plain())).isEqualTo(new AppendDecision.Append(Optional.empty()));
     }
 
@@ -94,7 +94,7 @@ final class AppendDecisionTest {
     }
 
     @Test
-    void appendNeedsNoExtraReadIfHeadHoldsAllProducers() {
+    void newProducerNeedsNoExtraReadIfNoProducerWasEvicted() {
         assertThat(change(decide(head(Map.of()), batch(0, 40))).before()).isEmpty();
     }
 
@@ -114,7 +114,8 @@ final class AppendDecisionTest {
         PartitionHead head = head(Map.of());
         PendingBatch batch = transactional(0, 0);
         batch.transactionConfirmed(TRANSACTION, head, ARRIVED);
-        // Simulate the end of a transaction: increment the counter in the head that makes delayed appends fail.
+        // When a transaction ends, it increments a fencing counter in the head, so that delayed appends fail. Simulate
+        // this with a head whose counter is 1 instead of 0.
         PartitionHead fenced = new PartitionHead(
                 head.offsets(),
                 head.tail(),

@@ -285,8 +285,8 @@ final class AppendTest {
     }
 
     /**
-     * Makes partition 0 reject batches that were uploaded before the given time. The sweep does this first, because it
-     * may then delete the objects of such batches as unused.
+     * Makes partition 0 reject batches that were uploaded before the given time. The sweep does the same before it
+     * deletes old unused objects, so that no append refers to a deleted object.
      */
     private void raiseObjectCutoff(long objectCutoffMs) {
         env.items()

@@ -41,8 +41,8 @@ final class ConcurrentAppendTest {
 
     @Test
     void appendSucceedsDespiteRepeatedHeadUpdateConflicts() {
-        // This update forces an append in flight to retry. It increments a counter in the head, and an append commits
-        // only if that counter is unchanged.
+        // An append commits only if the fencing counter, a number in the head, is unchanged. So incrementing the
+        // counter forces a running append to retry.
         ItemUpdate fenceAppends =
                 ItemUpdate.builder().add(PartitionHead.FENCING_COUNTER, 1).build();
         FaultInjector gate = new FaultInjector().beforeEach((call, number) -> {

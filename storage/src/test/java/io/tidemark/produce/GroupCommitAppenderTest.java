@@ -42,7 +42,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Tests combined appends: one head update that appends the batches of several requests. Each test delays the first head
+ * Tests group commits: one head update that appends the batches of several requests. Each test delays the first head
  * update, so that later requests queue up and share the second update.
  */
 final class GroupCommitAppenderTest {
@@ -57,7 +57,7 @@ final class GroupCommitAppenderTest {
 
     @ParameterizedTest
     @EnumSource(Loss.class)
-    void combinedAppendStoresEachBatchOnceDespiteLostResponse(Loss loss) throws InterruptedException {
+    void groupCommitStoresEachBatchOnceDespiteLostResponse(Loss loss) throws InterruptedException {
         faults.lose(StoreCall::isHeadUpdate, 2, loss);
 
         List<Long> offsets = append(plain("a", 1), plain("b", 2, 3), plain("c", 4), plain("d", 5, 6));
@@ -68,13 +68,14 @@ final class GroupCommitAppenderTest {
     }
 
     /**
-     * The response to a head update is lost, and each batch must still be stored exactly once. This test covers the
-     * separate code path for an object store on this machine. There, one thread both stores and appends the batches of
-     * several requests.
+     * Checks that each batch is stored exactly once, even if the response to a head update is lost.
+     *
+     * <p>Appends take a different code path if objects are stored on this machine instead of in S3. One thread then
+     * both stores and appends the batches of several requests. This test covers that path.
      */
     @ParameterizedTest
     @EnumSource(Loss.class)
-    void lostResponseCausesNoDuplicatesInALocalStore(Loss loss) throws InterruptedException {
+    void lostResponseCausesNoDuplicatesIfObjectsAreStoredLocally(Loss loss) throws InterruptedException {
         FaultInjector local = new FaultInjector()
                 .local()
                 .beforeFirst(call -> call.kind() == Kind.PUT_OBJECT, () -> time.sleep(SLOW_CALL))
@@ -114,7 +115,7 @@ final class GroupCommitAppenderTest {
     }
 
     @Test
-    void resentBatchGetsItsOriginalOffsetAfterACombinedAppend() throws InterruptedException {
+    void resentBatchGetsItsOriginalOffsetAfterAGroupCommit() throws InterruptedException {
         Bytes batch = idempotent(idAndSequence(7, 0, 0), "c", 5);
 
         assertThat(append(plain("a", 1), plain("b", 2, 3, 4), batch)).containsExactly(0L, 1L, 4L);
@@ -133,7 +134,7 @@ final class GroupCommitAppenderTest {
     }
 
     @Test
-    void duplicatesAreDetectedAfterSeveralCombinedAppends() throws InterruptedException {
+    void duplicatesAreDetectedAfterSeveralGroupCommits() throws InterruptedException {
         Bytes[] batches = numberedBatches(9);
 
         assertThat(append(batches)).containsExactly(0L, 1L, 2L, 3L, 4L, 5L, 6L, 7L, 8L);

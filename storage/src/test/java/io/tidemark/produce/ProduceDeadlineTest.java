@@ -73,7 +73,7 @@ final class ProduceDeadlineTest {
     }
 
     @Test
-    void tailIsNotSealedAfterTheDeadline() {
+    void tailIsNotSealedAfterTheRequestDeadline() {
         for (int i = 0; i < SEALED_LENGTH - 1; i++) {
             value(produce(env.process(), 0, plain("a" + i, i)));
         }
@@ -85,7 +85,7 @@ final class ProduceDeadlineTest {
     }
 
     @Test
-    void produceSchedulesMaintenanceEvenAfterTheRequestDeadline() {
+    void maintenanceIsScheduledEvenAfterTheRequestDeadline() {
         FaultInjector gate = new FaultInjector();
         StoreInterceptor slow = passingTheDeadlineAt(StoreCall::isHeadUpdate);
 
@@ -95,7 +95,7 @@ final class ProduceDeadlineTest {
     }
 
     @Test
-    void outcomeIsUnknownIfCommitResponseIsLostAtDeadline() {
+    void appendReportsUnknownOutcomeIfStoreResponseIsLostAtDeadline() {
         FaultInjector lost = new FaultInjector().lose(StoreCall::isHeadUpdate, 1, Loss.LOST_REPLY);
         StoreInterceptor slow = passingTheDeadlineAt(StoreCall::isHeadUpdate);
 

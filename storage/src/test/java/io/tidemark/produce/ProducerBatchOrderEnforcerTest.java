@@ -23,7 +23,7 @@ final class ProducerBatchOrderEnforcerTest {
     }
 
     @Test
-    void nonRetriableErrorOfTheFirstBatchDoesNotBlockTheSecond() {
+    void batchCanBeAppendedAfterThePreviousBatchFailsPermanently() {
         failWithoutRetry(first);
 
         assertThat(canBeAppended(second)).isTrue();

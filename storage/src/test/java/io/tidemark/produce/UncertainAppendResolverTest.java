@@ -81,7 +81,7 @@ final class UncertainAppendResolverTest {
     }
 
     @Test
-    void appendOutcomeIsUnknownIfAPageIsMissing() {
+    void appendOutcomeIsUnknownIfAPageToSearchWasDeleted() {
         appendOthers(48);
         env.items().delete(BatchReferencePage.key(partition, 16), List.of());
 
@@ -91,7 +91,7 @@ final class UncertainAppendResolverTest {
     }
 
     @Test
-    void appendOutcomeIsUnknownIfAllPagesAreMissing() {
+    void appendOutcomeIsUnknownIfAllPagesWereDeleted() {
         appendOthers(16);
         env.items().delete(BatchReferencePage.key(partition, 0), List.of());
 

@@ -15,8 +15,10 @@ final class TransactionalBatchRulesTest {
     private static final String NONE = "-";
 
     /**
-     * Checks the decision for one new batch. {@code isKnown} means that the producer has written to the partition
-     * before. Its last batch is then at offset 40, with epoch 3 and sequences 8 and 9.
+     * Checks whether a producer's new batch is accepted, rejected, or recognized as a duplicate.
+     *
+     * @param isKnown whether the producer has written to the partition before. If so, its last batch is at offset 40,
+     *     with epoch 3 and sequences 8 and 9.
      */
     @ParameterizedTest
     @CsvSource({
@@ -40,7 +42,7 @@ final class TransactionalBatchRulesTest {
         "true,  4/0, true,  3, CONCURRENT_TRANSACTIONS",
         "true,  4/0, false, 3, INVALID_TXN_STATE",
     })
-    void batchThatConflictsWithOpenTransactionIsRejected(
+    void batchIsCheckedAgainstEpochSequenceAndOpenTransaction(
             boolean isKnown, String sent, boolean transactional, String open, String outcome) {
         Optional<ProducerState> known = isKnown
                 ? Optional.of(new ProducerState((short) 3, 10, 5, List.of(new Batch(2, 40))))

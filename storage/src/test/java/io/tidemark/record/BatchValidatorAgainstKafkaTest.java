@@ -40,8 +40,8 @@ class BatchValidatorAgainstKafkaTest {
         NEGATIVE_TIMESTAMP_IN_ANOTHER_CODEC(Errors.INVALID_TIMESTAMP),
         RECORD_LENGTH_THAT_KAFKA_DOES_NOT_CHECK(Errors.INVALID_RECORD),
         /**
-         * A batch has a producer id below -1, and the topic requires another compression codec. Tidemark accepts it as
-         * a batch without a producer. Kafka does so only for batches that it does not recompress.
+         * A batch has a producer id below -1, and must be recompressed with the topic's codec. Kafka rejects this
+         * batch. Tidemark accepts it as a batch without a producer.
          */
         PRODUCER_ID_BELOW_MINUS_ONE_IN_ANOTHER_CODEC(Errors.NONE);
 

@@ -209,7 +209,7 @@ public final class FaultInjector implements StoreInterceptor {
         return this;
     }
 
-    /** Stops injecting failures. A call that has already failed can still take effect later; see {@link Loss#LATE}. */
+    /** Stops injecting failures. Store calls that were already delayed are not cancelled, and can still take effect. */
     public void heal() {
         rules.clear();
     }

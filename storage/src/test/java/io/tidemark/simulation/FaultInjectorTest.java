@@ -31,7 +31,7 @@ final class FaultInjectorTest {
     }
 
     @Test
-    void failedReadNeverHasAnUnknownOutcome() {
+    void failedReadAlwaysReportsThatItChangedNothing() {
         assertThat(call(READ, CALLS)).containsOnlyKeys(Effect.NONE);
     }
 

@@ -24,8 +24,8 @@ public interface StoreInterceptor {
     <T> T intercept(StoreCall call, Supplier<T> action);
 
     /**
-     * Returns whether the intercepted object store claims to be on this machine. Tidemark does not parallelize the
-     * reads and writes of a local store.
+     * Returns whether Tidemark should treat the intercepted object store as local, rather than remote like S3. Tidemark
+     * does not parallelize the reads and writes of a local store.
      */
     default boolean isLocal() {
         return false;

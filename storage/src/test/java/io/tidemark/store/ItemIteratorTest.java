@@ -42,7 +42,7 @@ class ItemIteratorTest {
     }
 
     @Test
-    void itemIteratorRunsOneQueryForEachPage() {
+    void eachCallOfNextPageRunsOneQuery() {
         put("a", "b", "c");
         ItemIterator iterator = new ItemIterator(items, ItemRangeQuery.ascending("p", "a", "c", 2));
         List<Integer> sizes = new ArrayList<>();

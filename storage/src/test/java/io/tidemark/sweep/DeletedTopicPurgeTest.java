@@ -99,8 +99,9 @@ final class DeletedTopicPurgeTest {
     }
 
     /**
-     * Creating or deleting a topic stores a purge request, which tells maintenance to delete the topic's data. After a
-     * crash, the request can remain although the topic exists. Maintenance must then keep the data.
+     * A purge request tells maintenance to delete a topic's data. Deleting a topic stores one. Creating a topic also
+     * stores one, to clean up if the creation fails. After a crash, the request can remain although the topic exists.
+     * Maintenance must then keep the data.
      */
     @Test
     void requestToPurgeALiveTopicIsDiscardedAfterOneHour() {
@@ -165,7 +166,7 @@ final class DeletedTopicPurgeTest {
 
     @ParameterizedTest
     @EnumSource(Stop.class)
-    void nextMaintenanceRunCompletesCrashedTopicPurge(Stop stop) {
+    void maintenanceFinishesPurgingATopicAfterACrash(Stop stop) {
         int calls = callsOfOnePurge();
         for (int at = 1; at <= calls; at++) {
             String where = stop + " call " + at;
@@ -197,7 +198,7 @@ final class DeletedTopicPurgeTest {
     }
 
     @Test
-    void purgeKeepsANewerPurgeRequestForTheSameTopic() {
+    void requestToPurgeATopicAgainSurvivesTheRunningPurge() {
         Topic topic = filled("orders");
         env.process().topics().delete(topic.name());
         purge();
@@ -214,7 +215,7 @@ final class DeletedTopicPurgeTest {
     }
 
     @Test
-    void unreadablePurgeRequestDoesNotBlockOtherPurges() {
+    void unreadableRequestToPurgeOneTopicDoesNotBlockOtherTopics() {
         Topic topic = filled("orders");
         env.process().topics().delete(topic.name());
         TopicId bad = TopicId.parse("00000000-0000-4000-8000-000000000001");

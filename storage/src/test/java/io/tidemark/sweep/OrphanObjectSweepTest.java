@@ -115,7 +115,7 @@ final class OrphanObjectSweepTest {
     }
 
     @Test
-    void slowAppendSucceedsIfItsObjectStillExists() {
+    void slowAppendSucceedsIfTheSweepHasNotDeletedItsObject() {
         Topic topic = env.create("orders", 1);
         ResultOrError<?> late = appendSlowly(topic, HOUR);
 

@@ -39,7 +39,7 @@ final class ReferencedObjectIdsTest {
     }
 
     @Test
-    void fewerPrefixesAreTrackedWhenThereAreTooManyIds() {
+    void fewerS3KeyPrefixesAreTrackedIfThereAreTooManyObjects() {
         ReferencedObjectIds marks = new ReferencedObjectIds(1_000, 0, ObjectId.PREFIX_COUNT);
         List<ObjectId> marked = ids(5_000);
         marked.forEach(marks::add);
@@ -50,7 +50,7 @@ final class ReferencedObjectIdsTest {
     }
 
     @Test
-    void onlyIdsWithAPrefixInTheGivenRangeAreTracked() {
+    void objectsAreTrackedOnlyIfTheirS3KeyPrefixIsInRange() {
         ReferencedObjectIds marks = new ReferencedObjectIds(10, 3, 5);
         for (int prefixNumber = 2; prefixNumber <= 5; prefixNumber++) {
             marks.add(withPrefix(prefixNumber));
@@ -64,7 +64,7 @@ final class ReferencedObjectIdsTest {
     }
 
     @Test
-    void addingTooManyIdsWithTheSamePrefixFails() {
+    void addFailsIfTooManyObjectsShareOneS3KeyPrefix() {
         ReferencedObjectIds marks = new ReferencedObjectIds(100, 7, 8);
         for (int i = 0; i < 100; i++) {
             marks.add(withPrefix(7, i));

@@ -11,8 +11,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests the sweep, which deletes unused objects, in two hard cases. Either the ids of the used objects do not fit into
- * its memory, or another sweep runs concurrently.
+ * Tests the sweep when it has too little memory for the ids of all objects in use. Also tests two sweeps that run at
+ * the same time.
  */
 final class SweepWithLittleMemoryTest {
     private static final int PARTITIONS = 40;

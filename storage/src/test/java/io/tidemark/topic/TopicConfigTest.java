@@ -97,7 +97,7 @@ final class TopicConfigTest {
     }
 
     @Test
-    void configValuesAreNormalizedOnlyForDescribeConfigs() {
+    void configValuesAreKeptVerbatimButDescribeConfigsNormalizesThem() {
         TopicConfig config = config(Map.of("retention.ms", " +5 ", "cleanup.policy", "delete ,delete"));
 
         assertThat(config.overrides()).isEqualTo(Map.of("retention.ms", " +5 ", "cleanup.policy", "delete ,delete"));

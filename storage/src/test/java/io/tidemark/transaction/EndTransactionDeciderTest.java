@@ -76,7 +76,8 @@ final class EndTransactionDeciderTest {
         "CompleteAbort,  5, true,  INVALID_TXN_STATE",
         "CompleteAbort,  4, false, PRODUCER_FENCED",
     })
-    void endTransactionOfOlderClientKeepsTheEpoch(String state, int epoch, boolean committed, String decision) {
+    void endingATransactionKeepsTheEpochForClientsBeforeKafka4(
+            String state, int epoch, boolean committed, String decision) {
         EndTransactionRequest request = new EndTransactionRequest("payments", 7, epoch, committed, false);
         assertThat(summary(EndTransactionDecider.decide(
                         request, Optional.of(item(TransactionItemSamples.named(state))), NO_NEW_PRODUCER_ID)))

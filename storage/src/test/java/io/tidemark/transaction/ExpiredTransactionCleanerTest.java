@@ -202,7 +202,7 @@ final class ExpiredTransactionCleanerTest {
     }
 
     @Test
-    void sweepReschedulesTimeoutCheckThatWouldRunTooLate() {
+    void sweepReschedulesTimeoutCheckIfItIsDueLongAfterTheTimeout() {
         TestTransactionalProducer dead = TestTransactionalProducer.started(process);
         value(dead.send(0, "a"));
         queued().forEach(entry -> env.items().delete(entry.key(), List.of()));
@@ -223,7 +223,7 @@ final class ExpiredTransactionCleanerTest {
      * the delay, and sees nothing to abort. The next maintenance run must abort the transaction.
      */
     @Test
-    void transactionIsAbortedIfItExpiresBeforeItIsStored() {
+    void transactionIsAbortedIfItTimesOutWhileBeingCreated() {
         TestTransactionalProducer client = TestTransactionalProducer.started(process);
         FaultInjector faults = new FaultInjector()
                 .beforeFirst(
@@ -263,7 +263,7 @@ final class ExpiredTransactionCleanerTest {
     }
 
     @Test
-    void queueEntryIsDeletedIfItsTransactionalIdIsMissing() {
+    void maintenanceTaskForUnknownTransactionalIdIsDeleted() {
         TransactionMaintenanceTask entry = new TransactionMaintenanceTask(
                 new TransactionalId("missing"), env.clock().instant());
         env.items().put(entry.key(), entry.encode(), List.of());

@@ -53,7 +53,7 @@ final class OlderClientTest {
     }
 
     @Test
-    void lateMarkerOfAnEndedTransactionDoesNotEndTheNextOne() {
+    void delayedAbortDoesNotEndTheNextTransaction() {
         client.sendIn(0, "a");
         assertThat(value(client.on(stallingProcess()).end(false)).state()).isEqualTo("PrepareAbort");
         value(client.end(false));

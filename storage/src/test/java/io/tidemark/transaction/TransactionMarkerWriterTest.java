@@ -44,7 +44,7 @@ final class TransactionMarkerWriterTest {
         value(process.write(1, FIRST, 0));
         FaultInjector counted = new FaultInjector();
         TransactionWritingProcess newProcess = new TransactionWritingProcess(env, counted);
-        // The test counts store reads below. Load the topic into the cache first, so that it needs no read there.
+        // Load the topic into the cache now, so that reading it does not add to the store calls counted below.
         newProcess.commit(0, OTHER);
         long reads = counted.count(Kind.GET);
         long updates = counted.count(Kind.UPDATE);

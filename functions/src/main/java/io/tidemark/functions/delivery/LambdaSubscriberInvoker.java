@@ -52,11 +52,11 @@ public final class LambdaSubscriberInvoker implements SubscriberInvoker, AutoClo
      * Returns the config that tells a Tidemark Lambda handler which subscriber functions are allowed, and how to
      * invoke them.
      *
-     * @param calls whether the handler needs a Lambda client. Only the handlers that deliver subscriptions need one.
+     * @param needsLambdaClient true only for the handlers that deliver subscriptions
      */
-    public static SubscriberInvocationConfig access(DeliverySettings settings, boolean calls) {
+    public static SubscriberInvocationConfig access(DeliverySettings settings, boolean needsLambdaClient) {
         Function<String, Optional<String>> refusal = SubscriberInvocationConfig.onlyListed(settings.allowed());
-        if (!calls) {
+        if (!needsLambdaClient) {
             return new SubscriberInvocationConfig(
                     refusal,
                     settings.maxPartitions(),
@@ -99,8 +99,8 @@ public final class LambdaSubscriberInvoker implements SubscriberInvoker, AutoClo
     }
 
     /**
-     * Returns whether a call failed because the subscriber function did not answer in time. This happens if the
-     * function's timeout on Lambda is longer than {@link #CALL_LIMIT}.
+     * Returns whether a call failed because Tidemark stopped waiting for the subscriber function. This can happen if
+     * the function's timeout on Lambda is longer than Tidemark allows for one call ({@link #CALL_LIMIT}).
      */
     private static boolean isReadTimeout(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {

@@ -10,8 +10,8 @@ public final class JsonStringSizeEstimator {
     private JsonStringSizeEstimator() {}
 
     /**
-     * Returns how many bytes a UTF-8 text needs when it is escaped as a JSON string. The result is an upper limit. It
-     * counts six bytes for each control character, but a line break needs only two.
+     * Returns the size in bytes of a UTF-8 text after it is escaped as a JSON string. May overestimate: it counts six
+     * bytes for every control character, although some have a shorter escape, like {@code \n}.
      */
     public static long sizeOf(byte[] utf8) {
         long size = utf8.length;

@@ -21,7 +21,8 @@ public final class InvocationRunner {
     /**
      * Creates a runner.
      *
-     * @param commitMargin no HTTP operation or append starts if less than this time remains until Lambda's timeout
+     * @param commitMargin safety margin before Lambda's timeout. An HTTP operation or an append starts only if at least
+     *     this much time is left.
      */
     public InvocationRunner(Clock clock, Duration commitMargin, InvocationObserver observer) {
         this.clock = clock;

@@ -113,10 +113,10 @@ public record IdempotenceAndTransactionFields(
     }
 
     /**
-     * Reads a number from the body or from a header; absent if it is in neither.
+     * Reads a number from the request body or from a header. Returns empty if it is in neither.
      *
-     * @param min the {@code MIN_VALUE} of the number's type, such as {@code Short.MIN_VALUE}. The number must fit into
-     *     that type.
+     * @param min the lowest allowed value. It also determines the highest: for example, {@code Short.MIN_VALUE} allows
+     *     values up to {@code Short.MAX_VALUE}.
      */
     private static Optional<Long> number(
             ApiRequest request, JsonFieldReader body, String field, String header, long min) {

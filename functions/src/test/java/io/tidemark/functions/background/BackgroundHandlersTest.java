@@ -110,7 +110,7 @@ class BackgroundHandlersTest {
     }
 
     @Test
-    void scheduledCheckRetriesADeliveryThatNeverRan() throws IOException {
+    void scheduledInvocationRetriesADeliveryThatNeverRan() throws IOException {
         wake.handleRequest(event(STREAM_EVENT.formatted(topic.id())), left(60));
         started.clear();
 
@@ -134,7 +134,7 @@ class BackgroundHandlersTest {
     }
 
     @Test
-    void wakeHandlerRejectsInputThatIsNotFromDynamoDbStreams() {
+    void eventIsRejectedIfItsRecordsAreNotFromDynamoDbStreams() {
         Map<String, Object> event = Map.of("Records", List.of(Map.of("s3", Map.of())));
         assertThatThrownBy(() -> wake.handleRequest(event, left(60)))
                 .isInstanceOf(IllegalArgumentException.class)

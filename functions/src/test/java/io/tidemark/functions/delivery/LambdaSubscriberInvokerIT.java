@@ -101,7 +101,7 @@ class LambdaSubscriberInvokerIT {
     }
 
     @Test
-    void asynchronousInvocationIgnoresErrors() {
+    void asynchronousInvocationDoesNotThrowIfLambdaThrottlesIt() {
         answer(429, Map.of("X-Amzn-ErrorType", "TooManyRequestsException"), "{}");
         TopicId topic = TopicId.parse("0f8fad5b-d9cb-469f-a165-70867728950e");
         SubscribedPartition partition =

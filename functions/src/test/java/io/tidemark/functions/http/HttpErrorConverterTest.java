@@ -67,7 +67,7 @@ class HttpErrorConverterTest {
     }
 
     @Test
-    void unwrappingAFailedResultThrowsHttpError() {
+    void gettingTheValueOfAFailedResultThrowsHttpError() {
         assertThat(HttpErrorConverter.valueOf(ResultOrError.of(7))).isEqualTo(7);
         assertThatThrownBy(() -> HttpErrorConverter.valueOf(ResultOrError.failure(KafkaError.INVALID_RECORD, "bad")))
                 .isInstanceOf(HttpErrorException.class)

@@ -119,7 +119,7 @@ class InvocationLoggerTest {
     }
 
     @Test
-    void firstInvocationAfterStartOrRestoreIsReportedAsColdStart() {
+    void firstInvocationAfterStartOrSnapshotRestoreIsAColdStart() {
         run(call -> {});
         run(call -> {});
         assertThat(last().path("cold_start").booleanValue()).isFalse();

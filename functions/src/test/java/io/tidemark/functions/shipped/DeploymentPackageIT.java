@@ -147,7 +147,7 @@ class DeploymentPackageIT {
     }
 
     @Test
-    void produceStoresNothingIfLambdaHasTooLittleTimeLeft() {
+    void noRecordIsWrittenIfLambdaHasTooLittleTimeLeft() {
         create("late", "{}");
         String records = "{\"partition_id\":0,\"value\":{\"type\":\"STRING\",\"data\":\"x\"}}";
         JsonNode event = post(TOPICS + "/late/records", records);
@@ -235,7 +235,7 @@ class DeploymentPackageIT {
     }
 
     @Test
-    void responseWithStatus204HasEmptyStringAsBody() {
+    void lambdaFunctionReturnsEmptyStringAsBodyForStatus204() {
         create("deleted", "{}");
         assertThat(call("admin", delete(TOPICS + "/deleted"), 204).path("body")).isEqualTo(TextNode.valueOf(""));
     }

@@ -138,8 +138,8 @@ final class IamActionCollector {
     }
 
     private void records() {
-        // We also need the IAM actions for rebuilding the time index. Maintenance rebuilds it when the record with the
-        // largest timestamp is deleted. So write such a record now, to delete it later.
+        // Write the record with the largest timestamp. Deleting it later makes maintenance rebuild the time index, so
+        // that the IAM actions of a rebuild are recorded too.
         long start = call("POST", TOPICS + "/kept/records", recordJson(2000, LARGE_VALUE))
                 .path("offset")
                 .asLong();
@@ -245,7 +245,10 @@ final class IamActionCollector {
         }
     }
 
-    /** Simulates the subscriber. Fails for large records, so that writing them to the dead-letter topic needs S3. */
+    /**
+     * Simulates a subscriber that rejects large records. Writing them to the dead-letter topic needs an S3 upload, so
+     * the IAM actions of that upload are recorded too.
+     */
     private static SubscriberInvoker.Answer answer(String function, List<DeliveredRecord> records) {
         for (int i = 0; i < records.size(); i++) {
             if (records.get(i).record().value().orElseThrow().size() >= LARGE_VALUE.length()) {

@@ -52,7 +52,7 @@ final class LambdaRuntimeApi implements AutoCloseable {
         return ready;
     }
 
-    /** Returns how many times the function's process was restored from a snapshot (Lambda SnapStart). */
+    /** Returns how many times the tested Lambda function was restored from a SnapStart snapshot. */
     int restores() {
         return restores.get();
     }

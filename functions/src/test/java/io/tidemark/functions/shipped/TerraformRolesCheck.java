@@ -74,7 +74,7 @@ public final class TerraformRolesCheck {
         System.out.println("The roles of " + stack.functions().size() + " functions allow exactly what they call.");
     }
 
-    /** Reports permissions that a Lambda function has but never uses, except those that are granted on purpose. */
+    /** Reports permissions that a Lambda function has but never uses. {@link #NOT_CALLED} lists the exceptions. */
     private void checkCalled(String handler, IamRolePolicy role, Set<Action> called) {
         for (Action action : role.unused(called)) {
             String onlyHere = handler + " " + action.name();

@@ -17,8 +17,8 @@ final class LargeBodyLimiter {
     }
 
     /**
-     * Runs {@code whenFree} as soon as one more large request body may be read into memory. Does not block. When it no
-     * longer needs the body, the caller must call {@link #release} exactly once.
+     * Asks for a permit to read a large request body into memory. Does not block: the callback runs as soon as a permit
+     * is free. The caller must call {@link #release} exactly once, when the body is no longer needed.
      */
     void acquire(Runnable whenFree) {
         synchronized (this) {

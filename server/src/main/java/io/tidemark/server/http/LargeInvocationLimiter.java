@@ -24,11 +24,11 @@ public final class LargeInvocationLimiter {
     /**
      * Waits for a semaphore permit, and then runs {@code call}. This limits how many large invocations run at once.
      *
-     * <p>A long poll (a fetch that waits for new records) gives its permit back while it sleeps. Other invocations keep
-     * theirs while they sleep, to avoid a deadlock. For example, appends can wait for another append that sleeps before
-     * a retry. If the waiting appends held all permits, the sleeping one could never continue.
+     * <p>A fetch gives its permit back while it waits for new records. All other invocations keep their permit until
+     * they end, to avoid a deadlock. For example, an append pauses before a retry, and other appends wait for it. If it
+     * gave its permit back, they could take all permits, and it could never continue.
      *
-     * @param isAbandoned checks whether the client has disconnected; empty unless the call is a long poll
+     * @param isAbandoned checks whether the client has disconnected; present only for a fetch that waits for records
      */
     void run(Optional<BooleanSupplier> isAbandoned, Runnable call) {
         free.acquireUninterruptibly();
@@ -58,8 +58,8 @@ public final class LargeInvocationLimiter {
             try {
                 sleeper.sleep(duration);
             } finally {
-                // The fetch is awake, so it counts toward the concurrency limit again and needs a permit. Waiting for
-                // one cannot deadlock, because the invocations that hold permits never wait for this fetch.
+                // The fetch released its semaphore permit while it waited for new records. Now it needs one again. This
+                // cannot deadlock, because the invocations that hold permits never wait for this fetch.
                 free.acquireUninterruptibly();
             }
             if (isAbandoned.get().getAsBoolean()) {

@@ -27,13 +27,16 @@ final class ServerSentEventStream {
     private static final String TYPE = "text/event-stream";
 
     /**
-     * Query parameters that are not copied into each fetch request. The client's values say where the whole stream
-     * starts and ends. The stream computes the position and limit of each fetch from them.
+     * Query parameters that apply to the whole event stream, such as where it starts and ends. The stream reads its
+     * records with many fetch requests. It copies the client's other parameters into each fetch, but not these.
      */
     private static final List<String> OWN_PARAMETERS = List.of("offset", "from", "limit", "max_wait_ms");
 
     private static final int MAX_FETCHED_RECORDS = 500;
-    /** Replaces a malformed {@code limit} parameter. The first fetch rejects it, so the client gets an error. */
+    /**
+     * The record limit to use if the client's {@code limit} parameter is malformed. A fetch with this limit fails, so
+     * the client gets an error.
+     */
     private static final long INVALID = -1;
 
     private static final int UNAVAILABLE = 503;

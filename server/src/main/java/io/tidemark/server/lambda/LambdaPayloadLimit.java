@@ -24,8 +24,8 @@ public final class LambdaPayloadLimit {
     private LambdaPayloadLimit() {}
 
     /**
-     * Returns whether a request body is within Lambda's size limit. Lambda measures a text body after escaping it as a
-     * JSON string. This method measures it before, so it can accept a text that Lambda would reject.
+     * Returns whether a request body is within Lambda's size limit. For a text body, Lambda also counts the bytes that
+     * JSON escaping adds. This method does not, so it can accept a body that Lambda would reject.
      */
     public static boolean admits(HttpRequest request) {
         if (request.body().size() <= ALWAYS_ADMITTED_BYTES) {

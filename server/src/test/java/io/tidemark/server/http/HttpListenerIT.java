@@ -44,14 +44,14 @@ class HttpListenerIT {
     }
 
     @Test
-    void functionReceivesThePathExactlyAsTheClientSentIt() throws IOException {
+    void lambdaFunctionReceivesTheRequestPathUnchanged() throws IOException {
         for (String path : new String[] {"/a%2Fb", "/a/../b/./c", "//a//b/", "/%C3%A9", "/a+b", "/a:b", "/%00"}) {
             assertThat(get(path).body()).hasValue("GET " + path + " body none");
         }
     }
 
     @Test
-    void functionReceivesRequestsWithEveryHttpMethod() throws IOException {
+    void lambdaFunctionReceivesRequestsWithEveryHttpMethod() throws IOException {
         for (String method : new String[] {"PUT", "OPTIONS", "DELETE", "PATCH", "TRACE", "X-OTHER"}) {
             assertThat(request(method, "/a", "").body()).hasValue(method + " /a body none");
         }
@@ -87,7 +87,7 @@ class HttpListenerIT {
     }
 
     @Test
-    void functionIsNotCalledIfTheBodyIsIncomplete() throws IOException {
+    void requestWithIncompleteBodyCallsNoLambdaFunction() throws IOException {
         int before = CALLS.get();
 
         assertThat(incomplete("Content-Length: 4\r\n\r\nabc").text()).isEmpty();
@@ -135,7 +135,7 @@ class HttpListenerIT {
 
     @Test
     void headersAboveApiGatewaysLimitAreRejected() throws IOException {
-        // The header size limit covers the path and all headers. Count all of these except the value of X-Long.
+        // The path and all headers count toward the size limit. The value of the X-Long header fills the rest.
         int others = "/aHostlocalhostConnectioncloseX-Long".length();
 
         assertThat(longHeader(RequestHeaderValidator.MAX_HEAD_BYTES - others).status())

@@ -30,12 +30,12 @@ final class LargeInvocationLimiterTest {
     }
 
     /**
-     * Each running invocation holds one of the limiter's permits. An append must keep its permit while it sleeps before
-     * a retry, because other appends may wait for it. If those took all permits, the sleeping append could never
-     * continue.
+     * Only a limited number of large requests run at once, and each holds a permit. An append must keep its permit
+     * while it sleeps before a retry. Otherwise, appends that wait for this append could take all permits, which would
+     * be a deadlock.
      */
     @Test
-    void invocationOtherThanLongPollCountsTowardsTheLimitWhileSleeping() throws InterruptedException {
+    void sleepingRequestCountsTowardsTheConcurrencyLimitUnlessLongPolling() throws InterruptedException {
         AtomicBoolean otherHasRun = new AtomicBoolean();
         Thread other = new Thread(() -> limiter.run(Optional.empty(), () -> otherHasRun.set(true)));
         Sleeper sleeper = limiter.pausing(duration -> {

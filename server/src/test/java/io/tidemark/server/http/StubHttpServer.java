@@ -33,8 +33,8 @@ final class StubHttpServer implements AutoCloseable {
     }
 
     /**
-     * Returns a sleeper for fetches that wait for new records. The server runs only one request with a large body at a
-     * time. With this sleeper, a sleeping fetch does not count toward that limit.
+     * Wraps the sleeper with which a fetch waits for new records, so that other requests can run meanwhile. This is
+     * needed because this server runs only one request with a large body at a time.
      */
     Sleeper pausing(Sleeper sleeper) {
         return largeCalls.pausing(sleeper);

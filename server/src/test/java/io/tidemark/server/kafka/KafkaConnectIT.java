@@ -33,7 +33,7 @@ final class KafkaConnectIT {
     private Path directory;
 
     @Test
-    void restartedWorkerContinuesWhereTheConnectorHasStopped() throws Exception {
+    void connectorResumesFromItsLastPositionAfterWorkerRestart() throws Exception {
         Path file = Files.writeString(directory.resolve("lines.txt"), "one\ntwo\n");
         try (TestServer server = new TestServer();
                 KafkaConsumer<String, String> reader = server.consumer(Map.of(

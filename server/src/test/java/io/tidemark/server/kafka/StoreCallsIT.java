@@ -162,7 +162,7 @@ final class StoreCallsIT {
 
     @ParameterizedTest
     @CsvSource({"1, 128, false, true", "1, 129, false, false", "2, 1, false, false", "1, 1, true, false"})
-    void networkThreadRunsOnlySmallPrefetchesOfASingleConsumer(
+    void networkThreadPrefetchesOnlyIfFetchIsSmallAndConsumerIsAlone(
             int partitions, int batches, boolean hasOtherConsumer, boolean usesNetworkThread) throws Exception {
         CallCounter calls = new CallCounter();
         calls.isLocal = true;

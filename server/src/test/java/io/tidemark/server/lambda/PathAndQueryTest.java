@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class PathAndQueryTest {
     @Test
-    void requestPathIsKeptUnchanged() {
+    void parsingDoesNotDecodeOrNormalizeThePath() {
         for (String path : new String[] {"/", "/a%2Fb", "/a/../b", "//a//b/", "/%C3%A9", "/a+b", "/a:b"}) {
             assertThat(PathAndQuery.of(path)).isEqualTo(new PathAndQuery(path, ""));
         }

@@ -60,7 +60,8 @@ final class AwsRequestSender {
     /**
      * Sends a request to AWS, and returns the response.
      *
-     * @param request the builder of the request that {@code send} sends. This method attaches a retry counter to it.
+     * @param request the builder of the request. This method attaches a retry counter to it.
+     * @param send builds the request from that builder, and calls the SDK
      * @throws StoreUnavailableException if the SDK throws an exception
      */
     <R> R call(AwsCall awsCall, AwsRequest.Builder request, Supplier<R> send) {

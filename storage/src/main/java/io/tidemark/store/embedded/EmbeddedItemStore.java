@@ -233,15 +233,15 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
         try {
             changes.apply();
         } catch (RuntimeException | Error e) {
-            // Close the store, because readers could otherwise see half-applied changes. Nothing is lost: the changes
-            // are in the journal, and the next start replays it.
+            // Some changes may be applied and others not. Close the store, so that readers cannot see this state.
+            // Nothing is lost: the changes are in the journal file, and the next start replays it.
             closeImmediately();
             return failures(group, new StoreUnavailableException(Effect.UNKNOWN, "the item store has failed", e));
         }
         return results;
     }
 
-    /** Adds the write to {@code changes} if its conditions hold. Commit the changes before using the result. */
+    /** Adds the write to {@code changes} if its conditions hold. The returned outcome is valid only after commit. */
     private static Supplier<ConditionalWriteResult<Item>> evaluate(PendingItemWrite write, PendingItemChanges changes) {
         ConditionalWriteResult<Item> outcome;
         try {

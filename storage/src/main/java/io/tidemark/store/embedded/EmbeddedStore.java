@@ -29,7 +29,7 @@ public final class EmbeddedStore implements AutoCloseable {
     /**
      * Wraps two stores that are already open.
      *
-     * @param files closes the files of the object store, and unlocks the data directory
+     * @param files a handle whose {@code close()} closes the object store's files and unlocks the data directory
      */
     private EmbeddedStore(EmbeddedItemStore items, ObjectStore objects, Closeable files) {
         this.items = items;

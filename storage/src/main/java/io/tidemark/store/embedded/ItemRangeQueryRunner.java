@@ -37,7 +37,8 @@ final class ItemRangeQueryRunner {
             }
             entries.add(new ItemQueryResult.ItemWithKey(key, item));
             if (entries.size() == range.limit()) {
-                // As in DynamoDB, a result that reaches the limit says where to continue, even if no items are left.
+                // DynamoDB returns a LastEvaluatedKey whenever a query reaches its item limit, even if no items are
+                // left. Do the same here.
                 return pageWithNext(entries, range);
             }
         }

@@ -71,11 +71,11 @@ sealed interface JournaledFileChange {
         }
 
         /**
-         * Applies this write to bytes that were read from the file. So a reader sees the write before it reaches the
-         * file.
+         * Copies this write's bytes into a read buffer. A write does not reach the file at once, because it goes to a
+         * journal first. Readers must see the new bytes in the meantime.
          *
-         * @param from the file position at which the bytes were read
-         * @param target the bytes that were read; only the part that overlaps this write changes
+         * @param from the file position at which the buffer starts
+         * @param target the buffer, already filled from the file; only the part that overlaps this write changes
          */
         void overlay(long from, byte[] target) {
             long first = Math.max(position, from);

@@ -11,8 +11,8 @@ import java.util.Optional;
 import org.h2.mvstore.MVMap;
 
 /**
- * Item changes that the embedded store writes to disk together. The store collects them here and writes them to its
- * journal ({@link #encode}). Only then does it update the items ({@link #apply}). Not thread-safe.
+ * Item changes that are written to the local disk together. The item store collects them here and writes them to its
+ * write-ahead log ({@link #encode}). Only then does it update the items ({@link #apply}). Not thread-safe.
  */
 final class PendingItemChanges {
     private final MVMap<ItemKey, EncodedItem> stored;

@@ -41,7 +41,8 @@ record DeliveryActor(
                 log.subscriptions().deliver(partition, function.calledBy(process), WriteStartDeadline.NONE);
                 return true;
             } catch (StoreUnavailableException e) {
-                // Do not retry the failed delivery. Tidemark checks subscriptions periodically, and must restart it.
+                // Do not retry here. The simulation expects Tidemark's periodic check of subscriptions to restart the
+                // failed delivery.
                 return false;
             }
         });

@@ -29,7 +29,7 @@ final class SimulatedFunction {
     private final List<Event> history = new ArrayList<>();
     private boolean isBroken;
 
-    /** Something that the subscription did in one partition: it called the subscriber, or moved to another offset. */
+    /** A delivery of records to the subscriber, or a seek of the subscription to another offset. */
     private sealed interface Event {
         int partition();
 
@@ -131,8 +131,8 @@ final class SimulatedFunction {
     }
 
     /**
-     * Counts, for each partition, how often the subscription delivered records or was moved to another offset. A test
-     * uses these counts to compare two simulations.
+     * Counts the subscription's deliveries and seeks in each partition. A test uses these counts to compare two
+     * simulations.
      */
     Map<Integer, Long> calls() {
         return history.stream().collect(Collectors.groupingBy(Event::partition, TreeMap::new, Collectors.counting()));

@@ -87,8 +87,8 @@ public final class ActorScheduler {
     }
 
     /**
-     * Simulates a store call that arrives late: runs it after the actors have had {@code steps} more turns. Only the
-     * running actor may call this method.
+     * Simulates a store call that arrives late. The simulated clients run one at a time, in turns. The call takes
+     * effect after {@code steps} more turns. Only the client that is running may call this method.
      */
     void later(int steps, Supplier<?> request) {
         late.add(new DelayedRequest(step + steps, request));

@@ -27,8 +27,8 @@ import java.util.Set;
 /**
  * Simulated client that randomly deletes records or runs maintenance.
  *
- * <p>The sweep deletes only old objects, so this client advances the clock before each sweep. Then even the objects of
- * appends in flight look old, and the sweep races with these appends.
+ * <p>It also provokes races between the sweep and appends in flight. The sweep deletes only old objects. So this client
+ * advances the clock before each sweep, which makes newly uploaded objects look old.
  */
 record MaintenanceActor(
         SimulatedProcess process,

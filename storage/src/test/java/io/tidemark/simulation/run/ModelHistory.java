@@ -25,8 +25,9 @@ public final class ModelHistory<M> {
     }
 
     /**
-     * Returns the current position in the history of the log's expected states. Call this before a request. Afterwards,
-     * pass the position to {@link #during} to get the states that the request may have seen.
+     * Returns the index of the newest state of the test's model of the log. Call this before a request, because the log
+     * can change while the request runs. Afterwards, pass the index to {@link #during} to get all states that the
+     * request may have seen.
      */
     public int mark() {
         return states.size() - 1;

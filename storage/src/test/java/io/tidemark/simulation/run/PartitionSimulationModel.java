@@ -130,8 +130,8 @@ final class PartitionSimulationModel {
     }
 
     /**
-     * Checks an entry of the time index against the stored batches. Time lookups use an entry to skip a range of
-     * offsets. So no batch in that range may have a timestamp above the entry's {@code previousMaxMs}.
+     * Checks an entry of the time index against the stored batches. An entry makes a claim such as "offsets 10 to 19
+     * have no timestamp above 500". Time lookups rely on it to skip those offsets.
      */
     void assertTrue(TimeIndexEntry entry) {
         assertThat(batches)

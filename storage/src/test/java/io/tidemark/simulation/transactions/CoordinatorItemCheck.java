@@ -22,8 +22,8 @@ import java.util.Set;
  */
 final class CoordinatorItemCheck {
     /**
-     * Minimum time that this check gives maintenance to abort a transaction, counted from when it is first stored. This
-     * matters if the transaction has already timed out by then, or is about to.
+     * The test expects maintenance to abort transactions that have timed out. It does not expect this until the
+     * transaction has been stored for this long, even if it times out sooner.
      */
     private static final Duration ABORT_GRACE_PERIOD = Duration.ofSeconds(4);
 

@@ -40,9 +40,10 @@ final class TransactionSimulationModel {
     private final int readOneIn;
 
     /**
-     * Creates a model that checks a random sample of partition changes with a READ_COMMITTED fetch.
+     * Creates a model of the records and transactions that the simulation should have stored.
      *
-     * @param readOneIn the sampling rate; 4 means one fetch for every four changes, on average
+     * @param readOneIn how often to check a partition with a READ_COMMITTED fetch after it has changed. For example, 4
+     *     means after one in four changes, chosen at random.
      */
     TransactionSimulationModel(TopicEnvironment env, WrittenKeyRecorder written, Random random, int readOneIn) {
         this.env = env;

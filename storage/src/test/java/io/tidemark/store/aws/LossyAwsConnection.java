@@ -12,8 +12,8 @@ import java.time.Duration;
 /** Two connections to the same S3 bucket and DynamoDB table: a direct one, and one through a {@link FaultProxy}. */
 final class LossyAwsConnection implements AutoCloseable {
     /**
-     * Timeouts of 2 seconds for AWS requests, only for tests that expect a timeout. On a slow machine, even a normal
-     * request can take longer than this.
+     * Timeouts of 2 seconds for AWS requests. Use them only in tests that expect a timeout. Other tests would become
+     * flaky, because a normal request can take longer on a slow machine.
      */
     private static final AwsCallLimits SHORT_TIMEOUT =
             new AwsCallLimits(Duration.ofSeconds(2), Duration.ofSeconds(2), AwsTestEndpoint.LONG_TIMEOUT.call(), 3, 8);

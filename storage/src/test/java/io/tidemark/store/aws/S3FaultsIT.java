@@ -95,7 +95,7 @@ class S3FaultsIT {
     }
 
     @Test
-    void putToUnreachableS3FailsWithNoEffect() throws IOException {
+    void putReportsThatNothingWasWrittenIfS3IsUnreachable() throws IOException {
         // Reserves a port on which no server listens, so that all connections to this port fail.
         try (Socket reserved = new Socket()) {
             reserved.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));

@@ -44,7 +44,7 @@ class ItemCodecTest {
     }
 
     @Test
-    void randomItemsAreDecodedUnchanged() {
+    void decodingAnEncodedRandomItemReturnsTheOriginal() {
         SplittableRandom random = new SplittableRandom(SEED);
         for (int i = 0; i < ITEMS; i++) {
             Item item = new Item(entries(random, 3));

@@ -80,8 +80,9 @@ class KilledStoreProcessTest {
                 assertThat(stored).as("seed %s, thread %s", SEED, thread).isGreaterThanOrEqualTo(count);
                 ItemValue.Sequence names =
                         (ItemValue.Sequence) item.attribute("names").orElseThrow();
-                // The killed process kept a list of the newest objects that it wrote. For each object, it added the
-                // name and then removed the oldest name. Each kill between these two steps can leave one extra name.
+                // Each writer thread stores the names of its newest objects in a list, normally at most KEPT_NAMES. It
+                // first adds a name, and then removes the oldest one. The test may kill the process between these two
+                // steps. So allow one extra name for each kill.
                 assertThat(names.values())
                         .hasSizeBetween((int) Math.min(stored, Appender.KEPT_NAMES), Appender.KEPT_NAMES + KILLS);
                 for (ItemValue name : names.values()) {

@@ -124,8 +124,8 @@ public final class ClusterMembership implements AutoCloseable {
             return;
         }
         if (isHeartbeatOverdue()) {
-            // This heartbeat is late, so other servers may have taken over this server's consumer groups. Report that
-            // before this server answers requests for groups again.
+            // This heartbeat is late, so other servers may have taken over this server's consumer groups. Run the
+            // recovery callback before this server answers requests for groups again.
             onHeartbeatResumed.run();
         }
         confirmedNanos = begin;

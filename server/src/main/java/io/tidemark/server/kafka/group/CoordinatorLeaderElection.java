@@ -204,8 +204,8 @@ final class CoordinatorLeaderElection {
     }
 
     /**
-     * Tells the group coordinator which topics exist. Otherwise, it would briefly revoke the assignments of consumers.
-     * Called after the coordinator has loaded the groups of a {@code __consumer_offsets} partition.
+     * Tells the group coordinator which topics exist, after it has loaded a {@code __consumer_offsets} partition. If it
+     * did not know a topic, it would briefly take that topic's partitions away from their consumers.
      */
     void loaded(OffsetsTopicPartitionState partition) {
         topicUpdater.ifPresent(CoordinatorMetadataUpdater::refresh);

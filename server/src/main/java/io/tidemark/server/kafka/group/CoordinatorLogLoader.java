@@ -13,8 +13,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Loads the state of consumer groups from {@code __consumer_offsets}. Thread-safe.
  *
- * <p>No other server may append to a partition during the load. So each load first writes a new fencing token into the
- * partition head. Appends with an older token then fail.
+ * <p>If another server appended to a partition during the load, the loaded state could be stale. So each load first
+ * writes a new fencing token into the partition head. Appends with an older token then fail.
  */
 final class CoordinatorLogLoader implements CoordinatorLoader<CoordinatorRecord> {
     private static final Logger LOG = LoggerFactory.getLogger(CoordinatorLogLoader.class);
@@ -47,9 +47,10 @@ final class CoordinatorLogLoader implements CoordinatorLoader<CoordinatorRecord>
     }
 
     /**
-     * Replays a partition of {@code __consumer_offsets} into Kafka's group coordinator, and completes {@code done}. If
-     * a newer load has started meanwhile, {@code done} must stay incomplete. Otherwise the coordinator would mistake
-     * the stale result for the result of the newer load.
+     * Loads a partition of {@code __consumer_offsets} into Kafka's group coordinator, and completes the given future.
+     *
+     * <p>If a newer load of the partition has started meanwhile, the future must stay incomplete. Otherwise the
+     * coordinator would mistake this stale result for the result of the newer load.
      */
     private void load(
             OffsetsTopicPartitionState partition,

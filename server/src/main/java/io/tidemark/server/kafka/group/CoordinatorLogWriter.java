@@ -43,10 +43,10 @@ final class CoordinatorLogWriter implements PartitionWriter {
     /**
      * The transaction that an offset commit belongs to.
      *
-     * @param adds true if the server must add the {@code __consumer_offsets} partition to the transaction. False for
-     *     older clients, which add it themselves with AddOffsetsToTxn.
+     * @param mustAddPartition true if the server must add the {@code __consumer_offsets} partition to the transaction.
+     *     False for older clients, which add it themselves with AddOffsetsToTxn.
      */
-    record Transaction(String transactionalId, boolean adds, ProducerTransaction transaction) {}
+    record Transaction(String transactionalId, boolean mustAddPartition, ProducerTransaction transaction) {}
 
     CoordinatorLogWriter(Tidemark tidemark, CoordinatorLeaderElection leaderElection) {
         this.tidemark = tidemark;
@@ -114,7 +114,7 @@ final class CoordinatorLogWriter implements PartitionWriter {
                 .append(
                         new PartitionBatch(partition.name(), batch),
                         transaction.map(Transaction::transactionalId),
-                        transaction.filter(Transaction::adds).isPresent(),
+                        transaction.filter(Transaction::mustAddPartition).isPresent(),
                         new ProduceRequest.Leader(partition.leaderToken(), transaction.map(Transaction::transaction)));
     }
 

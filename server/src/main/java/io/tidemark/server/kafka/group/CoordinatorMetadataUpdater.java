@@ -54,7 +54,7 @@ final class CoordinatorMetadataUpdater {
     }
 
     /**
-     * Reloads the group coordinator's list of topics if this topic is not in it.
+     * Reloads the group coordinator's list of topics if it lacks this topic's id. A recreated topic has a new id.
      *
      * <p>Call this before reading or committing offsets, because the topic may have been deleted and recreated. The
      * reload makes the coordinator drop the offsets of the deleted topic. Otherwise the new topic could inherit them,

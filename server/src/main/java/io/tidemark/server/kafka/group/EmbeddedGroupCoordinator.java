@@ -120,8 +120,8 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
     }
 
     /**
-     * Lets this server become the leader of {@code __consumer_offsets} partitions that have none. In a single-server
-     * setup, leaders never change, so calls after the first successful one do nothing.
+     * Lets this server become the leader of {@code __consumer_offsets} partitions that have no leader. With a single
+     * server, leaders never change, so this method does nothing once it has succeeded.
      */
     private void runElection() {
         if (!hasLooked || servers.hasOthers()) {

@@ -71,11 +71,13 @@ final class OffsetsTopicPartitionState {
     }
 
     /**
-     * Stops an outdated load, which is a replay of this partition's records into the group coordinator. Throws if the
-     * partition was unloaded, or a newer load has begun, since the given load started.
+     * Throws if an attempt to replay this partition's records into the group coordinator is outdated. An attempt is
+     * outdated once the partition is unloaded, or a newer attempt begins.
+     *
+     * @param loadId identifies the attempt; {@link #markUnloaded} returned it
      */
-    synchronized void checkCurrent(int load) {
-        if (load != loads) {
+    synchronized void checkCurrent(int loadId) {
+        if (loadId != loads) {
             throw new IllegalStateException("a newer attempt to load partition " + number() + " has started");
         }
     }
@@ -84,11 +86,11 @@ final class OffsetsTopicPartitionState {
      * Remembers the fencing token with which this server has become the partition's leader. Call this before the group
      * coordinator replays the partition's records.
      *
-     * @param load identifies this attempt to replay the records; {@link #markUnloaded} returned it
+     * @param loadId identifies this attempt to replay the records; {@link #markUnloaded} returned it
      * @param newToken the fencing token that this server wrote into the partition head
      */
-    synchronized void setLeaderToken(int load, String newToken) {
-        checkCurrent(load);
+    synchronized void setLeaderToken(int loadId, String newToken) {
+        checkCurrent(loadId);
         leaderToken = newToken;
         openTransactions.clear();
     }
@@ -96,17 +98,17 @@ final class OffsetsTopicPartitionState {
     /**
      * Marks the partition as loaded, after the group coordinator has replayed all its records.
      *
-     * @param load identifies this attempt to replay the records; {@link #markUnloaded} returned it
+     * @param loadId identifies this attempt to replay the records; {@link #markUnloaded} returned it
      * @param logEnd the log offset at which the replay ended
-     * @param lastOffset the offset that the coordinator expects for its next record. It can differ from {@code logEnd}:
+     * @param nextOffset the offset that the coordinator expects for its next record. It can differ from {@code logEnd}:
      *     the coordinator keeps its own count, as if it were the partition's only writer.
      * @param whenDone tells the coordinator that the load is complete. Must run before the coordinator receives a
      *     transaction marker.
      */
-    synchronized void loaded(int load, long logEnd, long lastOffset, Runnable whenDone) {
-        checkCurrent(load);
+    synchronized void loaded(int loadId, long logEnd, long nextOffset, Runnable whenDone) {
+        checkCurrent(loadId);
         markersReadTo = logEnd;
-        coordinatorOffset = lastOffset;
+        coordinatorOffset = nextOffset;
         isLoaded = true;
         whenDone.run();
     }
@@ -116,8 +118,8 @@ final class OffsetsTopicPartitionState {
     }
 
     /**
-     * Returns how often the group coordinator has started to load this partition, or has unloaded it. Callers read it
-     * before and after slow work, to detect that their work is outdated.
+     * Returns a counter that increases whenever the group coordinator starts to load this partition, or unloads it.
+     * Read it before and after slow work: if it has changed, the result of that work is outdated.
      */
     synchronized int loads() {
         return loads;

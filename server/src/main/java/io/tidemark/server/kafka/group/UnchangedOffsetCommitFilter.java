@@ -41,8 +41,9 @@ final class UnchangedOffsetCommitFilter {
     /**
      * Remembers that this group member uses the new consumer protocol (KIP-848). Called for each of its heartbeats.
      *
-     * <p>Before this filter answers an offset commit, it sends a classic Heartbeat request to verify the sender's
-     * membership. That does not work with the new protocol, so the filter sends none for these members.
+     * <p>This class acknowledges a repeated offset commit without storing it again. Before that, it sends a classic
+     * Heartbeat request to check that the sender is still in the group. That does not work with the new protocol, so it
+     * skips the check for these members.
      */
     void heartbeat(String memberId) {
         modernMembers.put(memberId, true);

@@ -64,7 +64,8 @@ final class ConnectionRequestQueue {
     }
 
     private boolean canStart(PendingRequest next) {
-        // Only Produce requests may run together. So it is enough to check the type of the first running request.
+        // Produce requests of a connection may run concurrently; any other request runs alone. So if the first started
+        // request is a Produce request, all started requests are.
         return started.isEmpty() || (next.isProduce() && started.getFirst().isProduce());
     }
 
@@ -105,8 +106,8 @@ final class ConnectionRequestQueue {
      * @param receiving the request that is being received
      */
     boolean isStalled(Optional<NetworkReceive> receiving, long nowMs, long maxMs) {
-        // The server cannot read a request until it has allocated memory for it. Count 0 received bytes until then, so
-        // that the server's own delay does not make the client look stalled.
+        // A request may have to wait until the server has memory for it. This delay is not the client's fault, and must
+        // not count as a stall. So treat such a request as not yet begun (0 bytes received).
         int received = receiving
                 .filter(NetworkReceive::memoryAllocated)
                 .map(NetworkReceive::bytesRead)

@@ -71,8 +71,8 @@ final class PendingRequest {
 
     private KafkaReply error(Throwable failure) {
         ApiException error = KafkaExceptionConverter.toKafka(failure, context);
-        // A Produce request with acks=0 has no error response. In that case, throw the error. The server then closes
-        // the connection, so that the client notices the failure.
+        // A Produce request with acks=0 gets no response, so throw its error instead. The server then closes the
+        // connection, so that the client notices the failure.
         return Optional.ofNullable(request.getErrorResponse(error))
                 .map(KafkaReply::of)
                 .orElseThrow(() -> error);

@@ -42,7 +42,7 @@ public final class FetchApi {
     /**
      * Creates the handler of Fetch requests.
      *
-     * @param timer runs a regular check for records that other processes have appended
+     * @param timer polls for records that other processes have appended, so that waiting fetches can return them
      */
     public FetchApi(Tidemark tidemark, Executor workers, ScheduledExecutorService timer, Clock clock) {
         this.tidemark = tidemark;

@@ -40,8 +40,10 @@ final class FetchMemoryLimiter {
     }
 
     /**
-     * Reserves memory for the records of one response, or returns empty if no memory is free. If any memory is free,
-     * even a larger reservation succeeds. Otherwise many small responses could make a large one wait forever.
+     * Reserves memory for the records of one Fetch response, or returns empty if no memory is free.
+     *
+     * <p>As long as one byte is free, a reservation of any size succeeds, even if it exceeds the limit. Without this
+     * rule, many small responses could make a large one wait forever.
      */
     Optional<Reservation> reserve(long bytes) {
         if (freeBytes.addAndGet(-bytes) + bytes <= 0 && bytes > 0) {

@@ -117,8 +117,9 @@ final class NewRecordsWatcher {
      * Lets a fetch wait for new records. The returned future completes when one of the fetch's partitions changes.
      *
      * @param seen the partitions, with the offsets that the fetch saw when it read them
-     * @param changes the change count that {@link #startWatching} returned before the fetch read the partitions. If the
-     *     count is different now, the fetch may have missed an append, so the future completes at once.
+     * @param changes how many times these partitions had changed before the fetch read them, as returned by
+     *     {@link #startWatching}. If they have changed since, the fetch may have missed an append, so the future
+     *     completes at once.
      */
     CompletableFuture<Boolean> nextChange(Map<TopicPartition, PartitionOffsets> seen, long changes) {
         CompletableFuture<Boolean> change = new CompletableFuture<>();

@@ -174,7 +174,7 @@ final class PendingFetch {
      * Starts to read the records that the consumer will probably fetch next. If the read is cheap and no other prefetch
      * exists, it runs on the calling network thread. This saves a thread switch. Otherwise a worker thread runs it.
      *
-     * @param isCheap whether the read uses only local stores, and will probably return few batches
+     * @param isCheap whether the read uses only storage on this machine, and will probably return few batches
      */
     private void prefetch(FetchRequest read, boolean isCheap) {
         FetchPrefetcher prefetcher = tidemark.prefetcher();

@@ -156,8 +156,9 @@ public final class ProduceApi {
     }
 
     /**
-     * Returns the error code to send. Kafka 3.8 and 3.9 clients get TRANSACTION_ABORTABLE instead of
-     * INVALID_TXN_STATE. This tells them to abort the transaction.
+     * Returns the error code for a Produce response. Version 11 of the request (Kafka 3.8 and 3.9) introduced
+     * TRANSACTION_ABORTABLE, which tells the client to abort its transaction. For exactly this version, that error
+     * replaces INVALID_TXN_STATE.
      */
     private static short errorCode(short version, KafkaError error) {
         return error == KafkaError.INVALID_TXN_STATE && version == VERSION_WITH_ABORTABLE

@@ -119,8 +119,8 @@ final class ProduceQueue {
                 new CompletableFuture<>();
 
         /**
-         * Completes when the batches of these requests are queued for appending; they may not be stored yet. The
-         * connection's next append waits for this future, so that its batches cannot overtake these.
+         * Keeps a connection's Produce requests in order. The requests are appended in groups, and the next group waits
+         * for this future. It completes when this group's batches are queued for appending; they may not be stored yet.
          */
         private final CompletableFuture<Boolean> queued = new CompletableFuture<>();
 
@@ -161,7 +161,6 @@ final class ProduceQueue {
             return rest.get();
         }
 
-        /** Stops collecting requests for this append, and returns those collected so far. */
         List<Supplier<ProduceRequest>> close() {
             synchronized (ProduceQueue.this) {
                 closed.countDown();

@@ -12,7 +12,7 @@ final class OffsetsTopicPartitionStateTest {
     private final List<String> reported = new ArrayList<>();
 
     @Test
-    void supersededLoadCannotChangeThePartitionState() {
+    void attemptToLoadPartitionFailsAfterANewerAttemptStarts() {
         int first = partition.markUnloaded();
         partition.setLeaderToken(first, "first");
         int second = partition.markUnloaded();

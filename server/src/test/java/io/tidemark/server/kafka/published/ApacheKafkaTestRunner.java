@@ -38,11 +38,15 @@ abstract class ApacheKafkaTestRunner {
             "writes records of the far future to topics of Kafka Streams; a broker allows it for all topics at once";
 
     /**
-     * Reason to skip a flaky test. In Kafka's consumer, a metadata update can delay the Fetch until poll() times out.
+     * Reason to skip Kafka's test of fetching an invalid offset. It is flaky because a metadata update can delay the
+     * consumer's Fetch request until poll() times out.
      */
     private static final String CLIENT_WAITS = "fails at times, because the client does not send a fetch request";
 
-    /** Reason to skip a flaky test. After an interrupt, Kafka's consumer can close without sending LeaveGroup. */
+    /**
+     * Reason to skip Kafka's test of closing an interrupted consumer. It is flaky because the consumer can close
+     * without sending LeaveGroup.
+     */
     private static final String CLIENT_STAYS = "fails at times, because the client does not ask to leave its group";
 
     /** Maps each skipped test to the reason for skipping it. */

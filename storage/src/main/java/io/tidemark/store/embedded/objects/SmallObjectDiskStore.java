@@ -192,8 +192,8 @@ final class SmallObjectDiskStore implements Closeable {
         Map<ObjectPackFile, List<PackedObject>> byFile = objects.stream().collect(groupingBy(PackedObject::file));
         for (Map.Entry<ObjectPackFile, List<PackedObject>> entry : byFile.entrySet()) {
             entry.getKey().delete(entry.getValue());
-            // An object can have several copies on disk, and the index points to the newest one. Keep the index entry
-            // if only an older copy was deleted.
+            // The index maps each key to the newest copy of its object on disk. If the copy that was just deleted is an
+            // older one, the key must stay in the index.
             for (PackedObject object : entry.getValue()) {
                 if (index.get(object.key()).equals(Optional.of(object))) {
                     index.remove(object.key());

@@ -53,7 +53,7 @@ class LocalObjectStoreTest extends ObjectStoreContract {
     }
 
     @Test
-    void smallObjectGetsItsOwnFileIfPackFilesAreFull() throws IOException {
+    void smallObjectGetsItsOwnFileIfSharedFilesAreFull() throws IOException {
         SmallObjectDiskStore.CapacityLimits limits = new SmallObjectDiskStore.CapacityLimits(1, 9, 9);
         try (LocalObjectStore full = LocalObjectStore.open(directory.resolve("full"), diskFiles, limits, 0)) {
             full.putIfAbsent("a", Bytes.utf8("1"));
@@ -154,7 +154,7 @@ class LocalObjectStoreTest extends ObjectStoreContract {
     }
 
     @Test
-    void onlyOnePutWinsWhenSmallAndLargeObjectsRace() throws Exception {
+    void onlyOneConcurrentPutToAKeySucceedsRegardlessOfSize() throws Exception {
         for (int round = 0; round < 20; round++) {
             String key = "race/" + round;
             List<Boolean> created = ConcurrentRunner.run(6, thread -> switch (thread % 3) {

@@ -43,8 +43,8 @@ class PackedObjectsCrashTest {
     private final List<Map<String, Bytes>> states = new ArrayList<>(List.of(Map.of()));
 
     /**
-     * Element i is what the store would contain if put or delete number i succeeded. The test allows these objects
-     * after a crash, because even a failed put may have reached the disk.
+     * For each put or delete, the objects that the store would contain if that call succeeded. Even a failed put may
+     * have reached the disk. So the test uses this list to decide which objects may exist after a crash.
      */
     private final List<Map<String, Bytes>> attempts = new ArrayList<>();
 
@@ -163,8 +163,8 @@ class PackedObjectsCrashTest {
             }
         }
         for (Map.Entry<String, byte[]> file : contents.byFile.entrySet()) {
-            // A file that was created or deleted just before a crash may or may not exist afterwards. Such a file is
-            // empty in 'contents'. To test both outcomes, create an empty file only half of the time.
+            // A file that was created or deleted just before a crash may or may not exist afterwards. The test records
+            // such a file as empty. To cover both outcomes, restore empty files only half of the time.
             if (file.getValue().length > 0 || random.nextBoolean()) {
                 Files.write(crashed.resolve(file.getKey()), file.getValue());
             }

@@ -112,7 +112,8 @@ class SmallObjectDiskStoreTest {
     }
 
     /**
-     * The store moves object "0" to a new file, but fails to truncate the old file. So the old file keeps a stale copy.
+     * Deleting objects 1 to 3 leaves their file mostly unused, so the store moves object 0 to a new file. Truncating
+     * the old file fails, so it keeps a stale copy of object 0.
      */
     @Test
     void staleCopyDoesNotRestoreDeletedObjectOnRestart() throws IOException {
