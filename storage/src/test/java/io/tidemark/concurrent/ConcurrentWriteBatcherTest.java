@@ -46,17 +46,20 @@ class ConcurrentWriteBatcherTest {
             }
             return commit(group);
         });
-        ConcurrentRunner.run(THREADS, thread -> {
-            if (thread > 0) {
-                ConditionWaiter.open(firstIsIn);
-            }
-            if (thread == 1) {
-                firstMayFinish.countDown();
-            }
-            return commit.run(thread);
-        });
-        assertThat(groups.get(0)).containsExactly(0);
-        assertThat(groups.stream().mapToInt(List::size).sum()).isEqualTo(THREADS);
+        List<Thread> threads = IntStream.range(0, 3).mapToObj(request -> new Thread(() -> commit.run(request))).toList();
+        threads.get(0).start();
+        ConditionWaiter.open(firstIsIn);
+        for (Thread later : threads.subList(1, 3)) {
+            later.start();
+            ConditionWaiter.holds("the request waits", () -> later.getState() == Thread.State.WAITING);
+        }
+
+        firstMayFinish.countDown();
+        for (Thread thread : threads) {
+            thread.join();
+        }
+
+        assertThat(groups).containsExactly(List.of(0), List.of(1, 2));
     }
 
     @Test
