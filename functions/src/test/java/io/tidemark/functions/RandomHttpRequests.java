@@ -81,7 +81,7 @@ final class RandomHttpRequests {
     }
 
     /** A random request. Its body is {@code bytes} if present, and otherwise {@code text}. */
-    record Sent(String method, String target, Map<String, String> headers, String text, Optional<Bytes> bytes) {
+    record GeneratedRequest(String method, String target, Map<String, String> headers, String text, Optional<Bytes> bytes) {
         HttpAnswer to(InMemoryApiClient api) {
             return bytes.map(body -> api.sendBinary(method, target, headers, body.toByteArray()))
                     .orElseGet(() -> api.send(method, target, headers, text));
@@ -95,19 +95,19 @@ final class RandomHttpRequests {
         }
     }
 
-    Sent next() {
+    GeneratedRequest next() {
         Route route = pick(RouteTable.ALL);
         String method = chance(40) ? pick(METHODS) : route.method();
         boolean octets = route.operationId().equals("produceBatch");
         String target = damage(path(route) + query(route), 12);
         Map<String, String> headers = headers(octets);
         if (octets) {
-            return new Sent(method, target, headers, "", Optional.of(damage(batch())));
+            return new GeneratedRequest(method, target, headers, "", Optional.of(damage(batch())));
         }
         String text = chance(2_000) ? " ".repeat(HttpLimits.MAX_CARRIED_BYTES + 1) : damage(body(route), 2);
         return chance(8)
-                ? new Sent(method, target, headers, "", Optional.of(damage(Bytes.utf8(text))))
-                : new Sent(method, target, headers, text, Optional.empty());
+                ? new GeneratedRequest(method, target, headers, "", Optional.of(damage(Bytes.utf8(text))))
+                : new GeneratedRequest(method, target, headers, text, Optional.empty());
     }
 
     private String path(Route route) {

@@ -28,7 +28,7 @@ class RandomHttpRequestsTest {
         RandomHttpRequests requests = new RandomHttpRequests(random);
         Map<Integer, Integer> statuses = new TreeMap<>();
         for (int i = 0; i < REQUESTS; i++) {
-            RandomHttpRequests.Sent sent = requests.next();
+            RandomHttpRequests.GeneratedRequest sent = requests.next();
             String described = "seed %d, request %d: %s".formatted(seed, i, sent);
             try {
                 HttpAnswer answer = sent.to(api);

@@ -48,7 +48,7 @@ final class ConsumerGroupHttpIT {
                 assertThat(reset(api).status()).isEqualTo(409);
             }
 
-            HttpApiClient.Answer moved = reset(api);
+            HttpApiClient.StatusAndBody moved = reset(api);
             assertThat(moved.status()).as(moved.body()).isEqualTo(200);
             assertThat(moved.json().at("/data/0/offset").asInt()).isEqualTo(4);
             JsonNode lags = api.get("/consumer-groups/shop/lags").json();
@@ -63,7 +63,7 @@ final class ConsumerGroupHttpIT {
         }
     }
 
-    private static HttpApiClient.Answer reset(HttpApiClient api) throws Exception {
+    private static HttpApiClient.StatusAndBody reset(HttpApiClient api) throws Exception {
         return api.post(
                 "/consumer-groups/shop/offsets:reset",
                 "{\"topic_name\":\"orders\",\"timestamp\":\"2023-11-14T22:13:24Z\"}");

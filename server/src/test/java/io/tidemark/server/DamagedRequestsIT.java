@@ -95,7 +95,7 @@ class DamagedRequestsIT {
         server = LocalServer.start(
                 ServerOptions.DEFAULT.withPort(0).withKafkaPort(0).withLocation(new DataLocation.Memory()));
         http = new RawHttpClient(server.url());
-        HttpApiClient.Answer created =
+        HttpApiClient.StatusAndBody created =
                 new HttpApiClient(server.url()).post("/topics", "{\"topic_name\":\"t\",\"partitions_count\":1}");
         assertThat(created.status()).as(created.body()).isEqualTo(201);
     }
@@ -119,10 +119,10 @@ class DamagedRequestsIT {
                 .limit(REQUESTS)
                 .toList();
 
-        List<RawHttpClient.Answer> answers = sendAll(requests);
+        List<RawHttpClient.RawResponse> answers = sendAll(requests);
 
         for (int i = 0; i < REQUESTS; i++) {
-            RawHttpClient.Answer answer = answers.get(i);
+            RawHttpClient.RawResponse answer = answers.get(i);
             assertThat(isServersError(answer))
                     .as("seed %d, request %d:%n%s%nanswer:%n%s", seed, i, shown(requests.get(i)), answer.text())
                     .isFalse();
@@ -131,12 +131,12 @@ class DamagedRequestsIT {
     }
 
     /** Sends the requests in parallel to save time: each truncated request makes the server wait for more bytes. */
-    private static List<RawHttpClient.Answer> sendAll(List<String> requests) throws Exception {
+    private static List<RawHttpClient.RawResponse> sendAll(List<String> requests) throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(PARALLEL);
         try {
-            List<RawHttpClient.Answer> answers = new ArrayList<>();
-            for (Future<RawHttpClient.Answer> answer : threads.invokeAll(requests.stream()
-                    .map(request -> (Callable<RawHttpClient.Answer>) () -> http.sendDamaged(request))
+            List<RawHttpClient.RawResponse> answers = new ArrayList<>();
+            for (Future<RawHttpClient.RawResponse> answer : threads.invokeAll(requests.stream()
+                    .map(request -> (Callable<RawHttpClient.RawResponse>) () -> http.sendDamaged(request))
                     .toList())) {
                 answers.add(answer.get());
             }
@@ -150,7 +150,7 @@ class DamagedRequestsIT {
      * Returns whether the status is 500 or higher. Ignores 501, which is the correct status for an unknown protocol or
      * transfer encoding.
      */
-    private static boolean isServersError(RawHttpClient.Answer answer) {
+    private static boolean isServersError(RawHttpClient.RawResponse answer) {
         int status = answer.status().orElse(0);
         return status >= 500 && status != 501;
     }
@@ -189,7 +189,7 @@ class DamagedRequestsIT {
 
     private static void assertStillServes() throws IOException, InterruptedException {
         HttpApiClient api = new HttpApiClient(server.url());
-        HttpApiClient.Answer produced = api.post("/topics/t/records", RECORD);
+        HttpApiClient.StatusAndBody produced = api.post("/topics/t/records", RECORD);
         assertThat(produced.json().path("error_code").asInt())
                 .as(produced.body())
                 .isEqualTo(200);

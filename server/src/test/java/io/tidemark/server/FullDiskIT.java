@@ -73,7 +73,7 @@ class FullDiskIT {
     private void produce(HttpApiClient api) {
         while (!stopped.get()) {
             try {
-                HttpApiClient.Answer answer = api.post("/topics/t/records", RECORD);
+                HttpApiClient.StatusAndBody answer = api.post("/topics/t/records", RECORD);
                 if (answer.json().path("error_code").asInt() == 200) {
                     acknowledged.incrementAndGet();
                 } else if (answer.body().contains("disk")) {

@@ -27,7 +27,7 @@ final class HttpApiClient {
     }
 
     /** An HTTP response. */
-    record Answer(int status, String body) {
+    record StatusAndBody(int status, String body) {
         JsonNode json() {
             try {
                 return MAPPER.readTree(body);
@@ -47,18 +47,18 @@ final class HttpApiClient {
         }
     }
 
-    Answer get(String path) throws IOException, InterruptedException {
+    StatusAndBody get(String path) throws IOException, InterruptedException {
         return send(request(path).GET().build());
     }
 
-    Answer post(String path, String json) throws IOException, InterruptedException {
+    StatusAndBody post(String path, String json) throws IOException, InterruptedException {
         return send(request(path)
                 .header("Content-Type", "application/json")
                 .POST(HttpRequest.BodyPublishers.ofString(json))
                 .build());
     }
 
-    Answer put(String path, String json) throws IOException, InterruptedException {
+    StatusAndBody put(String path, String json) throws IOException, InterruptedException {
         return send(request(path)
                 .header("Content-Type", "application/json")
                 .PUT(HttpRequest.BodyPublishers.ofString(json))
@@ -69,8 +69,8 @@ final class HttpApiClient {
         return HttpRequest.newBuilder(URI.create(cluster + path)).timeout(TIMEOUT);
     }
 
-    private Answer send(HttpRequest request) throws IOException, InterruptedException {
+    private StatusAndBody send(HttpRequest request) throws IOException, InterruptedException {
         HttpResponse<String> response = client.send(request, HttpResponse.BodyHandlers.ofString());
-        return new Answer(response.statusCode(), response.body());
+        return new StatusAndBody(response.statusCode(), response.body());
     }
 }

@@ -75,7 +75,7 @@ class KilledServerIT {
         try {
             for (int i = 0; ; i++) {
                 String value = name + " record " + i;
-                HttpApiClient.Answer answer =
+                HttpApiClient.StatusAndBody answer =
                         api.post("/topics/t/records", "{\"value\":{\"type\":\"STRING\",\"data\":\"" + value + "\"}}");
                 JsonNode report = answer.json();
                 assertThat(report.path("error_code").asInt()).as(answer.body()).isEqualTo(200);

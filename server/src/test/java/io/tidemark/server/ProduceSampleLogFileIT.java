@@ -69,7 +69,7 @@ class ProduceSampleLogFileIT {
     }
 
     private void createTopic(int partitions) throws IOException, InterruptedException {
-        HttpApiClient.Answer created = api.post("/topics", """
+        HttpApiClient.StatusAndBody created = api.post("/topics", """
             {"topic_name":"packages","partitions_count":%d,"configs":[
               {"name":"retention.ms","value":"-1"},
               {"name":"message.timestamp.after.max.ms","value":"9223372036854775807"}]}
@@ -82,7 +82,7 @@ class ProduceSampleLogFileIT {
         while (from < lines.size()) {
             int first = from;
             int to = Math.min(lines.size(), from + 1 + random.nextInt(MAX_REQUEST_LINES));
-            HttpApiClient.Answer answer = api.post(
+            HttpApiClient.StatusAndBody answer = api.post(
                     "/topics/packages/records",
                     IntStream.range(from, to)
                             .mapToObj(i -> lines.get(i).toJson(i % partitions))
@@ -165,7 +165,7 @@ class ProduceSampleLogFileIT {
     }
 
     private JsonNode get(int partition, String query) throws IOException, InterruptedException {
-        HttpApiClient.Answer answer = api.get("/topics/packages/partitions/" + partition + "/" + query);
+        HttpApiClient.StatusAndBody answer = api.get("/topics/packages/partitions/" + partition + "/" + query);
         assertThat(answer.status()).as(answer.body()).isEqualTo(200);
         return answer.json();
     }

@@ -35,7 +35,7 @@ class ServerHeapSizeIT {
             api.post("/topics/t/records", "{\"value\":{\"type\":\"BINARY\",\"data\":\"" + data + "\"}}");
 
             List<Boolean> whole = together(CLIENTS, () -> {
-                HttpApiClient.Answer answer = api.get("/topics/t/partitions/0/records?offset=0");
+                HttpApiClient.StatusAndBody answer = api.get("/topics/t/partitions/0/records?offset=0");
                 while (answer.status() == 503 && answer.body().contains("busy")) {
                     // On a slow machine, a request can wait too long for memory, and is then rejected. This is not a
                     // failure of the test, so send the request again.

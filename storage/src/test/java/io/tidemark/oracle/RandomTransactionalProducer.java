@@ -27,7 +27,7 @@ final class RandomTransactionalProducer {
     private final RandomGenerator random;
     private final KafkaOrTidemarkProducer broker;
     private final KafkaOrTidemarkProducer tidemark;
-    private final List<Sent> sent = new ArrayList<>();
+    private final List<EarlierBatch> sent = new ArrayList<>();
     private int epoch;
     private int nextSequence;
 
@@ -40,7 +40,7 @@ final class RandomTransactionalProducer {
      */
     record RequestWithAnswers(String request, String broker, String tidemark) {}
 
-    private record Sent(int epoch, int sequence, boolean transactional, RawBatch records) {}
+    private record EarlierBatch(int epoch, int sequence, boolean transactional, RawBatch records) {}
 
     RandomTransactionalProducer(
             String transactionalId, KafkaAndTidemarkLog both, String topic, RandomGenerator random) {
@@ -127,7 +127,7 @@ final class RandomTransactionalProducer {
     }
 
     RequestWithAnswers write(long... timestampsMs) {
-        RequestWithAnswers told = send(new Sent(epoch, nextSequence, true, RawBatch.of(timestampsMs)));
+        RequestWithAnswers told = send(new EarlierBatch(epoch, nextSequence, true, RawBatch.of(timestampsMs)));
         if (told.broker().equals(Errors.NONE.name())) {
             nextSequence += timestampsMs.length;
             open = true;
@@ -151,18 +151,18 @@ final class RandomTransactionalProducer {
      */
     RequestWithAnswers writeInvalidBatch(long... timestampsMs) {
         return switch (random.nextInt(3)) {
-            case 0 -> send(new Sent(epoch - 1, 0, true, RawBatch.of(timestampsMs)));
+            case 0 -> send(new EarlierBatch(epoch - 1, 0, true, RawBatch.of(timestampsMs)));
             case 1 ->
                 send(
                         open
-                                ? new Sent(epoch, nextSequence + 1 + random.nextInt(3), true, RawBatch.of(timestampsMs))
-                                : new Sent(epoch + 1, 0, true, RawBatch.of(timestampsMs)));
+                                ? new EarlierBatch(epoch, nextSequence + 1 + random.nextInt(3), true, RawBatch.of(timestampsMs))
+                                : new EarlierBatch(epoch + 1, 0, true, RawBatch.of(timestampsMs)));
             default ->
-                open ? send(new Sent(epoch, nextSequence, false, RawBatch.of(timestampsMs))) : write(timestampsMs);
+                open ? send(new EarlierBatch(epoch, nextSequence, false, RawBatch.of(timestampsMs))) : write(timestampsMs);
         };
     }
 
-    private RequestWithAnswers send(Sent batch) {
+    private RequestWithAnswers send(EarlierBatch batch) {
         if (batch.epoch() < 0) {
             return new RequestWithAnswers("", "no such epoch", "no such epoch");
         }
@@ -177,7 +177,7 @@ final class RandomTransactionalProducer {
         return told;
     }
 
-    private String send(KafkaOrTidemarkProducer side, Sent batch) {
+    private String send(KafkaOrTidemarkProducer side, EarlierBatch batch) {
         RawBatch raw = batch.records().by(side.producerId(), batch.epoch(), batch.sequence());
         Bytes bytes = batch.transactional() ? KafkaAndTidemarkProducer.transactional(raw) : raw.bytes();
         Optional<String> id = batch.transactional() ? Optional.of(transactionalId) : Optional.empty();

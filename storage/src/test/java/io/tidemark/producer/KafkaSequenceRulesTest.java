@@ -54,10 +54,10 @@ final class KafkaSequenceRulesTest {
                 new ProducerStateManagerConfig(86_400_000, false),
                 Time.SYSTEM);
         Optional<ProducerState> ours = Optional.empty();
-        List<Sent> sent = new ArrayList<>();
+        List<SequenceRange> sent = new ArrayList<>();
         long high = 0;
         for (int i = 0; i < BATCHES; i++) {
-            Sent next = next(random, ours, sent);
+            SequenceRange next = next(random, ours, sent);
             Verdict verdict = SequenceRules.decide(ours, next.idAndSequence(), next.count());
 
             assertThat(summary(verdict))
@@ -74,31 +74,31 @@ final class KafkaSequenceRulesTest {
         assertThat(high).as("seed %d appends something", seed).isPositive();
     }
 
-    private record Sent(ProducerIdAndSequence idAndSequence, int count) {}
+    private record SequenceRange(ProducerIdAndSequence idAndSequence, int count) {}
 
     /**
      * Returns a random batch: the next in sequence, a duplicate, or one out of order. Sequences start near
      * {@code Integer.MAX_VALUE}, to test the wraparound.
      */
-    private static Sent next(Random random, Optional<ProducerState> known, List<Sent> sent) {
+    private static SequenceRange next(Random random, Optional<ProducerState> known, List<SequenceRange> sent) {
         int choice = random.nextInt(100);
         int count = 1 + random.nextInt(choice % 2 == 0 ? 3 : Integer.MAX_VALUE / 4);
         if (known.isEmpty()) {
-            return new Sent(idAndSequence(random.nextInt(3), Integer.MAX_VALUE - random.nextInt(20)), count);
+            return new SequenceRange(idAndSequence(random.nextInt(3), Integer.MAX_VALUE - random.nextInt(20)), count);
         }
         int epoch = known.get().epoch();
         if (choice < 50) {
-            return new Sent(idAndSequence(epoch, known.get().nextSequence()), count);
+            return new SequenceRange(idAndSequence(epoch, known.get().nextSequence()), count);
         }
         if (choice < 80) {
             return sent.get(Math.max(0, sent.size() - 1 - random.nextInt(7)));
         }
         if (choice < 90) {
-            return new Sent(
+            return new SequenceRange(
                     idAndSequence(epoch, SequenceNumbers.after(known.get().nextSequence(), random.nextInt(5))), count);
         }
         int anyEpoch = Math.max(0, epoch - 1 + random.nextInt(3));
-        return new Sent(idAndSequence(anyEpoch, random.nextInt(3) * random.nextInt(5)), count);
+        return new SequenceRange(idAndSequence(anyEpoch, random.nextInt(3) * random.nextInt(5)), count);
     }
 
     private static ProducerIdAndSequence idAndSequence(int epoch, int baseSequence) {
@@ -115,7 +115,7 @@ final class KafkaSequenceRulesTest {
     }
 
     /** Returns Kafka's result for the batch: "next" (accepted), "duplicate of" an offset, or the name of an error. */
-    private static String judged(ProducerStateManager kafka, Sent next, long high) {
+    private static String judged(ProducerStateManager kafka, SequenceRange next, long high) {
         ProducerIdAndSequence idAndSequence = next.idAndSequence();
         int lastSequence = SequenceNumbers.after(idAndSequence.baseSequence(), next.count() - 1);
         Optional<BatchMetadata> duplicate = kafka.lastEntry(PRODUCER)

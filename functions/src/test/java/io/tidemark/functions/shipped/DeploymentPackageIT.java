@@ -9,7 +9,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.IntNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.tidemark.functions.http.StrictJsonMapper;
-import io.tidemark.functions.shipped.LambdaRuntimeApi.Answer;
+import io.tidemark.functions.shipped.LambdaRuntimeApi.FunctionResponse;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.CompressionCodec;
@@ -68,7 +68,7 @@ class DeploymentPackageIT {
         for (PackagedFunction function : FUNCTIONS.values()) {
             assertThat(function.started())
                     .as(() -> String.join("\n", function.lines()))
-                    .isEqualTo(new Answer(true, ""));
+                    .isEqualTo(new FunctionResponse(true, ""));
         }
     }
 
@@ -152,7 +152,7 @@ class DeploymentPackageIT {
         String records = "{\"partition_id\":0,\"value\":{\"type\":\"STRING\",\"data\":\"x\"}}";
         JsonNode event = post(TOPICS + "/late/records", records);
 
-        Answer late = function("produce").invoke(event.toString(), Duration.ofSeconds(20));
+        FunctionResponse late = function("produce").invoke(event.toString(), Duration.ofSeconds(20));
 
         JsonNode response = StrictJsonMapper.read(late.body());
         assertThat(response.path("statusCode").intValue()).isEqualTo(503);
@@ -248,7 +248,7 @@ class DeploymentPackageIT {
                 "{\"source\":\"tidemark.schedule\"}",
                 "null",
                 "{}")) {
-            Answer answer = function("maintenance").invoke(event, Duration.ofMinutes(10));
+            FunctionResponse answer = function("maintenance").invoke(event, Duration.ofMinutes(10));
             assertThat(answer.succeeded()).as(answer.body()).isTrue();
             assertThat(StrictJsonMapper.read(answer.body()).path("failed")).isEmpty();
         }
@@ -313,7 +313,7 @@ class DeploymentPackageIT {
     }
 
     private static JsonNode call(String handler, JsonNode event, int status) {
-        Answer answer = function(handler).invoke(event);
+        FunctionResponse answer = function(handler).invoke(event);
         assertThat(answer.succeeded()).as(answer.body()).isTrue();
         JsonNode response = StrictJsonMapper.read(answer.body());
         assertThat(response.path("statusCode")).as(answer.body()).isEqualTo(IntNode.valueOf(status));

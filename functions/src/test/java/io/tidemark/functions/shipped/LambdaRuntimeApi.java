@@ -26,13 +26,13 @@ final class LambdaRuntimeApi implements AutoCloseable {
     private final HttpServer server;
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final BlockingQueue<Invocation> waiting = new LinkedBlockingQueue<>();
-    private final Map<String, CompletableFuture<Answer>> open = new ConcurrentHashMap<>();
-    private final CompletableFuture<Answer> ready = new CompletableFuture<>();
+    private final Map<String, CompletableFuture<FunctionResponse>> open = new ConcurrentHashMap<>();
+    private final CompletableFuture<FunctionResponse> ready = new CompletableFuture<>();
     private final AtomicInteger invocations = new AtomicInteger();
     private final AtomicInteger restores = new AtomicInteger();
 
     /** A function's response. If {@code succeeded} is false, the body describes the error. */
-    record Answer(boolean succeeded, String body) {}
+    record FunctionResponse(boolean succeeded, String body) {}
 
     private record Invocation(String id, String event, long deadlineMs) {}
 
@@ -48,7 +48,7 @@ final class LambdaRuntimeApi implements AutoCloseable {
     }
 
     /** Returns a future that completes when the tested Lambda function polls for its first event, or fails to start. */
-    CompletableFuture<Answer> ready() {
+    CompletableFuture<FunctionResponse> ready() {
         return ready;
     }
 
@@ -57,9 +57,9 @@ final class LambdaRuntimeApi implements AutoCloseable {
         return restores.get();
     }
 
-    CompletableFuture<Answer> invoke(String event, Duration left) {
+    CompletableFuture<FunctionResponse> invoke(String event, Duration left) {
         String id = "invocation-" + invocations.incrementAndGet();
-        CompletableFuture<Answer> answer = new CompletableFuture<>();
+        CompletableFuture<FunctionResponse> answer = new CompletableFuture<>();
         open.put(id, answer);
         waiting.add(new Invocation(id, event, System.currentTimeMillis() + left.toMillis()));
         return answer;
@@ -76,7 +76,7 @@ final class LambdaRuntimeApi implements AutoCloseable {
             String path = exchange.getRequestURI().getPath();
             byte[] body = exchange.getRequestBody().readAllBytes();
             if (path.equals(NEXT)) {
-                ready.complete(new Answer(true, ""));
+                ready.complete(new FunctionResponse(true, ""));
                 give(exchange, waiting.take());
                 return;
             }
@@ -85,7 +85,7 @@ final class LambdaRuntimeApi implements AutoCloseable {
                 exchange.sendResponseHeaders(200, -1);
                 return;
             }
-            Answer answer = new Answer(path.endsWith("/response"), new String(body, StandardCharsets.UTF_8));
+            FunctionResponse answer = new FunctionResponse(path.endsWith("/response"), new String(body, StandardCharsets.UTF_8));
             if (path.startsWith(INVOCATION)) {
                 String id = path.substring(INVOCATION.length(), path.lastIndexOf('/'));
                 open.getOrDefault(id, new CompletableFuture<>()).complete(answer);

@@ -11,7 +11,7 @@ import io.tidemark.delivery.SubscriptionRequest;
 import io.tidemark.functions.ProductionRuntimeEnvironment;
 import io.tidemark.functions.http.HttpErrorConverter;
 import io.tidemark.functions.http.StrictJsonMapper;
-import io.tidemark.functions.shipped.LambdaRuntimeApi.Answer;
+import io.tidemark.functions.shipped.LambdaRuntimeApi.FunctionResponse;
 import io.tidemark.layout.Subscription.Settings;
 import io.tidemark.produce.ProduceRecordsRequest;
 import io.tidemark.record.Bytes;
@@ -62,12 +62,12 @@ class PackagedDeliveryIT {
                 PackagedFunction deliver = start(shipped, "deliver", stores, endpoint)) {
             Topic topic = subscribedTopicWithOneRecord(stores);
 
-            Answer woken = wake.invoke(StrictJsonMapper.read("""
+            FunctionResponse woken = wake.invoke(StrictJsonMapper.read("""
                 {"Records": [{"eventName": "MODIFY", "eventSource": "aws:dynamodb", "dynamodb": {
                   "Keys": {"pk": {"S": "P#%s#0"}, "sk": {"S": "H"}}, "StreamViewType": "NEW_IMAGE"}}]}
                 """.formatted(topic.id())));
             assertThat(woken.body()).isEqualTo("{\"started\":1}");
-            Answer delivered = deliver.invoke(event(DELIVER), Duration.ofMinutes(15));
+            FunctionResponse delivered = deliver.invoke(event(DELIVER), Duration.ofMinutes(15));
             assertThat(delivered.body()).isEqualTo("{\"records\":1}");
 
             JsonNode record = StrictJsonMapper.read(event(BILLING)).at("/records/orders-0/0");

@@ -1,7 +1,7 @@
 package io.tidemark.functions.shipped;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tidemark.functions.shipped.LambdaRuntimeApi.Answer;
+import io.tidemark.functions.shipped.LambdaRuntimeApi.FunctionResponse;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -86,15 +86,15 @@ final class PackagedFunction implements AutoCloseable {
     }
 
     /** Waits until the function has started. If it cannot start, returns the error. */
-    Answer started() {
+    FunctionResponse started() {
         return await(api.ready());
     }
 
-    Answer invoke(JsonNode event) {
+    FunctionResponse invoke(JsonNode event) {
         return invoke(event.toString(), DEFAULT_TIME);
     }
 
-    Answer invoke(String event, Duration left) {
+    FunctionResponse invoke(String event, Duration left) {
         return await(api.invoke(event, left));
     }
 
@@ -161,7 +161,7 @@ final class PackagedFunction implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } finally {
-            api.ready().complete(new Answer(false, "The process has ended."));
+            api.ready().complete(new FunctionResponse(false, "The process has ended."));
         }
     }
 }

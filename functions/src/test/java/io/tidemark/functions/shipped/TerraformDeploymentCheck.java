@@ -3,7 +3,7 @@ package io.tidemark.functions.shipped;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tidemark.functions.shipped.LambdaRuntimeApi.Answer;
+import io.tidemark.functions.shipped.LambdaRuntimeApi.FunctionResponse;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -85,7 +85,7 @@ public final class TerraformDeploymentCheck {
     private void scheduledCalls() {
         stack.schedules().forEach((name, event) -> {
             PackagedFunction function = function(name);
-            Answer answer = function.invoke(event, PackagedFunction.DEFAULT_TIME);
+            FunctionResponse answer = function.invoke(event, PackagedFunction.DEFAULT_TIME);
             check(name, answer.succeeded(), function, answer.body());
         });
     }
@@ -109,7 +109,7 @@ public final class TerraformDeploymentCheck {
 
     private JsonNode answer(String name, JsonNode event) {
         PackagedFunction function = function(name);
-        Answer answer = function.invoke(event);
+        FunctionResponse answer = function.invoke(event);
         check(name, answer.succeeded(), function, answer.body());
         return json(answer.body());
     }
@@ -128,7 +128,7 @@ public final class TerraformDeploymentCheck {
         String name = Optional.ofNullable(stack.routes().get(route))
                 .orElseThrow(() -> new IllegalStateException("The stack has no route " + route));
         PackagedFunction function = function(name);
-        Answer answer = function.invoke(event(route, query, body));
+        FunctionResponse answer = function.invoke(event(route, query, body));
         JsonNode response = json(answer.body());
         boolean isExpected = response.path("statusCode").asInt() == status;
         // API Gateway does not accept null as body. A response without content must have an empty string.

@@ -68,11 +68,11 @@ class HttpLimitsIT {
 
     @Test
     void thousandParallelRequestsAreAllAnswered() throws Exception {
-        List<CompletableFuture<RawHttpClient.Answer>> answers = new ArrayList<>();
+        List<CompletableFuture<RawHttpClient.RawResponse>> answers = new ArrayList<>();
         for (int i = 0; i < 1_000; i++) {
             answers.add(CompletableFuture.supplyAsync(() -> getUnchecked("/quick"), clients));
         }
-        for (CompletableFuture<RawHttpClient.Answer> answer : answers) {
+        for (CompletableFuture<RawHttpClient.RawResponse> answer : answers) {
             assertThat(answer.get(TIMEOUT_SECONDS, TimeUnit.SECONDS).body()).hasValue("done");
         }
     }
@@ -151,19 +151,19 @@ class HttpLimitsIT {
         }
     }
 
-    private RawHttpClient.Answer withHost(String host) throws IOException {
+    private RawHttpClient.RawResponse withHost(String host) throws IOException {
         return http.send("GET /quick HTTP/1.1\r\nHost: " + host + "\r\nConnection: close\r\n\r\n");
     }
 
     @Test
     void waitingFetchesDoNotBlockOtherRequests() throws Exception {
-        List<CompletableFuture<RawHttpClient.Answer>> polls = hold(LONG_POLL, HttpRequestDispatcher.MAX_LONG_POLLS);
+        List<CompletableFuture<RawHttpClient.RawResponse>> polls = hold(LONG_POLL, HttpRequestDispatcher.MAX_LONG_POLLS);
 
         assertThat(get("/quick").body()).hasValue("done");
         assertBusy(get(LONG_POLL));
 
         release.countDown();
-        for (CompletableFuture<RawHttpClient.Answer> poll : polls) {
+        for (CompletableFuture<RawHttpClient.RawResponse> poll : polls) {
             assertThat(poll.get(TIMEOUT_SECONDS, TimeUnit.SECONDS).body()).hasValue("done");
         }
         assertThat(get(LONG_POLL).body()).hasValue("done");
@@ -171,10 +171,10 @@ class HttpLimitsIT {
 
     @Test
     void shutdownFinishesRunningRequestsAndRejectsNewOnes() throws Exception {
-        List<CompletableFuture<RawHttpClient.Answer>> held = hold("/any", 1);
+        List<CompletableFuture<RawHttpClient.RawResponse>> held = hold("/any", 1);
         CompletableFuture<Void> stopped =
                 CompletableFuture.runAsync(() -> server.stop(ConditionWaiter.PATIENCE), clients);
-        RawHttpClient.Answer refused = ConditionWaiter.until(
+        RawHttpClient.RawResponse refused = ConditionWaiter.until(
                 () -> getUnchecked("/quick"), answer -> answer.status().orElse(0) != 200);
 
         assertThat(refused.text())
@@ -190,22 +190,22 @@ class HttpLimitsIT {
 
     @Test
     void shutdownAbortsRunningRequestsAfterTheGracePeriod() throws Exception {
-        List<CompletableFuture<RawHttpClient.Answer>> held = hold("/any", 1);
+        List<CompletableFuture<RawHttpClient.RawResponse>> held = hold("/any", 1);
 
         server.stop(Duration.ofMillis(1));
 
         assertThat(held.get(0).get(TIMEOUT_SECONDS, TimeUnit.SECONDS).text()).isEmpty();
     }
 
-    private static void assertBusy(RawHttpClient.Answer answer) {
+    private static void assertBusy(RawHttpClient.RawResponse answer) {
         assertThat(answer.text())
                 .startsWith("HTTP/1.1 503 ")
                 .contains("Retry-After: 1")
                 .contains("busy");
     }
 
-    private List<CompletableFuture<RawHttpClient.Answer>> hold(String path, int count) throws InterruptedException {
-        List<CompletableFuture<RawHttpClient.Answer>> held = new ArrayList<>();
+    private List<CompletableFuture<RawHttpClient.RawResponse>> hold(String path, int count) throws InterruptedException {
+        List<CompletableFuture<RawHttpClient.RawResponse>> held = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             held.add(CompletableFuture.supplyAsync(() -> getUnchecked(path), clients));
         }
@@ -213,7 +213,7 @@ class HttpLimitsIT {
         return held;
     }
 
-    private RawHttpClient.Answer getUnchecked(String path) {
+    private RawHttpClient.RawResponse getUnchecked(String path) {
         try {
             return get(path);
         } catch (IOException e) {
@@ -221,7 +221,7 @@ class HttpLimitsIT {
         }
     }
 
-    private RawHttpClient.Answer get(String path) throws IOException {
+    private RawHttpClient.RawResponse get(String path) throws IOException {
         return http.send("GET " + path + HEAD + "\r\n");
     }
 }

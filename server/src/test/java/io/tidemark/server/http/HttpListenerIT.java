@@ -80,7 +80,7 @@ class HttpListenerIT {
 
     @Test
     void connectionIsReusedForSeveralRequests() throws IOException {
-        RawHttpClient.Answer answer = http.send("POST /a HTTP/1.1\r\nHost: localhost\r\nContent-Length: 3\r\n\r\nabc"
+        RawHttpClient.RawResponse answer = http.send("POST /a HTTP/1.1\r\nHost: localhost\r\nContent-Length: 3\r\n\r\nabc"
                 + "GET /b HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n");
 
         assertThat(answer.text()).contains("POST /a body 3").endsWith("GET /b body none");
@@ -168,33 +168,33 @@ class HttpListenerIT {
                 .hasValue(501);
     }
 
-    private static RawHttpClient.Answer incomplete(String rest) throws IOException {
+    private static RawHttpClient.RawResponse incomplete(String rest) throws IOException {
         return http.sendPart("POST /a HTTP/1.1\r\nHost: localhost\r\n" + rest);
     }
 
-    private static void assertRejected(RawHttpClient.Answer answer) {
+    private static void assertRejected(RawHttpClient.RawResponse answer) {
         OptionalInt status = answer.status();
         assertThat(status.orElse(400)).as(answer.text()).isBetween(400, 499);
     }
 
-    private static RawHttpClient.Answer binary(int bytes) throws IOException {
+    private static RawHttpClient.RawResponse binary(int bytes) throws IOException {
         String headers = "Content-Type: application/octet-stream\r\nContent-Length: " + bytes + "\r\n";
         return request("POST", "/a", headers, "x".repeat(bytes));
     }
 
-    private static RawHttpClient.Answer longHeader(int length) throws IOException {
+    private static RawHttpClient.RawResponse longHeader(int length) throws IOException {
         return request("GET", "/a", "X-Long: " + "x".repeat(length) + "\r\n");
     }
 
-    private static RawHttpClient.Answer get(String path) throws IOException {
+    private static RawHttpClient.RawResponse get(String path) throws IOException {
         return request("GET", path, "");
     }
 
-    private static RawHttpClient.Answer request(String method, String path, String headers) throws IOException {
+    private static RawHttpClient.RawResponse request(String method, String path, String headers) throws IOException {
         return request(method, path, headers, "");
     }
 
-    private static RawHttpClient.Answer request(String method, String path, String headers, String body)
+    private static RawHttpClient.RawResponse request(String method, String path, String headers, String body)
             throws IOException {
         return http.send(method + " " + path + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n" + headers
                 + "\r\n" + body);

@@ -32,12 +32,12 @@ public final class RawHttpClient {
     }
 
     /** Sends a complete request and reads the response. The request must ask the server to close the connection. */
-    public Answer send(String latin1) throws IOException {
+    public RawResponse send(String latin1) throws IOException {
         return send(latin1, TIMEOUT_MS, false);
     }
 
     /** Sends a part of a request, and then closes the sending side of the connection. */
-    Answer sendPart(String latin1) throws IOException {
+    RawResponse sendPart(String latin1) throws IOException {
         return send(latin1, TIMEOUT_MS, true);
     }
 
@@ -45,11 +45,11 @@ public final class RawHttpClient {
      * Sends a request that may be invalid or incomplete. The server may never answer such a request, so this method
      * waits only briefly for a response.
      */
-    public Answer sendDamaged(String latin1) throws IOException {
+    public RawResponse sendDamaged(String latin1) throws IOException {
         return send(latin1, SILENCE_MS, false);
     }
 
-    private Answer send(String latin1, int timeoutMs, boolean end) throws IOException {
+    private RawResponse send(String latin1, int timeoutMs, boolean end) throws IOException {
         byte[] bytes = latin1.getBytes(StandardCharsets.ISO_8859_1);
         try (Socket socket = new Socket(InetAddress.getByName(url.getHost()), url.getPort())) {
             socket.setSoTimeout(timeoutMs);
@@ -64,7 +64,7 @@ public final class RawHttpClient {
                 // The server closed the connection before it had read all bytes. It may still have sent a response,
                 // which is read below.
             }
-            return new Answer(read(socket));
+            return new RawResponse(read(socket));
         }
     }
 
@@ -88,7 +88,7 @@ public final class RawHttpClient {
     }
 
     /** All bytes that the server sent; empty if it closed the connection without a response. */
-    public record Answer(String text) {
+    public record RawResponse(String text) {
         /** Returns the HTTP status, skipping {@code 100 Continue}. Returns empty if there is no response. */
         public OptionalInt status() {
             Matcher status = STATUS.matcher(text);

@@ -32,7 +32,7 @@ final class IdempotentProducer implements Runnable {
     private final RandomTimestamps times;
     private final Random random;
     private final long producerId;
-    private final List<Sent> acknowledged = new ArrayList<>();
+    private final List<AcknowledgedBatch> acknowledged = new ArrayList<>();
     private int sequence = Integer.MAX_VALUE - 10;
 
     private record NewBatch(Bytes bytes, LongConsumer onAcknowledged) {
@@ -42,7 +42,7 @@ final class IdempotentProducer implements Runnable {
         }
     }
 
-    private record Sent(Bytes batch, long offset) {}
+    private record AcknowledgedBatch(Bytes batch, long offset) {}
 
     IdempotentProducer(
             List<SimulatedProcess> processes,
@@ -102,7 +102,7 @@ final class IdempotentProducer implements Runnable {
             long offset = TopicEnvironment.value(answer.get(0)).baseOffset();
             NewBatch batch = batches.remove();
             batch.onAcknowledged().accept(offset);
-            acknowledged.add(new Sent(batch.bytes(), offset));
+            acknowledged.add(new AcknowledgedBatch(batch.bytes(), offset));
         }
     }
 
@@ -115,7 +115,7 @@ final class IdempotentProducer implements Runnable {
         if (back > acknowledged.size()) {
             return;
         }
-        Sent old = acknowledged.get(acknowledged.size() - back);
+        AcknowledgedBatch old = acknowledged.get(acknowledged.size() - back);
         SimulatedProcess process = anyProcess();
         Optional<ResultOrError<BatchAppendResult>> answer =
                 process.ask(log -> TopicEnvironment.produce(log, 0, old.batch()));

@@ -65,7 +65,7 @@ final class NonTransactionalProducer implements Runnable {
     }
 
     private void appendOnce(int partition) {
-        SimulatedBatchBuilder.Sent sent = batches.plain();
+        SimulatedBatchBuilder.BatchWithValues sent = batches.plain();
         Optional<ResultOrError<BatchAppendResult>> answer =
                 process.ask(log -> TopicEnvironment.produce(log, partition, sent.batch()));
         if (answer.isPresent() && answer.get() instanceof ResultOrError.Success<BatchAppendResult> success) {
@@ -75,7 +75,7 @@ final class NonTransactionalProducer implements Runnable {
 
     private void appendUntilAcknowledged(int partition, ProducerEpoch producer) {
         int sequence = nextSequence.getOrDefault(partition, 0);
-        SimulatedBatchBuilder.Sent sent = batches.idempotent(producer, sequence);
+        SimulatedBatchBuilder.BatchWithValues sent = batches.idempotent(producer, sequence);
         nextSequence.put(partition, sequence + sent.values().size());
         for (int sends = 0; sends < MAX_SENDS; sends++) {
             Optional<ResultOrError<BatchAppendResult>> answer =

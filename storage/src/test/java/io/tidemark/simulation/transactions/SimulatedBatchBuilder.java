@@ -27,7 +27,7 @@ final class SimulatedBatchBuilder {
     private int number;
 
     /** Batch that a simulated producer sends, and the values of its records. */
-    record Sent(Bytes batch, List<String> values) {
+    record BatchWithValues(Bytes batch, List<String> values) {
 
         void acknowledged(
                 ExpectedPartitionRecords partition, long baseOffset, Optional<ProducerTransaction> transaction) {
@@ -51,15 +51,15 @@ final class SimulatedBatchBuilder {
         return random;
     }
 
-    Sent plain() {
+    BatchWithValues plain() {
         return next(Optional.empty(), false);
     }
 
-    Sent idempotent(ProducerEpoch producer, int sequence) {
+    BatchWithValues idempotent(ProducerEpoch producer, int sequence) {
         return next(Optional.of(idAndSequence(producer, sequence)), false);
     }
 
-    Sent transactional(ProducerEpoch transaction, int sequence) {
+    BatchWithValues transactional(ProducerEpoch transaction, int sequence) {
         return next(Optional.of(idAndSequence(transaction, sequence)), true);
     }
 
@@ -67,7 +67,7 @@ final class SimulatedBatchBuilder {
         return new ProducerIdAndSequence(producer.producerId(), producer.epoch(), sequence);
     }
 
-    private Sent next(Optional<ProducerIdAndSequence> idAndSequence, boolean transactional) {
+    private BatchWithValues next(Optional<ProducerIdAndSequence> idAndSequence, boolean transactional) {
         List<NewRecord> records = new ArrayList<>();
         List<String> values = new ArrayList<>();
         for (int i = 0; i <= random.nextInt(MAX_RECORDS); i++) {
@@ -79,7 +79,7 @@ final class SimulatedBatchBuilder {
                     Optional.of(Bytes.utf8(value)),
                     List.of()));
         }
-        return new Sent(
+        return new BatchWithValues(
                 BatchWriter.write(records, CompressionCodec.UNCOMPRESSED, idAndSequence, transactional), values);
     }
 }

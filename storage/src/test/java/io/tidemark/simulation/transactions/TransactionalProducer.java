@@ -154,7 +154,7 @@ final class TransactionalProducer implements Runnable {
     private boolean write(ProducerEpoch transaction) {
         int requests = 1 + random.nextInt(4);
         for (int i = 0; i < requests; i++) {
-            SortedMap<Integer, SimulatedBatchBuilder.Sent> unacknowledged = new TreeMap<>();
+            SortedMap<Integer, SimulatedBatchBuilder.BatchWithValues> unacknowledged = new TreeMap<>();
             for (int j = 0; j <= random.nextInt(2); j++) {
                 unacknowledged.computeIfAbsent(
                         random.nextInt(model.partitionCount()), partition -> next(transaction, partition));
@@ -190,20 +190,20 @@ final class TransactionalProducer implements Runnable {
         throw new AssertionError("never added: " + names);
     }
 
-    private SimulatedBatchBuilder.Sent next(ProducerEpoch transaction, int partition) {
+    private SimulatedBatchBuilder.BatchWithValues next(ProducerEpoch transaction, int partition) {
         int sequence = nextSequence.getOrDefault(partition, 0);
-        SimulatedBatchBuilder.Sent sent = batches.transactional(transaction, sequence);
+        SimulatedBatchBuilder.BatchWithValues sent = batches.transactional(transaction, sequence);
         nextSequence.put(partition, sequence + sent.values().size());
         return sent;
     }
 
-    private boolean send(ProducerEpoch transaction, SortedMap<Integer, SimulatedBatchBuilder.Sent> unacknowledged) {
+    private boolean send(ProducerEpoch transaction, SortedMap<Integer, SimulatedBatchBuilder.BatchWithValues> unacknowledged) {
         Map<Integer, ResultOrError<BatchAppendResult>> answers = Map.of();
         for (int sends = 0; sends < MAX_SENDS; sends++) {
             answers = produce(unacknowledged);
             for (Map.Entry<Integer, ResultOrError<BatchAppendResult>> answer : answers.entrySet()) {
                 if (answer.getValue() instanceof ResultOrError.Success<BatchAppendResult> success) {
-                    SimulatedBatchBuilder.Sent sent = unacknowledged.remove(answer.getKey());
+                    SimulatedBatchBuilder.BatchWithValues sent = unacknowledged.remove(answer.getKey());
                     sent.acknowledged(
                             model.partition(answer.getKey()),
                             success.value().baseOffset(),
@@ -228,7 +228,7 @@ final class TransactionalProducer implements Runnable {
      * crashed.
      */
     private Map<Integer, ResultOrError<BatchAppendResult>> produce(
-            SortedMap<Integer, SimulatedBatchBuilder.Sent> sent) {
+            SortedMap<Integer, SimulatedBatchBuilder.BatchWithValues> sent) {
         List<PartitionBatch> request = new ArrayList<>();
         sent.forEach((partition, batch) ->
                 request.add(new PartitionBatch(TopicEnvironment.partition(partition), batch.batch())));
@@ -278,7 +278,7 @@ final class TransactionalProducer implements Runnable {
         }
         if (random.nextBoolean()) {
             int partition = random.nextInt(model.partitionCount());
-            SimulatedBatchBuilder.Sent late = batches.transactional(epoch, random.nextInt(3));
+            SimulatedBatchBuilder.BatchWithValues late = batches.transactional(epoch, random.nextInt(3));
             produce(new TreeMap<>(Map.of(partition, late)))
                     .values()
                     .forEach(answer -> assertThat(answer).as("zombie").isInstanceOf(ResultOrError.Failure.class));
