@@ -81,7 +81,8 @@ final class RandomHttpRequests {
     }
 
     /** A random request. Its body is {@code bytes} if present, and otherwise {@code text}. */
-    record GeneratedRequest(String method, String target, Map<String, String> headers, String text, Optional<Bytes> bytes) {
+    record GeneratedRequest(
+            String method, String target, Map<String, String> headers, String text, Optional<Bytes> bytes) {
         HttpAnswer to(InMemoryApiClient api) {
             return bytes.map(body -> api.sendBinary(method, target, headers, body.toByteArray()))
                     .orElseGet(() -> api.send(method, target, headers, text));

@@ -6,7 +6,7 @@ import io.tidemark.functions.ProductionRuntimeEnvironment;
 import io.tidemark.server.groups.GroupEndpoints;
 import io.tidemark.server.http.HttpListener;
 import io.tidemark.server.http.HttpRequestDispatcher;
-import io.tidemark.server.http.LargeInvocationLimiter;
+import io.tidemark.server.http.LargeRequestConcurrencyLimiter;
 import io.tidemark.server.kafka.KafkaServer;
 import io.tidemark.server.kafka.admin.BrokerSettings;
 import io.tidemark.server.lambda.LambdaInvokeApi;
@@ -137,7 +137,7 @@ public final class LocalServer implements AutoCloseable {
 
     private static LocalServer start(ItemAndObjectStores stores, RuntimeEnvironment system, ServerOptions options)
             throws StartupException {
-        LargeInvocationLimiter largeCalls = new LargeInvocationLimiter(MAX_LARGE_CALLS);
+        LargeRequestConcurrencyLimiter largeCalls = new LargeRequestConcurrencyLimiter(MAX_LARGE_CALLS);
         RuntimeEnvironment environment = new RuntimeEnvironment(
                 system.clock(), system.random(), largeCalls.pausing(system.sleeper()), system.executor());
         BrokerSettings settings = options.brokerSettings();

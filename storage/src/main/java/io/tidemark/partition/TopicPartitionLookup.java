@@ -54,7 +54,8 @@ public final class TopicPartitionLookup {
         if (topic.hasPartition(partition)) {
             return ResultOrError.of(new ResolvedPartition(topic, topic.partition(partition)));
         }
-        return ResultOrError.failure(unknown("Topic " + topic.name() + " has no partition " + partition + ". Its highest partition number is " + (topic.partitionCount() - 1) + "."));
+        return ResultOrError.failure(unknown("Topic " + topic.name() + " has no partition " + partition
+                + ". Its highest partition number is " + (topic.partitionCount() - 1) + "."));
     }
 
     /**

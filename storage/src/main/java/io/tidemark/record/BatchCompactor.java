@@ -67,7 +67,7 @@ public final class BatchCompactor {
     private StoredBatch write(Optional<Long> horizonMs) {
         DefaultRecordBatch header = batch.view().kafka();
         ByteBufferOutputStream out = new ByteBufferOutputStream(batch.sizeBytes());
-        out.position(BatchBytes.HEADER_SIZE_BYTES);
+        out.position(SerializedBatch.HEADER_SIZE_BYTES);
         long baseMs = horizonMs.orElseGet(this::firstKeptMs);
         long maxMs = writeRecords(out, baseMs);
         ByteBuffer buffer = out.buffer();

@@ -21,14 +21,15 @@ final class BatchHeaderValidator {
 
     private BatchHeaderValidator() {}
 
-    static ResultOrError<BatchBytes> check(BatchBytes batch, BatchValidationSettings rules) {
+    static ResultOrError<SerializedBatch> check(SerializedBatch batch, BatchValidationSettings rules) {
         return checkSizeAndChecksum(batch, rules)
                 .then(BatchHeaderValidator::checkCounts)
                 .then(BatchHeaderValidator::checkProducer)
                 .then(BatchHeaderValidator::checkAttributes);
     }
 
-    private static ResultOrError<BatchBytes> checkSizeAndChecksum(BatchBytes batch, BatchValidationSettings rules) {
+    private static ResultOrError<SerializedBatch> checkSizeAndChecksum(
+            SerializedBatch batch, BatchValidationSettings rules) {
         DefaultRecordBatch header = batch.kafka();
         if (header.baseOffset() != 0) {
             return invalid("the base offset is " + header.baseOffset() + "; send 0, the server assigns offsets");
@@ -49,7 +50,7 @@ final class BatchHeaderValidator {
                 "the batch has " + sizeBytes + " bytes, max.message.bytes allows " + rules.maxBatchSizeBytes());
     }
 
-    private static ResultOrError<BatchBytes> checkCounts(BatchBytes batch) {
+    private static ResultOrError<SerializedBatch> checkCounts(SerializedBatch batch) {
         long offsets = batch.lastOffsetDelta() + 1L;
         if (offsets <= 0 || batch.recordCount() != offsets) {
             return invalid("the header has " + batch.recordCount() + " records and " + offsets
@@ -58,7 +59,7 @@ final class BatchHeaderValidator {
         return ResultOrError.of(batch);
     }
 
-    private static ResultOrError<BatchBytes> checkProducer(BatchBytes batch) {
+    private static ResultOrError<SerializedBatch> checkProducer(SerializedBatch batch) {
         DefaultRecordBatch header = batch.kafka();
         if (header.isControlBatch()) {
             return invalid("clients cannot send control records; only the server writes them");
@@ -73,7 +74,7 @@ final class BatchHeaderValidator {
         return ResultOrError.of(batch);
     }
 
-    private static ResultOrError<BatchBytes> checkAttributes(BatchBytes batch) {
+    private static ResultOrError<SerializedBatch> checkAttributes(SerializedBatch batch) {
         if ((batch.attributes() & UNUSED_ATTRIBUTES) != 0) {
             return invalid("attributes 0x" + Integer.toHexString(batch.attributes())
                     + " contain bits that a producer must not set; use only bits 0 to 4");
@@ -85,7 +86,7 @@ final class BatchHeaderValidator {
         return ResultOrError.of(batch);
     }
 
-    private static ResultOrError<BatchBytes> invalid(String message) {
+    private static ResultOrError<SerializedBatch> invalid(String message) {
         return ResultOrError.failure(KafkaError.INVALID_RECORD, message);
     }
 }

@@ -40,9 +40,9 @@ final class BatchRecordsValidator {
     private final Errors errors = new Errors();
     private int index;
     private long maxTimestampMs = NO_TIMESTAMP;
-    private long sizeBytes = BatchBytes.HEADER_SIZE_BYTES;
+    private long sizeBytes = SerializedBatch.HEADER_SIZE_BYTES;
 
-    BatchRecordsValidator(BatchValidationSettings rules, BatchBytes batch, CompressionCodec source, long nowMs) {
+    BatchRecordsValidator(BatchValidationSettings rules, SerializedBatch batch, CompressionCodec source, long nowMs) {
         this.rules = rules;
         this.source = source;
         this.target = rules.compression().orElse(source);

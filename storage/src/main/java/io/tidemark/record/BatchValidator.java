@@ -57,7 +57,7 @@ public final class BatchValidator {
      */
     public ResultOrError<ValidatedBatch> prepare(Bytes raw, BatchValidationSettings rules, Instant now) {
         try {
-            return BatchBytes.parseSingle(raw)
+            return SerializedBatch.parseSingle(raw)
                     .then(batch -> BatchHeaderValidator.check(batch, rules))
                     .then(batch -> prepare(batch, rules, now.toEpochMilli()));
         } catch (CorruptBatchException e) {
@@ -65,14 +65,14 @@ public final class BatchValidator {
         }
     }
 
-    private ResultOrError<ValidatedBatch> prepare(BatchBytes batch, BatchValidationSettings rules, long nowMs) {
+    private ResultOrError<ValidatedBatch> prepare(SerializedBatch batch, BatchValidationSettings rules, long nowMs) {
         try (BufferSupplier buffers = BufferSupplier.create()) {
             BatchRecordsValidator checked = checkRecords(batch, rules, nowMs, buffers);
             Optional<KafkaErrorDetails> refusal = checked.details();
             if (refusal.isPresent()) {
                 return ResultOrError.failure(refusal.get());
             }
-            BatchBytes stored = checked.changesCodec()
+            SerializedBatch stored = checked.changesCodec()
                     ? changeCodec(batch, rules, checked, nowMs, buffers)
                     : correctHeader(batch, rules, checked.maxTimestampMs());
             return checkSize(stored, rules).map(valid -> prepared(valid, rules, nowMs));
@@ -80,7 +80,7 @@ public final class BatchValidator {
     }
 
     private BatchRecordsValidator checkRecords(
-            BatchBytes batch, BatchValidationSettings rules, long nowMs, BufferSupplier buffers) {
+            SerializedBatch batch, BatchValidationSettings rules, long nowMs, BufferSupplier buffers) {
         BatchRecordsValidator checked =
                 new BatchRecordsValidator(rules, batch, batch.codec().orElseThrow(), nowMs);
         try (RecordReader records = RecordReader.open(batch, 0, maxInflatedBytes, buffers)) {
@@ -97,8 +97,8 @@ public final class BatchValidator {
      *
      * <p>Kafka's implementation is {@code LogValidator.buildRecordsAndAssignOffsets}.
      */
-    private BatchBytes changeCodec(
-            BatchBytes batch,
+    private SerializedBatch changeCodec(
+            SerializedBatch batch,
             BatchValidationSettings rules,
             BatchRecordsValidator checked,
             long nowMs,
@@ -125,17 +125,18 @@ public final class BatchValidator {
                 builder.appendWithOffset(offset, records.next());
             }
         }
-        return BatchBytes.parseFirst(Bytes.copyOf(builder.build().buffer()));
+        return SerializedBatch.parseFirst(Bytes.copyOf(builder.build().buffer()));
     }
 
-    private static BatchBytes correctHeader(BatchBytes batch, BatchValidationSettings rules, long maxTimestampMs) {
-        BatchBytes stored = batch.copy();
+    private static SerializedBatch correctHeader(
+            SerializedBatch batch, BatchValidationSettings rules, long maxTimestampMs) {
+        SerializedBatch stored = batch.copy();
         stored.kafka().setMaxTimestamp(rules.timestampType().kafka(), maxTimestampMs);
         stored.kafka().setPartitionLeaderEpoch(0);
         return stored;
     }
 
-    private static ResultOrError<BatchBytes> checkSize(BatchBytes stored, BatchValidationSettings rules) {
+    private static ResultOrError<SerializedBatch> checkSize(SerializedBatch stored, BatchValidationSettings rules) {
         int size = stored.bytes().size();
         if (size > rules.maxBatchSizeBytes()) {
             return BatchHeaderValidator.tooLarge(size, rules);
@@ -148,7 +149,7 @@ public final class BatchValidator {
         return ResultOrError.of(stored);
     }
 
-    private static ValidatedBatch prepared(BatchBytes stored, BatchValidationSettings rules, long nowMs) {
+    private static ValidatedBatch prepared(SerializedBatch stored, BatchValidationSettings rules, long nowMs) {
         boolean isLogAppendTime = rules.timestampType() == TimestampType.LOG_APPEND_TIME;
         return new ValidatedBatch(
                 stored.bytes(),

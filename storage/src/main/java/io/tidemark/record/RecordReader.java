@@ -21,14 +21,14 @@ import org.jspecify.annotations.Nullable;
 final class RecordReader implements AutoCloseable {
     private static final int FIRST_BUFFER_SIZE_BYTES = 4096;
 
-    private final BatchBytes batch;
+    private final SerializedBatch batch;
     private final long baseOffset;
     private final LimitedInputStream input;
     private final int count;
     private int read;
     private byte[] buffer = new byte[FIRST_BUFFER_SIZE_BYTES];
 
-    private RecordReader(BatchBytes batch, long baseOffset, LimitedInputStream input) {
+    private RecordReader(SerializedBatch batch, long baseOffset, LimitedInputStream input) {
         this.batch = batch;
         this.baseOffset = baseOffset;
         this.input = input;
@@ -45,7 +45,7 @@ final class RecordReader implements AutoCloseable {
      * @throws CorruptBatchException MESSAGE_TOO_LARGE if the records are larger than the limit, INVALID_RECORD if they
      *     are damaged
      */
-    static RecordReader open(BatchBytes batch, long baseOffset, int maxInflatedBytes, BufferSupplier buffers) {
+    static RecordReader open(SerializedBatch batch, long baseOffset, int maxInflatedBytes, BufferSupplier buffers) {
         if (batch.recordCount() == 0) {
             return new RecordReader(batch, baseOffset, new LimitedInputStream(InputStream.nullInputStream(), 0));
         }

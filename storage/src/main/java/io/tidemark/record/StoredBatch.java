@@ -36,10 +36,10 @@ public final class StoredBatch {
      */
     private static final int SMALL_RECORD_BYTES = 4_000;
 
-    private final BatchBytes batch;
+    private final SerializedBatch batch;
     private final long baseOffset;
 
-    private StoredBatch(BatchBytes batch, long baseOffset) {
+    private StoredBatch(SerializedBatch batch, long baseOffset) {
         this.batch = batch;
         this.baseOffset = baseOffset;
     }
@@ -50,7 +50,7 @@ public final class StoredBatch {
      * @throws CorruptBatchException CORRUPT_MESSAGE if the batch is incomplete or its header is invalid
      */
     public static StoredBatch at(long baseOffset, Bytes bytes) {
-        BatchBytes batch = BatchBytes.parseFirst(bytes);
+        SerializedBatch batch = SerializedBatch.parseFirst(bytes);
         if (batch.lastOffsetDelta() < 0
                 || batch.recordCount() < 0
                 || batch.recordCount() - 1 > batch.lastOffsetDelta()) {
@@ -271,7 +271,7 @@ public final class StoredBatch {
      * The checksum stays valid, because it does not include these fields.
      */
     public Bytes bytesWithOffset() {
-        BatchBytes copy = batch.copy();
+        SerializedBatch copy = batch.copy();
         copy.kafka().setLastOffset(lastOffset());
         copy.kafka().setPartitionLeaderEpoch(0);
         return copy.bytes();
@@ -285,8 +285,8 @@ public final class StoredBatch {
         buffer.putInt(start + Records.LOG_OVERHEAD, 0);
     }
 
-    /** Returns the batch as a {@link BatchBytes}, for classes that write a changed copy of it. */
-    BatchBytes view() {
+    /** Returns the batch as a {@link SerializedBatch}, for classes that write a changed copy of it. */
+    SerializedBatch view() {
         return batch;
     }
 

@@ -46,7 +46,9 @@ class ConcurrentWriteBatcherTest {
             }
             return commit(group);
         });
-        List<Thread> threads = IntStream.range(0, 3).mapToObj(request -> new Thread(() -> commit.run(request))).toList();
+        List<Thread> threads = IntStream.range(0, 3)
+                .mapToObj(request -> new Thread(() -> commit.run(request)))
+                .toList();
         threads.get(0).start();
         ConditionWaiter.open(firstIsIn);
         for (Thread later : threads.subList(1, 3)) {

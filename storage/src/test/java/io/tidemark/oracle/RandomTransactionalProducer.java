@@ -155,10 +155,13 @@ final class RandomTransactionalProducer {
             case 1 ->
                 send(
                         open
-                                ? new EarlierBatch(epoch, nextSequence + 1 + random.nextInt(3), true, RawBatch.of(timestampsMs))
+                                ? new EarlierBatch(
+                                        epoch, nextSequence + 1 + random.nextInt(3), true, RawBatch.of(timestampsMs))
                                 : new EarlierBatch(epoch + 1, 0, true, RawBatch.of(timestampsMs)));
             default ->
-                open ? send(new EarlierBatch(epoch, nextSequence, false, RawBatch.of(timestampsMs))) : write(timestampsMs);
+                open
+                        ? send(new EarlierBatch(epoch, nextSequence, false, RawBatch.of(timestampsMs)))
+                        : write(timestampsMs);
         };
     }
 

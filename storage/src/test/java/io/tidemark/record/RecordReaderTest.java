@@ -25,7 +25,7 @@ class RecordReaderTest {
     @ParameterizedTest
     @EnumSource(CompressionCodec.class)
     void readerReturnsRecordMetadataWhenSkippingKeyAndValue(CompressionCodec codec) {
-        BatchBytes batch = BatchBytes.parseFirst(
+        SerializedBatch batch = SerializedBatch.parseFirst(
                 HandmadeBatchBuilder.at(codec, 100, 300, 200).build());
         try (RecordReader whole = open(batch);
                 RecordReader outlines = open(batch)) {
@@ -50,7 +50,7 @@ class RecordReaderTest {
         for (String octet : hex.split(" ", -1)) {
             payload.put((byte) Integer.parseInt(octet, 16));
         }
-        BatchBytes batch = BatchBytes.parseFirst(
+        SerializedBatch batch = SerializedBatch.parseFirst(
                 HandmadeBatchBuilder.of(payload.flip()).set(COUNT, 1).build());
 
         try (RecordReader reader = open(batch)) {
@@ -66,7 +66,7 @@ class RecordReaderTest {
         Bytes value = Bytes.wrap(new byte[LARGE_SIZE_BYTES]);
         NewRecord large = new NewRecord(100, Optional.empty(), Optional.of(value), List.of());
         Bytes raw = BatchWriter.write(List.of(large), CompressionCodec.GZIP, Optional.empty(), false);
-        BatchBytes batch = BatchBytes.parseFirst(raw);
+        SerializedBatch batch = SerializedBatch.parseFirst(raw);
 
         long before = allocatedBytes();
         try (RecordReader reader = open(batch)) {
@@ -116,7 +116,7 @@ class RecordReaderTest {
         }
     }
 
-    private static RecordReader open(BatchBytes batch) {
+    private static RecordReader open(SerializedBatch batch) {
         return RecordReader.open(batch, 0, 2 * LARGE_SIZE_BYTES, BufferSupplier.NO_CACHING);
     }
 

@@ -33,7 +33,8 @@ public final class JsonFieldReader {
      */
     public static JsonFieldReader of(String where, JsonNode node, List<String> known) {
         if (!(node instanceof ObjectNode object)) {
-            throw HttpErrorException.badRequest(where + " is not a JSON object. Send an object; its allowed fields are " + String.join(", ", known) + ".");
+            throw HttpErrorException.badRequest(where + " is not a JSON object. Send an object; its allowed fields are "
+                    + String.join(", ", known) + ".");
         }
         List<String> unknown = new ArrayList<>();
         object.fieldNames().forEachRemaining(unknown::add);

@@ -85,7 +85,8 @@ final class LambdaRuntimeApi implements AutoCloseable {
                 exchange.sendResponseHeaders(200, -1);
                 return;
             }
-            FunctionResponse answer = new FunctionResponse(path.endsWith("/response"), new String(body, StandardCharsets.UTF_8));
+            FunctionResponse answer =
+                    new FunctionResponse(path.endsWith("/response"), new String(body, StandardCharsets.UTF_8));
             if (path.startsWith(INVOCATION)) {
                 String id = path.substring(INVOCATION.length(), path.lastIndexOf('/'));
                 open.getOrDefault(id, new CompletableFuture<>()).complete(answer);

@@ -47,7 +47,7 @@ public final class HttpRequestDispatcher implements AutoCloseable {
     private final ThreadPoolExecutor small = threads("http-small", SMALL_THREADS, new LinkedBlockingQueue<>());
     private final ThreadPoolExecutor large = threads("http-large", LARGE_THREADS, new LinkedBlockingQueue<>());
     private final ThreadPoolExecutor longPolls = threads("http-wait", MAX_LONG_POLLS, new SynchronousQueue<>());
-    private final LargeInvocationLimiter largeCalls;
+    private final LargeRequestConcurrencyLimiter largeCalls;
     private final LambdaInvokeApi invoke;
     private final LocalApiGateway gateway;
     private volatile Function<HttpRequest, Optional<HttpReply>> groups = request -> Optional.empty();
@@ -56,7 +56,8 @@ public final class HttpRequestDispatcher implements AutoCloseable {
     private final AtomicInteger streams = new AtomicInteger();
     private volatile boolean isStopping;
 
-    public HttpRequestDispatcher(LargeInvocationLimiter largeCalls, LambdaInvokeApi invoke, LocalApiGateway gateway) {
+    public HttpRequestDispatcher(
+            LargeRequestConcurrencyLimiter largeCalls, LambdaInvokeApi invoke, LocalApiGateway gateway) {
         this.largeCalls = largeCalls;
         this.invoke = invoke;
         this.gateway = gateway;

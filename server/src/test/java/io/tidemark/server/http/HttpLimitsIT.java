@@ -157,7 +157,8 @@ class HttpLimitsIT {
 
     @Test
     void waitingFetchesDoNotBlockOtherRequests() throws Exception {
-        List<CompletableFuture<RawHttpClient.RawResponse>> polls = hold(LONG_POLL, HttpRequestDispatcher.MAX_LONG_POLLS);
+        List<CompletableFuture<RawHttpClient.RawResponse>> polls =
+                hold(LONG_POLL, HttpRequestDispatcher.MAX_LONG_POLLS);
 
         assertThat(get("/quick").body()).hasValue("done");
         assertBusy(get(LONG_POLL));
@@ -204,7 +205,8 @@ class HttpLimitsIT {
                 .contains("busy");
     }
 
-    private List<CompletableFuture<RawHttpClient.RawResponse>> hold(String path, int count) throws InterruptedException {
+    private List<CompletableFuture<RawHttpClient.RawResponse>> hold(String path, int count)
+            throws InterruptedException {
         List<CompletableFuture<RawHttpClient.RawResponse>> held = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             held.add(CompletableFuture.supplyAsync(() -> getUnchecked(path), clients));

@@ -80,8 +80,9 @@ class HttpListenerIT {
 
     @Test
     void connectionIsReusedForSeveralRequests() throws IOException {
-        RawHttpClient.RawResponse answer = http.send("POST /a HTTP/1.1\r\nHost: localhost\r\nContent-Length: 3\r\n\r\nabc"
-                + "GET /b HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n");
+        RawHttpClient.RawResponse answer =
+                http.send("POST /a HTTP/1.1\r\nHost: localhost\r\nContent-Length: 3\r\n\r\nabc"
+                        + "GET /b HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n");
 
         assertThat(answer.text()).contains("POST /a body 3").endsWith("GET /b body none");
     }

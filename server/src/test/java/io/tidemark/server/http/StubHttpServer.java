@@ -17,7 +17,7 @@ import java.util.List;
 
 /** An HTTP server for tests. It passes every request to the same Lambda handler. */
 final class StubHttpServer implements AutoCloseable {
-    private final LargeInvocationLimiter largeCalls = new LargeInvocationLimiter(1);
+    private final LargeRequestConcurrencyLimiter largeCalls = new LargeRequestConcurrencyLimiter(1);
     private final HttpListener listener;
 
     StubHttpServer(RequestHandler<APIGatewayV2HTTPEvent, APIGatewayV2HTTPResponse> handler) throws IOException {

@@ -197,7 +197,8 @@ final class TransactionalProducer implements Runnable {
         return sent;
     }
 
-    private boolean send(ProducerEpoch transaction, SortedMap<Integer, SimulatedBatchBuilder.BatchWithValues> unacknowledged) {
+    private boolean send(
+            ProducerEpoch transaction, SortedMap<Integer, SimulatedBatchBuilder.BatchWithValues> unacknowledged) {
         Map<Integer, ResultOrError<BatchAppendResult>> answers = Map.of();
         for (int sends = 0; sends < MAX_SENDS; sends++) {
             answers = produce(unacknowledged);

@@ -39,7 +39,7 @@ final class FetchRequestConverter {
 
     FetchRequestConverter(FetchRequest request, TopicNameResolver topics) {
         this.request = request;
-        this.isolation = ConsumerRequestFieldParser.isolation(request.data().isolationLevel());
+        this.isolation = IsolationAndEpochParser.isolation(request.data().isolationLevel());
         for (FetchTopic topic : request.data().topics()) {
             ResultOrError<TopicName> name = topics.name(topic.topic(), topic.topicId());
             topic.partitions().forEach(partition -> reads.add(name.map(found -> read(found, partition))));
@@ -53,7 +53,7 @@ final class FetchRequestConverter {
                 partition.partitionMaxBytes(),
                 isolation,
                 Duration.ZERO,
-                ConsumerRequestFieldParser.leaderEpoch(partition.currentLeaderEpoch()));
+                IsolationAndEpochParser.leaderEpoch(partition.currentLeaderEpoch()));
     }
 
     /** Returns one Tidemark fetch request for each partition whose topic name or id is valid. */

@@ -46,10 +46,7 @@ public final class ListOffsetsApi {
         }
         Iterator<ResultOrError<OffsetLookupResult>> listed = tidemark.listOffsets(
                         new io.tidemark.log.ListOffsetsRequest(
-                                ConsumerRequestFieldParser.isolation(
-                                        request.data().isolationLevel()),
-                                false,
-                                entries))
+                                IsolationAndEpochParser.isolation(request.data().isolationLevel()), false, entries))
                 .iterator();
         ListOffsetsResponseData response = new ListOffsetsResponseData();
         for (ListOffsetsTopic topic : request.topics()) {
@@ -74,7 +71,7 @@ public final class ListOffsetsApi {
         return new OffsetQuery(
                 new TopicPartition(topic, partition.partitionIndex()),
                 partition.timestamp(),
-                ConsumerRequestFieldParser.leaderEpoch(partition.currentLeaderEpoch()));
+                IsolationAndEpochParser.leaderEpoch(partition.currentLeaderEpoch()));
     }
 
     private static ListOffsetsPartitionResponse partition(

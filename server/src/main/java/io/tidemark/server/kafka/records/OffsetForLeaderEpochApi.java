@@ -41,7 +41,7 @@ public final class OffsetForLeaderEpochApi {
 
     private EpochEndOffset answer(String topic, OffsetForLeaderPartition partition) {
         EpochEndOffset answer = new EpochEndOffset().setPartition(partition.partition());
-        int known = ConsumerRequestFieldParser.leaderEpoch(partition.currentLeaderEpoch())
+        int known = IsolationAndEpochParser.leaderEpoch(partition.currentLeaderEpoch())
                 .orElse(CURRENT);
         if (known != CURRENT) {
             Errors error = known < CURRENT ? Errors.FENCED_LEADER_EPOCH : Errors.UNKNOWN_LEADER_EPOCH;

@@ -5,10 +5,10 @@ import java.util.Optional;
 import org.apache.kafka.common.errors.InvalidRequestException;
 
 /** Reads the fields that all requests of consumers have in common. */
-final class ConsumerRequestFieldParser {
+final class IsolationAndEpochParser {
     private static final int NO_LEADER_EPOCH = -1;
 
-    private ConsumerRequestFieldParser() {}
+    private IsolationAndEpochParser() {}
 
     static IsolationLevel isolation(byte level) {
         return switch (level) {

@@ -15,7 +15,7 @@ import org.apache.kafka.common.record.internal.MutableRecordBatch;
  * @param bytes the bytes of exactly one batch
  * @param kafka reads and changes {@code bytes}. Its getters do not check whether the header is valid.
  */
-record BatchBytes(Bytes bytes, DefaultRecordBatch kafka) {
+record SerializedBatch(Bytes bytes, DefaultRecordBatch kafka) {
     static final int HEADER_SIZE_BYTES = DefaultRecordBatch.RECORD_BATCH_OVERHEAD;
     private static final int ATTRIBUTES_POSITION = DefaultRecordBatch.CRC_OFFSET + Integer.BYTES;
     private static final int CODEC_MASK = 0x07;
@@ -28,7 +28,7 @@ record BatchBytes(Bytes bytes, DefaultRecordBatch kafka) {
      *
      * @throws CorruptBatchException CORRUPT_MESSAGE if a length or the format number (magic) is invalid
      */
-    static ResultOrError<BatchBytes> parseSingle(Bytes raw) {
+    static ResultOrError<SerializedBatch> parseSingle(Bytes raw) {
         Optional<MutableRecordBatch> first = parse(raw);
         if (first.isEmpty()) {
             return ResultOrError.failure(
@@ -45,7 +45,7 @@ record BatchBytes(Bytes bytes, DefaultRecordBatch kafka) {
             return ResultOrError.failure(
                     KafkaError.INVALID_RECORD, "there is a second record batch at byte " + size + "; send exactly one");
         }
-        return ResultOrError.of(new BatchBytes(raw.slice(0, size), kafka));
+        return ResultOrError.of(new SerializedBatch(raw.slice(0, size), kafka));
     }
 
     /**
@@ -53,12 +53,12 @@ record BatchBytes(Bytes bytes, DefaultRecordBatch kafka) {
      *
      * @throws CorruptBatchException CORRUPT_MESSAGE if there is no complete batch
      */
-    static BatchBytes parseFirst(Bytes stored) {
+    static SerializedBatch parseFirst(Bytes stored) {
         Optional<MutableRecordBatch> first = parse(stored);
         if (first.isPresent()
                 && first.get() instanceof DefaultRecordBatch kafka
                 && kafka.sizeInBytes() >= HEADER_SIZE_BYTES) {
-            return new BatchBytes(stored.slice(0, kafka.sizeInBytes()), kafka);
+            return new SerializedBatch(stored.slice(0, kafka.sizeInBytes()), kafka);
         }
         throw new CorruptBatchException(
                 KafkaError.CORRUPT_MESSAGE,
@@ -80,7 +80,7 @@ record BatchBytes(Bytes bytes, DefaultRecordBatch kafka) {
     }
 
     /** Returns a copy of this batch with its own bytes. Changes of the copy do not change this batch. */
-    BatchBytes copy() {
+    SerializedBatch copy() {
         return parseFirst(Bytes.copyOf(bytes.unguarded()));
     }
 

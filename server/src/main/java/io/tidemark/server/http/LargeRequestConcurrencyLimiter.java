@@ -9,7 +9,7 @@ import java.util.function.BooleanSupplier;
  * Limits the number of concurrent function invocations with large bodies, to prevent an OutOfMemoryError. A long poll
  * (a fetch that waits for new records) does not count while it sleeps. Thread-safe.
  */
-public final class LargeInvocationLimiter {
+public final class LargeRequestConcurrencyLimiter {
     private final Semaphore free;
     /**
      * Tells whether the client of this thread's request has disconnected. Present only if the request is a fetch that
@@ -17,7 +17,7 @@ public final class LargeInvocationLimiter {
      */
     private final ThreadLocal<Optional<BooleanSupplier>> current = ThreadLocal.withInitial(Optional::empty);
 
-    public LargeInvocationLimiter(int maxCalls) {
+    public LargeRequestConcurrencyLimiter(int maxCalls) {
         this.free = new Semaphore(maxCalls, true);
     }
 

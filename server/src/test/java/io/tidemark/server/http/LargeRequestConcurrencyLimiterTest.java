@@ -9,8 +9,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
-final class LargeInvocationLimiterTest {
-    private final LargeInvocationLimiter limiter = new LargeInvocationLimiter(1);
+final class LargeRequestConcurrencyLimiterTest {
+    private final LargeRequestConcurrencyLimiter limiter = new LargeRequestConcurrencyLimiter(1);
 
     @Test
     void waitingLongPollDoesNotCountTowardsTheConcurrencyLimit() throws InterruptedException {
