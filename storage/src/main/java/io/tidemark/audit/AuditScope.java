@@ -9,7 +9,7 @@ import java.util.Set;
  *
  * @param deep whether to read and check every batch, instead of only checking that its object exists
  * @param maxOrphanAge used to detect that the sweep no longer runs. The audit reports an unused object if both the
- *     object and the last sweep are older than this. For segments, the limit is one day longer.
+ *     object and the last sweep are older than this. A segment itself must be one day older still.
  * @param topics the topics to check; if empty, all stored data is checked
  */
 public record AuditScope(boolean deep, Duration maxOrphanAge, Set<TopicName> topics) {

@@ -78,7 +78,7 @@ public record PartitionHead(
      * @param maxTimestampMs the largest timestamp from {@code fromOffset} on; -1 if there is none
      * @param indexVersion the version of the time index that lookups by timestamp must use; 0 if there is no index.
      *     Each rebuild of the index creates a new version.
-     * @param fromOffset the log start when the index was last built or reset. If records were deleted since then,
+     * @param fromOffset the log start when the last index build or reset began. If records were deleted since then,
      *     {@code maxTimestampMs} can belong to a deleted record.
      */
     public record SealedMax(long maxTimestampMs, long indexVersion, long fromOffset) {}

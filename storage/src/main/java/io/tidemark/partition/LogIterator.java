@@ -40,7 +40,7 @@ public final class LogIterator<T extends SegmentOrPage> implements Iterator<T> {
 
     /**
      * End (exclusive) of the offset range in the last DynamoDB query for segments or pages. When the iterator reaches
-     * this offset, it queries again.
+     * this offset, it queries again. A query that only looks up the first segment or page does not set this.
      */
     private long entriesEnd;
 

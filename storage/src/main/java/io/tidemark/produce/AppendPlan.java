@@ -137,10 +137,10 @@ final class AppendPlan {
                 .setFrom(PartitionHead.producerOffset(id), PartitionHead.HIGH, newest.offsetsBefore()));
         long high = seen.head().offsets().high();
         if (mayBeOffloaded) {
-            // One producer looks new, because the head had no sequence numbers for it when we read it. Since then, it
-            // may have appended through another process. Maintenance or an append may then have moved its sequence
-            // numbers out of the head. It would still look new, and we could append a duplicate. Make the update fail
-            // if that may have happened.
+            // One producer was not in the head when we read it: it is new, or its state is in a separate item. Since
+            // then, it may have appended through another process. Maintenance or an append may then have moved its new
+            // state out of the head. We would miss that state, and could append a duplicate. Make the update fail if
+            // that may have happened.
             update.when(ItemCondition.atMost(PartitionHead.OFFLOADED_BELOW, high));
         }
         if (needsExactOffsets) {

@@ -49,8 +49,8 @@ final class BatchObjectWriter {
     /**
      * Creates the writer.
      *
-     * @param appendTogether commits the batches of several produce requests to their partitions. It is called only with
-     *     local storage, when the requests share one object. Otherwise each request commits its own batches.
+     * @param appendTogether tries to commit the batches of several produce requests together. It is called only with
+     *     local storage, when the requests share one object. Each request commits its remaining batches itself.
      */
     BatchObjectWriter(
             ObjectStore objects,
