@@ -36,7 +36,7 @@ class DocumentationCommandsIT {
         String commandsInText = """
                 ```console
                 $ record='{"value":{"type":"JSON","data":"new"}}'
-                $ curl -si %s "$topics/orders/partitions/0/records?offset=latest&limit=1" |
+                $ curl -s -D - %s "$topics/orders/partitions/0/records?offset=latest&limit=1" |
                 >   { read -r status; curl -so /dev/null "$topics/orders/records" -H "$json" -d "$record"; grep ^id; }
                 id: 1
                 $ %s -s
