@@ -28,17 +28,17 @@ import org.slf4j.LoggerFactory;
  * <p>A delivery can crash or never start. So this class first stores a {@link DeliveryRetryTimer}, a durable timer. If
  * records are still undelivered when the timer expires, {@link #wakeDue} restarts the delivery.
  */
-final class DeliveryStarter {
+final class SubscriptionDeliveryStarter {
     private static final int PARALLEL = 32;
 
-    private static final Logger LOG = LoggerFactory.getLogger(DeliveryStarter.class);
+    private static final Logger LOG = LoggerFactory.getLogger(SubscriptionDeliveryStarter.class);
 
     private final SubscriptionStore subscriptions;
     private final DeliveryRetryTimerStore retryTimers;
     private final PartitionHeadStore heads;
     private final RuntimeEnvironment environment;
 
-    DeliveryStarter(
+    SubscriptionDeliveryStarter(
             SubscriptionStore subscriptions,
             DeliveryRetryTimerStore retryTimers,
             PartitionHeadStore heads,

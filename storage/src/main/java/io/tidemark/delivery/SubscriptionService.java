@@ -51,7 +51,7 @@ public final class SubscriptionService {
     private final SubscriptionStartOffsetLookup startFinder;
     private final SubscriptionCreator creation;
     private final PartitionDeliveryWorker delivery;
-    private final DeliveryStarter starter;
+    private final SubscriptionDeliveryStarter starter;
     private final PartitionReader reader;
     private final RuntimeEnvironment environment;
 
@@ -82,7 +82,7 @@ public final class SubscriptionService {
                 deadLetters,
                 new PartitionDeliveryWorker.Reader(log.partitions(), log.fetch()),
                 environment);
-        this.starter = new DeliveryStarter(store, retryTimers, log.heads(), environment);
+        this.starter = new SubscriptionDeliveryStarter(store, retryTimers, log.heads(), environment);
         this.reader = log.reader();
         this.environment = environment;
     }

@@ -1,6 +1,6 @@
 /**
  * Implements subscriptions: passes the records of a topic to a user's function, such as a Lambda function.
- * {@link io.tidemark.delivery.DeliveryStarter} finds partitions with undelivered records.
+ * {@link io.tidemark.delivery.SubscriptionDeliveryStarter} finds partitions with undelivered records.
  * {@link io.tidemark.delivery.PartitionDeliveryWorker} delivers the records of one partition.
  * {@link io.tidemark.delivery.SubscriptionService} is the entry point.
  *

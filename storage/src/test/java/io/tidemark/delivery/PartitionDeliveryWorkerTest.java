@@ -244,7 +244,7 @@ final class PartitionDeliveryWorkerTest {
     }
 
     @Test
-    void oversizedRecordIsSkippedEvenIfDeadLetterLimitIsReached() {
+    void oversizedRecordIsSkippedEvenAfterManyDeadLettersInARow() {
         env.subscribe();
         env.answer(values -> DeliveryEnvironment.failed());
         env.append(0, "1", "2", "3", "4", "5", "6", "7", "8", "9", "10");

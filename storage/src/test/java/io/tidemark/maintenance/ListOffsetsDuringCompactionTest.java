@@ -55,7 +55,7 @@ final class ListOffsetsDuringCompactionTest {
      * the matching record. The lookup must return the removed record or a later match.
      */
     @Test
-    void timeLookupSucceedsDuringACommitAndACompaction() {
+    void timeLookupSucceedsDuringTransactionCommitAndCompaction() {
         for (long asked : new long[] {450, -3}) {
             for (int at = 1; at <= 8; at++) {
                 CompactedTopicEnvironment compacted =
