@@ -138,9 +138,8 @@ public record SubscriptionCursor(
     }
 
     /**
-     * Returns the offset before which delivery must stop for now. Normally this is the last stable offset. A
-     * subscription that redelivers dead letters also has its own end offset ({@link #until}), and stops at whichever
-     * comes first.
+     * Returns the first offset that must not be delivered yet. This is the last stable offset, or {@link #until} if that
+     * is lower. Only a redelivery of dead letters sets {@code until}.
      */
     public long end(PartitionHead head) {
         return Math.min(head.lastStableOffset(), until.orElse(Long.MAX_VALUE));
