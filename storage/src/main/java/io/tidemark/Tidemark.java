@@ -35,6 +35,7 @@ import io.tidemark.produce.RecordAppendResult;
 import io.tidemark.produce.RecordProduceService;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.record.WriteStartDeadline;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.RuntimeEnvironment;
@@ -111,7 +112,7 @@ public final class Tidemark {
         this.multiPartitionFetch = new MultiPartitionFetcher(prefetcher, descriptions, environment.executor());
         this.deleteRecords = new DeleteRecordsService(partitions, tails, environment.executor());
         this.servers = new ServerRegistry(items);
-        this.internalTopicWriter = new InternalTopicWriter(partitions, heads, append, transactions::addPartitions);
+        this.internalTopicWriter = new InternalTopicWriter(partitions, heads, append, transactions);
         this.subscriptions = new SubscriptionService(
                 items,
                 new SubscriptionService.LogAccess(
@@ -281,12 +282,13 @@ public final class Tidemark {
      * Adds partitions to the transaction of a producer, like Kafka's AddPartitionsToTxn. Producers since Kafka 4.0 do
      * not call this, because each append also adds its partition to the transaction.
      *
+     * @param deadline after this deadline, no partition is added
      * @return one result for each partition, in the order of the list. If one partition does not exist, no partition is
      *     added, and the existing ones get OPERATION_NOT_ATTEMPTED.
      */
     public List<ResultOrError<TopicPartition>> addToTransaction(
-            String transactionalId, ProducerEpoch producer, List<TopicPartition> added) {
-        return addPartitions.add(transactionalId, producer, added);
+            String transactionalId, ProducerEpoch producer, List<TopicPartition> added, WriteStartDeadline deadline) {
+        return addPartitions.add(transactionalId, producer, added, deadline);
     }
 
     /**

@@ -10,7 +10,6 @@ import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.BatchProduceService;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
-import io.tidemark.produce.TransactionPartitionAdder;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.producer.ProducerTransaction;
 import io.tidemark.record.KafkaError;
@@ -23,6 +22,7 @@ import io.tidemark.store.ItemValue;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicPartition;
+import io.tidemark.transaction.TransactionCoordinator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,17 +39,17 @@ public final class InternalTopicWriter {
     private final TopicPartitionLookup partitions;
     private final PartitionHeadStore heads;
     private final BatchProduceService append;
-    private final TransactionPartitionAdder partitionAdder;
+    private final TransactionCoordinator coordinator;
 
     public InternalTopicWriter(
             TopicPartitionLookup partitions,
             PartitionHeadStore heads,
             BatchProduceService append,
-            TransactionPartitionAdder partitionAdder) {
+            TransactionCoordinator coordinator) {
         this.partitions = partitions;
         this.heads = heads;
         this.append = append;
-        this.partitionAdder = partitionAdder;
+        this.coordinator = coordinator;
     }
 
     /**
@@ -95,15 +95,20 @@ public final class InternalTopicWriter {
      * Adds the partition to a transaction, like AddPartitionsToTxn. Call it before appending a transactional batch.
      *
      * @param addIfMissing if false, only verifies that the partition is already in the transaction
+     * @param deadline after this deadline, no partition is added
      */
     public ResultOrError<ProducerTransaction> addToTransaction(
-            TopicPartition partition, String transactionalId, ProducerEpoch producer, boolean addIfMissing) {
+            TopicPartition partition,
+            String transactionalId,
+            ProducerEpoch producer,
+            boolean addIfMissing,
+            WriteStartDeadline deadline) {
         return PartitionErrorConverter.guard(
                 partition,
                 () -> partitions
                         .find(partition)
-                        .then((ResolvedPartition found) ->
-                                partitionAdder.add(transactionalId, producer, List.of(found), addIfMissing)));
+                        .then((ResolvedPartition found) -> coordinator.addPartitions(
+                                transactionalId, producer, List.of(found), addIfMissing, deadline)));
     }
 
     /**

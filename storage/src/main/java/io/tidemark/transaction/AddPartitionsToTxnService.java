@@ -7,6 +7,7 @@ import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.producer.ProducerTransaction;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.record.WriteStartDeadline;
 import io.tidemark.topic.TopicPartition;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +28,7 @@ public final class AddPartitionsToTxnService {
      * @return one result for each partition, in the order of the list
      */
     public List<ResultOrError<TopicPartition>> add(
-            String transactionalId, ProducerEpoch producer, List<TopicPartition> added) {
+            String transactionalId, ProducerEpoch producer, List<TopicPartition> added, WriteStartDeadline deadline) {
         List<ResultOrError<ResolvedPartition>> answers = added.stream()
                 .map(partition -> PartitionErrorConverter.guard(partition, () -> partitions.findWritable(partition)))
                 .toList();
@@ -37,7 +38,7 @@ public final class AddPartitionsToTxnService {
                 ? ResultOrError.failure(
                         KafkaError.OPERATION_NOT_ATTEMPTED,
                         "Not added: another partition in the request does not exist or cannot be written to.")
-                : coordinator.addPartitions(transactionalId, producer, found, true);
+                : coordinator.addPartitions(transactionalId, producer, found, true, deadline);
         List<ResultOrError<TopicPartition>> results = new ArrayList<>();
         for (int i = 0; i < added.size(); i++) {
             TopicPartition partition = added.get(i);

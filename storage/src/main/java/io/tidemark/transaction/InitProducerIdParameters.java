@@ -1,5 +1,6 @@
 package io.tidemark.transaction;
 
+import io.tidemark.record.WriteStartDeadline;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -10,12 +11,23 @@ import java.util.Optional;
  * @param timeout how long a transaction may stay open; ignored without a transactional id
  * @param producerId current id of a producer that continues after an error (KIP-360); empty for a new producer
  * @param producerEpoch current epoch of this producer; empty for a new producer
+ * @param deadline after this deadline, the request does not change its transactional id
  */
 public record InitProducerIdParameters(
         Optional<String> transactionalId,
         Duration timeout,
         Optional<Long> producerId,
-        Optional<Integer> producerEpoch) {
+        Optional<Integer> producerEpoch,
+        WriteStartDeadline deadline) {
+
+    /** Creates a request without a deadline. */
+    public InitProducerIdParameters(
+            Optional<String> transactionalId,
+            Duration timeout,
+            Optional<Long> producerId,
+            Optional<Integer> producerEpoch) {
+        this(transactionalId, timeout, producerId, producerEpoch, WriteStartDeadline.NONE);
+    }
 
     /** Returns the request of a new producer, which has no producer id yet. */
     public static InitProducerIdParameters begin(Optional<String> transactionalId, Duration timeout) {

@@ -10,6 +10,7 @@ import io.tidemark.producer.TransactionalId;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.record.WriteStartDeadline;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.StoreUnavailableException;
@@ -58,8 +59,8 @@ public final class TransactionCoordinator {
         this.store = new TransactionStateStore(items, environment);
         this.producerIds = new ProducerIdAllocator(items);
         TransactionFinalizer completion = new TransactionFinalizer(store, markers, environment);
-        this.updater =
-                new TransactionStateUpdater(store, completion, new TransactionTimeoutScheduler(items, environment));
+        this.updater = new TransactionStateUpdater(
+                store, completion, new TransactionTimeoutScheduler(items, environment), environment.clock());
         this.expiry = new ExpiredTransactionCleaner(store, completion, producerIds);
         this.environment = environment;
         this.maxTimeout = maxTimeout;
@@ -96,8 +97,10 @@ public final class TransactionCoordinator {
         // newer producer has started. A delayed InitProducerId request of the old producer could then fence the newer
         // one.
         store.removeCached(id);
-        ResultOrError<TransactionItem> updated =
-                updater.apply(id, stored -> InitProducerIdDecider.decide(id, request, stored, producerIds::take, now));
+        ResultOrError<TransactionItem> updated = updater.apply(
+                id,
+                request.deadline(),
+                stored -> InitProducerIdDecider.decide(id, request, stored, producerIds::take, now));
         return updated.then(item -> {
             if (item.state() instanceof TransactionState.Empty) {
                 return ResultOrError.of(item.next());
@@ -107,16 +110,27 @@ public final class TransactionCoordinator {
         });
     }
 
+    /** Adds partitions to the producer's transaction, without a deadline. */
+    public ResultOrError<ProducerTransaction> addPartitions(
+            String transactionalId, ProducerEpoch producer, List<ResolvedPartition> partitions, boolean adds) {
+        return addPartitions(transactionalId, producer, partitions, adds, WriteStartDeadline.NONE);
+    }
+
     /**
      * Adds partitions to the producer's transaction, all with one write. Call this before the transaction writes to
      * these partitions.
      *
      * @param transactionalId the id from the request; this method validates it
      * @param adds whether to add the partitions. If false, only checks that the client has already added them.
+     * @param deadline after this deadline, no partition is added
      * @return the transaction, or an error if the producer may not write to these partitions
      */
     public ResultOrError<ProducerTransaction> addPartitions(
-            String transactionalId, ProducerEpoch producer, List<ResolvedPartition> partitions, boolean adds) {
+            String transactionalId,
+            ProducerEpoch producer,
+            List<ResolvedPartition> partitions,
+            boolean adds,
+            WriteStartDeadline deadline) {
         Instant now = environment.clock().instant();
         Set<PartitionInTransaction> added = partitions.stream()
                 .map(found -> new PartitionInTransaction(found.topic().name(), found.id()))
@@ -124,6 +138,7 @@ public final class TransactionCoordinator {
         return TransactionalId.parse(transactionalId)
                 .then(id -> updater.apply(
                         id,
+                        deadline,
                         stored -> adds
                                 ? AddToTransactionDecider.decide(id, producer, added, stored, now)
                                 : AddToTransactionDecider.verify(id, producer, added, stored)))
@@ -133,8 +148,10 @@ public final class TransactionCoordinator {
     /** Commits or aborts a transaction, like Kafka's EndTxn. On success, the decision is durable. */
     public ResultOrError<EndTransactionResult> endTransaction(EndTransactionRequest request) {
         return TransactionalId.parse(request.transactionalId())
-                .then(id ->
-                        updater.apply(id, stored -> EndTransactionDecider.decide(request, stored, producerIds::take)))
+                .then(id -> updater.apply(
+                        id,
+                        request.deadline(),
+                        stored -> EndTransactionDecider.decide(request, stored, producerIds::take)))
                 .map(item -> new EndTransactionResult(item.state().text(), item.next()));
     }
 

@@ -4,9 +4,12 @@ import io.tidemark.layout.TransactionItem;
 import io.tidemark.layout.TransactionState;
 import io.tidemark.producer.TransactionalId;
 import io.tidemark.record.KafkaError;
+import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.record.WriteStartDeadline;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.StoreUnavailableException;
+import java.time.Clock;
 import java.util.Optional;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -21,28 +24,40 @@ final class TransactionStateUpdater {
 
     private static final Logger LOG = LoggerFactory.getLogger(TransactionStateUpdater.class);
 
+    private static final KafkaErrorDetails TOO_LATE = new KafkaErrorDetails(
+            KafkaError.COORDINATOR_NOT_AVAILABLE, "The request waited too long and has no effect. Send it again.");
+
     private final TransactionStateStore store;
     private final TransactionFinalizer completion;
     private final TransactionTimeoutScheduler timeouts;
+    private final Clock clock;
 
     TransactionStateUpdater(
-            TransactionStateStore store, TransactionFinalizer completion, TransactionTimeoutScheduler timeouts) {
+            TransactionStateStore store,
+            TransactionFinalizer completion,
+            TransactionTimeoutScheduler timeouts,
+            Clock clock) {
         this.store = store;
         this.completion = completion;
         this.timeouts = timeouts;
+        this.clock = clock;
     }
 
     /**
      * Updates the stored state of a transactional id. After a commit or abort, also writes the transaction markers. If
      * writing the markers fails, the transaction stays committed or aborted, and maintenance writes them later.
      *
+     * @param deadline checked after the reads and before each write. A client that no longer waits may have begun its
+     *     next transaction in the same epoch. Its old request must not change that transaction.
      * @param rule decides from the current state what to do, such as writing a new state or rejecting the request
      * @return the new state, or the error if the request is refused
      */
     ResultOrError<TransactionItem> apply(
-            TransactionalId id, Function<Optional<TransactionItem>, TransactionCoordinatorDecision> rule) {
+            TransactionalId id,
+            WriteStartDeadline deadline,
+            Function<Optional<TransactionItem>, TransactionCoordinatorDecision> rule) {
         try {
-            return tryToApply(id, rule);
+            return tryToApply(id, deadline, rule);
         } catch (StoreUnavailableException e) {
             LOG.warn("cannot read or change a transactional id, transactionalId={} reason={}", id, e.toString());
             return ResultOrError.failure(
@@ -60,7 +75,9 @@ final class TransactionStateUpdater {
      * @param rule decides from the current state what to do, such as writing a new state or rejecting the request
      */
     private ResultOrError<TransactionItem> tryToApply(
-            TransactionalId id, Function<Optional<TransactionItem>, TransactionCoordinatorDecision> rule) {
+            TransactionalId id,
+            WriteStartDeadline deadline,
+            Function<Optional<TransactionItem>, TransactionCoordinatorDecision> rule) {
         Optional<TransactionItem> item = store.cached(id);
         boolean isFresh = item.isEmpty();
         if (isFresh) {
@@ -69,6 +86,9 @@ final class TransactionStateUpdater {
         for (int tries = 0; tries < MAX_TRIES; tries++) {
             TransactionCoordinatorDecision decision = rule.apply(item);
             if (decision instanceof TransactionCoordinatorDecision.WriteState write) {
+                if (deadline.hasPassed(clock)) {
+                    return ResultOrError.failure(TOO_LATE);
+                }
                 ConditionalWriteResult<TransactionItem> outcome = write(item, write.item());
                 if (outcome instanceof ConditionalWriteResult.Applied<TransactionItem> applied) {
                     return ResultOrError.of(completed(applied.item()));

@@ -8,6 +8,7 @@ import io.tidemark.Tidemark;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.record.WriteStartDeadline;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.topic.TopicPartition;
 import java.util.List;
@@ -49,8 +50,17 @@ final class AddPartitionsTest {
                 .containsExactly(KafkaError.INVALID_PRODUCER_EPOCH);
     }
 
+    @Test
+    void addingPartitionsAfterTheDeadlineGetsARetriableError() {
+        WriteStartDeadline passed = WriteStartDeadline.whileWanted(() -> false);
+
+        assertThat(process.addToTransaction(TestTransactionalProducer.ID, producer, List.of(partition(0)), passed))
+                .extracting(AddPartitionsTest::error)
+                .containsExactly(KafkaError.COORDINATOR_NOT_AVAILABLE);
+    }
+
     private List<ResultOrError<TopicPartition>> add(ProducerEpoch from, List<TopicPartition> partitions) {
-        return process.addToTransaction(TestTransactionalProducer.ID, from, partitions);
+        return process.addToTransaction(TestTransactionalProducer.ID, from, partitions, WriteStartDeadline.NONE);
     }
 
     private static KafkaError error(ResultOrError<TopicPartition> answer) {

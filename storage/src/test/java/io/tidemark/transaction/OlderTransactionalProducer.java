@@ -76,7 +76,8 @@ final class OlderTransactionalProducer {
     }
 
     ResultOrError<TopicPartition> add(int partition) {
-        return process.addToTransaction(ID, producer, List.of(TopicEnvironment.partition(partition)))
+        return process.addToTransaction(
+                        ID, producer, List.of(TopicEnvironment.partition(partition)), WriteStartDeadline.NONE)
                 .get(0);
     }
 

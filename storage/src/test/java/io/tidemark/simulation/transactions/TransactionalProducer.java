@@ -176,7 +176,7 @@ final class TransactionalProducer implements Runnable {
                 partitions.stream().map(TopicEnvironment::partition).toList();
         for (int sends = 0; sends < MAX_SENDS; sends++) {
             Optional<ResultOrError<TopicPartition>> answer = process()
-                    .ask(log -> log.addToTransaction(transactionalId, transaction, names))
+                    .ask(log -> log.addToTransaction(transactionalId, transaction, names, WriteStartDeadline.NONE))
                     .map(answers -> answers.get(0));
             if (answer.isPresent() && answer.get() instanceof ResultOrError.Success) {
                 added.addAll(partitions);

@@ -62,7 +62,8 @@ final class TxnOffsetCommitApi {
                         partition,
                         data.transactionalId(),
                         new ProducerEpoch(data.producerId(), data.producerEpoch()),
-                        adds);
+                        adds,
+                        source.transactionDeadline());
         if (joined instanceof ResultOrError.Failure<ProducerTransaction> refused) {
             Errors error = error(request, refused.details().error());
             return CompletableFuture.completedFuture(request.getErrorResponse(error.exception()));

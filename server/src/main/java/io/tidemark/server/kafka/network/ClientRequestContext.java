@@ -1,5 +1,6 @@
 package io.tidemark.server.kafka.network;
 
+import io.tidemark.record.WriteStartDeadline;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.errors.NotCoordinatorException;
 import org.apache.kafka.common.requests.RequestContext;
@@ -26,6 +27,11 @@ public record ClientRequestContext(RequestContext context, BooleanSupplier isOpe
      */
     public boolean mayChangeTransaction() {
         return !isHeartbeatOverdue.getAsBoolean() && isOpen.getAsBoolean();
+    }
+
+    /** Returns a deadline that passes as soon as {@link #mayChangeTransaction} is false. */
+    public WriteStartDeadline transactionDeadline() {
+        return WriteStartDeadline.whileWanted(this::mayChangeTransaction);
     }
 
     /**

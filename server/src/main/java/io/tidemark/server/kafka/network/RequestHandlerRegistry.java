@@ -1,10 +1,12 @@
 package io.tidemark.server.kafka.network;
 
+import io.tidemark.record.WriteStartDeadline;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.kafka.common.message.ApiMessageType.ListenerType;
@@ -62,16 +64,18 @@ public final class RequestHandlerRegistry {
     /**
      * Registers a blocking handler for requests that change a transaction. Rejects a request if its client may have
      * disconnected. Otherwise a delayed request from an old connection could change the client's next transaction.
+     *
+     * @param handler must check the given deadline before each write, because the client can disconnect at any time
      */
     public <R extends AbstractRequest> void addTransactional(
-            ApiKeys api, Class<R> type, Function<R, AbstractResponse> handler) {
+            ApiKeys api, Class<R> type, BiFunction<R, WriteStartDeadline, AbstractResponse> handler) {
         add(
                 api,
                 type,
                 (request, source) -> CompletableFuture.supplyAsync(
                         () -> {
                             source.checkMayChangeTransaction();
-                            return KafkaReply.of(handler.apply(request));
+                            return KafkaReply.of(handler.apply(request, source.transactionDeadline()));
                         },
                         workers));
     }

@@ -67,9 +67,8 @@ public final class ProduceApi {
         checked.forEach(batch -> batch.map(batches::add));
         Optional<String> transactionalId = Optional.ofNullable(request.transactionalId());
         boolean addsPartitions = ProduceRequest.isTransactionV2Requested(request.version());
-        WriteStartDeadline deadline = transactionalId.isPresent()
-                ? WriteStartDeadline.whileWanted(source::mayChangeTransaction)
-                : WriteStartDeadline.NONE;
+        WriteStartDeadline deadline =
+                transactionalId.isPresent() ? source.transactionDeadline() : WriteStartDeadline.NONE;
         return new io.tidemark.produce.ProduceRequest(transactionalId, batches, addsPartitions, deadline);
     }
 

@@ -4,6 +4,7 @@ import io.tidemark.Tidemark;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.producer.ProducerTransaction;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.record.WriteStartDeadline;
 import io.tidemark.topic.TopicPartition;
 import java.util.function.Function;
 import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
@@ -32,14 +33,15 @@ public final class AddOffsetsToTxnApi {
         this.partitions = partitions;
     }
 
-    public AbstractResponse answer(AddOffsetsToTxnRequest request) {
+    public AbstractResponse answer(AddOffsetsToTxnRequest request, WriteStartDeadline deadline) {
         AddOffsetsToTxnRequestData asked = request.data();
         ResultOrError<ProducerTransaction> added = tidemark.internalTopicWriter()
                 .addToTransaction(
                         partitions.apply(asked.groupId()),
                         asked.transactionalId(),
                         new ProducerEpoch(asked.producerId(), asked.producerEpoch()),
-                        true);
+                        true,
+                        deadline);
         boolean knowsFenced = request.version() >= FIRST_VERSION_WITH_FENCED;
         short error = added instanceof ResultOrError.Failure<ProducerTransaction> refused
                 ? ProducerFencedErrorConverter.code(refused.details(), knowsFenced)

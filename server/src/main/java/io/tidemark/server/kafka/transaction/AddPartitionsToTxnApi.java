@@ -4,6 +4,7 @@ import io.tidemark.Tidemark;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.record.WriteStartDeadline;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import java.util.ArrayList;
@@ -32,11 +33,11 @@ public final class AddPartitionsToTxnApi {
         this.tidemark = tidemark;
     }
 
-    public AbstractResponse answer(AddPartitionsToTxnRequest request) {
+    public AbstractResponse answer(AddPartitionsToTxnRequest request, WriteStartDeadline deadline) {
         AddPartitionsToTxnRequestData asked = request.data();
         List<org.apache.kafka.common.TopicPartition> partitions =
                 AddPartitionsToTxnRequest.getPartitions(asked.v3AndBelowTopics());
-        List<ResultOrError<TopicPartition>> answers = add(asked, partitions);
+        List<ResultOrError<TopicPartition>> answers = add(asked, partitions, deadline);
         Map<org.apache.kafka.common.TopicPartition, Errors> errors = new HashMap<>();
         for (int i = 0; i < partitions.size(); i++) {
             errors.put(partitions.get(i), error(request, answers.get(i)));
@@ -47,7 +48,9 @@ public final class AddPartitionsToTxnApi {
     }
 
     private List<ResultOrError<TopicPartition>> add(
-            AddPartitionsToTxnRequestData asked, List<org.apache.kafka.common.TopicPartition> partitions) {
+            AddPartitionsToTxnRequestData asked,
+            List<org.apache.kafka.common.TopicPartition> partitions,
+            WriteStartDeadline deadline) {
         if (asked.v3AndBelowProducerId() < 0 || asked.v3AndBelowProducerEpoch() < 0) {
             return partitions.stream()
                     .map(partition -> ResultOrError.<TopicPartition>failure(
@@ -68,7 +71,8 @@ public final class AddPartitionsToTxnApi {
         return tidemark.addToTransaction(
                 asked.v3AndBelowTransactionalId(),
                 new ProducerEpoch(asked.v3AndBelowProducerId(), asked.v3AndBelowProducerEpoch()),
-                named);
+                named,
+                deadline);
     }
 
     private static Errors error(AddPartitionsToTxnRequest request, ResultOrError<TopicPartition> answer) {

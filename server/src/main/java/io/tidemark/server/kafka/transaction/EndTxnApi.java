@@ -2,6 +2,7 @@ package io.tidemark.server.kafka.transaction;
 
 import io.tidemark.Tidemark;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.record.WriteStartDeadline;
 import io.tidemark.transaction.EndTransactionRequest;
 import io.tidemark.transaction.EndTransactionResult;
 import org.apache.kafka.common.message.EndTxnResponseData;
@@ -23,13 +24,14 @@ public final class EndTxnApi {
         this.whenEnded = whenEnded;
     }
 
-    public AbstractResponse answer(EndTxnRequest request) {
+    public AbstractResponse answer(EndTxnRequest request, WriteStartDeadline deadline) {
         ResultOrError<EndTransactionResult> ended = tidemark.endTransaction(new EndTransactionRequest(
                 request.data().transactionalId(),
                 request.data().producerId(),
                 request.data().producerEpoch(),
                 request.data().committed(),
-                request.version() >= FIRST_VERSION_WITH_EPOCH));
+                request.version() >= FIRST_VERSION_WITH_EPOCH,
+                deadline));
         EndTxnResponseData response = new EndTxnResponseData();
         if (ended instanceof ResultOrError.Failure<EndTransactionResult> refused) {
             boolean knowsFenced = request.version() >= FIRST_VERSION_WITH_FENCED;
