@@ -181,10 +181,11 @@ final class GroupCommitAppender {
         }
 
         private void appendNext() {
+            Optional<CachedHead> head = heads.cachedOrRead(partition);
+            // Check the deadlines after the read. During a slow read, a client can give up and begin a new transaction.
             left.stream()
                     .filter(batch -> batch.deadline().hasPassed(environment.clock()))
                     .forEach(batch -> end(batch, Outcome.NotConfirmed.TOO_LATE));
-            Optional<CachedHead> head = heads.cachedOrRead(partition);
             if (head.isEmpty()) {
                 left.forEach(batch -> end(batch, Outcome.NotConfirmed.NO_HEAD));
                 return;

@@ -67,6 +67,16 @@ final class ProduceDeadlineTest {
     }
 
     @Test
+    void batchIsNotCommittedIfTheDeadlinePassesWhileTheHeadIsRead() {
+        StoreInterceptor slow = passingTheDeadlineAt(
+                call -> call.kind() == Kind.GET && call.key().endsWith(" H"));
+
+        assertLate(produceWithin(env.process(slow), plain("a", 10)));
+
+        assertThat(env.head(0).offsets().high()).isZero();
+    }
+
+    @Test
     void appendSucceedsIfItsCommitBeganBeforeTheDeadline() {
         Tidemark process = env.process(passingTheDeadlineAt(StoreCall::isHeadUpdate));
         assertThat(value(produceWithin(process, plain("a", 10))).baseOffset()).isZero();
