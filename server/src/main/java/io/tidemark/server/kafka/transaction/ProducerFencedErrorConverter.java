@@ -8,13 +8,15 @@ final class ProducerFencedErrorConverter {
     private ProducerFencedErrorConverter() {}
 
     /**
-     * Returns the error code, with INVALID_PRODUCER_EPOCH instead of PRODUCER_FENCED for old clients.
+     * Returns the error code. A wrong epoch gives PRODUCER_FENCED, or INVALID_PRODUCER_EPOCH for old clients.
      *
      * @param supportsProducerFenced whether the request version supports PRODUCER_FENCED
      */
     static short code(KafkaErrorDetails refusal, boolean supportsProducerFenced) {
-        return refusal.error() == KafkaError.PRODUCER_FENCED && !supportsProducerFenced
-                ? KafkaError.INVALID_PRODUCER_EPOCH.code()
-                : refusal.error().code();
+        KafkaError error = refusal.error();
+        if (error != KafkaError.PRODUCER_FENCED && error != KafkaError.INVALID_PRODUCER_EPOCH) {
+            return error.code();
+        }
+        return supportsProducerFenced ? KafkaError.PRODUCER_FENCED.code() : KafkaError.INVALID_PRODUCER_EPOCH.code();
     }
 }
