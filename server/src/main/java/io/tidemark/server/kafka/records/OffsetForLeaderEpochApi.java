@@ -6,6 +6,7 @@ import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderPartition;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderTopic;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
@@ -41,22 +42,27 @@ public final class OffsetForLeaderEpochApi {
 
     private EpochEndOffset answer(String topic, OffsetForLeaderPartition partition) {
         EpochEndOffset answer = new EpochEndOffset().setPartition(partition.partition());
-        int known = IsolationAndEpochParser.leaderEpoch(partition.currentLeaderEpoch())
-                .orElse(CURRENT);
-        if (known != CURRENT) {
-            Errors error = known < CURRENT ? Errors.FENCED_LEADER_EPOCH : Errors.UNKNOWN_LEADER_EPOCH;
-            return answer.setErrorCode(error.code());
-        }
         ResultOrError<PartitionStatus> status = TopicName.parse(topic)
                 .then(name -> tidemark.status(List.of(new TopicPartition(name, partition.partition())))
                         .get(0));
         if (status instanceof ResultOrError.Failure<PartitionStatus> refused) {
             return answer.setErrorCode(refused.details().error().code());
         }
-        if (partition.leaderEpoch() != CURRENT) {
+        int known = IsolationAndEpochParser.leaderEpoch(partition.currentLeaderEpoch())
+                .orElse(CURRENT);
+        if (known != CURRENT) {
+            Errors error = known < CURRENT ? Errors.FENCED_LEADER_EPOCH : Errors.UNKNOWN_LEADER_EPOCH;
+            return answer.setErrorCode(error.code());
+        }
+        Optional<Integer> asked = IsolationAndEpochParser.leaderEpoch(partition.leaderEpoch());
+        if (asked.isEmpty() || asked.get() > CURRENT) {
             return answer;
         }
         PartitionStatus found = ((ResultOrError.Success<PartitionStatus>) status).value();
-        return answer.setLeaderEpoch(CURRENT).setEndOffset(found.offsets().highWatermark());
+        // As in Kafka, an epoch before the first one ends where the log starts.
+        long endOffset = asked.get() == CURRENT
+                ? found.offsets().highWatermark()
+                : found.offsets().logStartOffset();
+        return answer.setLeaderEpoch(asked.get()).setEndOffset(endOffset);
     }
 }
