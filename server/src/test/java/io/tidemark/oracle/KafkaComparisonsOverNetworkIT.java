@@ -124,6 +124,9 @@ class KafkaComparisonsOverNetworkIT {
         }
     }
 
+    @Nested
+    class RawRequests extends RawRequestComparisons {}
+
     @Test
     void randomRequestsGetTheSameResponsesAsFromKafka() throws InterruptedException {
         try (KafkaLog broker = new KafkaLog(KafkaBroker.running().connect())) {
