@@ -97,7 +97,7 @@ final class LostReplyTest {
         Trial trial = new Trial(3, true);
         FaultInjector gate = new FaultInjector().lose(StoreCall::isHeadUpdate, 1, loss);
         for (int i = 0; i < UncertainAppendResolver.MAX_TRIES; i++) {
-            gate.lose(StoreCall::isHeadUpdate, 1, Loss.NO_EFFECT);
+            gate.lose(StoreCall::isHeadUpdate, 2 + i, Loss.NO_EFFECT);
         }
         ResultOrError<BatchAppendResult> answer = trial.append(batch, gate);
         trial.assertSound(answer, "unclear after " + loss);

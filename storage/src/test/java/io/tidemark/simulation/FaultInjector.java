@@ -282,14 +282,14 @@ public final class FaultInjector implements StoreInterceptor {
     }
 
     private Optional<Fault> faultOf(StoreCall call, int number) {
-        for (Rule rule : rules) {
-            Optional<Fault> fault = rule.faultOf(call, number);
-            if (fault.isPresent()) {
-                triggered.set(true);
-                return fault;
-            }
+        // Ask every rule, also after the first match, because some rules count calls.
+        List<Fault> faults = new ArrayList<>();
+        rules.forEach(rule -> rule.faultOf(call, number).ifPresent(faults::add));
+        if (faults.isEmpty()) {
+            return Optional.empty();
         }
-        return Optional.empty();
+        triggered.set(true);
+        return Optional.of(faults.get(0));
     }
 
     private StoreUnavailableException lose(StoreCall call, int number, Supplier<?> action, Fault fault) {
