@@ -95,7 +95,7 @@ final class TransactionStateUpdater {
                 }
                 Optional<TransactionItem> current =
                         ((ConditionalWriteResult.ConditionFailed<TransactionItem>) outcome).current();
-                if (isFresh && hasMovedOn(item, current)) {
+                if (hasMovedOn(item, current) && (isFresh || hasNewerTransactionInSameEpoch(item, current))) {
                     return concurrent(id);
                 }
                 item = current;
@@ -124,6 +124,18 @@ final class TransactionStateUpdater {
      */
     private static boolean hasMovedOn(Optional<TransactionItem> before, Optional<TransactionItem> current) {
         return !before.map(TransactionItem::openOrNext).equals(current.map(TransactionItem::openOrNext));
+    }
+
+    /**
+     * Returns whether the producer has begun another transaction without a new epoch, as clients before Kafka 4.0 do.
+     * The epoch in a request then does not show which transaction the request belongs to.
+     */
+    private static boolean hasNewerTransactionInSameEpoch(
+            Optional<TransactionItem> before, Optional<TransactionItem> current) {
+        return before.isPresent()
+                && current.isPresent()
+                && current.get().next().equals(before.get().next())
+                && current.get().number() > before.get().number();
     }
 
     /**

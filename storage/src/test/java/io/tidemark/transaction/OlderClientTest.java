@@ -68,6 +68,24 @@ final class OlderClientTest {
     }
 
     @Test
+    void slowCommitDoesNotCommitTheNextTransaction() {
+        FaultInjector slow = new FaultInjector();
+        OlderTransactionalProducer onSlowServer = client.on(env.process(slow));
+        onSlowServer.sendIn(0, "a");
+        // The client gives up and continues on another server. The slow server does not notice this.
+        slow.beforeFirst(StoreCall::isWrite, () -> {
+            value(client.end(true));
+            client.sendIn(1, "b");
+        });
+
+        assertThat(error(onSlowServer.end(true))).isEqualTo(KafkaError.CONCURRENT_TRANSACTIONS);
+
+        value(client.end(false));
+        assertThat(visible(process, 0)).containsExactly("a.0");
+        assertThat(visible(process, 1)).isEmpty();
+    }
+
+    @Test
     void delayedBatchDoesNotReopenAnAbortedTransaction() {
         value(client.add(0));
         assertThat(error(client.on(stallingProcess()).send(0, "a"))).isEqualTo(KafkaError.REQUEST_TIMED_OUT);
