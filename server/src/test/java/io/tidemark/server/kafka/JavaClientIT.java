@@ -74,6 +74,24 @@ final class JavaClientIT {
                 .isEqualTo(IntStream.range(0, 500).mapToObj(i -> "value-" + i).toList());
     }
 
+    @Test
+    void fetchDoesNotWaitForMinBytesIfMoreRecordsExistThanFit() throws Exception {
+        try (KafkaProducer<String, String> producer = server.producer(Map.of())) {
+            for (int i = 0; i < 3; i++) {
+                producer.send(new ProducerRecord<>("backlog", "x".repeat(6_000)))
+                        .get();
+            }
+        }
+        // Only one batch fits into a response, and it is smaller than fetch.min.bytes.
+        Map<String, Object> configs = Map.of(
+                "max.partition.fetch.bytes", 10_000,
+                "fetch.min.bytes", 10_000,
+                "fetch.max.wait.ms", 120_000,
+                "request.timeout.ms", 180_000);
+
+        assertThat(read("backlog", 2, configs)).hasSize(2);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"0", "1", "all"})
     void recordsProducedWithAnyAcksSettingCanBeConsumed(String acks) {

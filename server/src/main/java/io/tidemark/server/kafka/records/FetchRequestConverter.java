@@ -72,7 +72,7 @@ final class FetchRequestConverter {
     }
 
     int minBytes() {
-        return request.minBytes();
+        return Math.min(request.minBytes(), maxBytes());
     }
 
     Duration maxWait() {

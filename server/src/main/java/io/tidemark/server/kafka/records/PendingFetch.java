@@ -207,8 +207,23 @@ final class PendingFetch {
         return reads.isEmpty()
                 || topics.hasUnknownTopic()
                 || answers.stream().anyMatch(answer -> !(answer instanceof FetchedBatches))
-                || sizeBytes(answers) >= topics.minBytes()
+                || availableBytes(answers) >= topics.minBytes()
                 || skipsOffsets(answers);
+    }
+
+    /**
+     * Returns the size to compare with {@code fetch.min.bytes}. If a partition has more records than fit into the
+     * response, it counts with its whole size limit, as in Kafka. Waiting would not make its part any larger.
+     */
+    private long availableBytes(List<FetchResult> answers) {
+        long size = 0;
+        for (int i = 0; i < reads.size(); i++) {
+            FetchRequest read = reads.get(i);
+            FetchedBatches fetched = (FetchedBatches) answers.get(i);
+            boolean hasMore = fetched.nextOffset() < fetched.offsets().end(read.isolation());
+            size += hasMore ? read.maxSizeBytes() : fetched.sizeBytes();
+        }
+        return Math.max(size, sizeBytes(answers));
     }
 
     /**
