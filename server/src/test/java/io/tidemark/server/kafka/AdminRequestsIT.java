@@ -3,6 +3,9 @@ package io.tidemark.server.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.server.kafka.network.NetworkLimits;
+import io.tidemark.simulation.FaultInjector;
+import io.tidemark.simulation.StoreCall;
 import io.tidemark.store.ConditionWaiter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -28,6 +31,7 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Subtopology;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Topology;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.StreamsGroupHeartbeatRequest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -66,6 +70,18 @@ final class AdminRequestsIT {
         assertThat(only(directories.values()).replicaInfos())
                 .hasEntrySatisfying(FIRST, replica -> assertThat(replica.size()).isBetween(1_000L, 1_100L))
                 .hasEntrySatisfying(SECOND, empty -> assertThat(empty.size()).isZero());
+    }
+
+    @Test
+    void requestForAllTopicsClosesTheConnectionIfTheStoreFails() throws Exception {
+        FaultInjector outage = new FaultInjector().fail(call -> call.kind() == StoreCall.Kind.QUERY);
+        try (TestServer failing = new TestServer(NetworkLimits.DEFAULT, outage);
+                RawClient client = new RawClient(failing.port())) {
+            client.send(MetadataRequest.Builder.allTopics().build());
+
+            // Clients would read a response without topics as "no topic exists".
+            assertThat(client.isClosedByServer()).isTrue();
+        }
     }
 
     @Test

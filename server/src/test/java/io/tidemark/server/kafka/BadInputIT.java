@@ -10,15 +10,22 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
 import org.apache.kafka.common.requests.ApiVersionsResponse;
+import org.apache.kafka.common.requests.DescribeConfigsRequest;
+import org.apache.kafka.common.requests.DescribeConfigsResponse;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.MetadataResponse;
 import org.apache.kafka.common.requests.RequestHeader;
@@ -52,8 +59,12 @@ final class BadInputIT {
     @AfterEach
     void serverStillAnswers() throws IOException {
         try (RawClient client = client()) {
-            assertThat(((MetadataResponse) client.call(metadata())).brokers()).hasSize(1);
+            assertServed(client);
         }
+    }
+
+    private static void assertServed(RawClient client) throws IOException {
+        assertThat(((MetadataResponse) client.call(metadata())).brokers()).hasSize(1);
     }
 
     private static RawClient client() throws IOException {
@@ -62,6 +73,15 @@ final class BadInputIT {
 
     private static AbstractRequest metadata() {
         return new MetadataRequest(new MetadataRequestData().setTopics(List.of()), (short) 9);
+    }
+
+    /** Returns a request that names one topic many times. Each entry has two fields. */
+    private static AbstractRequest metadata(String topic, int times) {
+        MetadataRequestData data = new MetadataRequestData();
+        for (int i = 0; i < times; i++) {
+            data.topics().add(new MetadataRequestTopic().setName(topic));
+        }
+        return new MetadataRequest(data, (short) 9);
     }
 
     @ParameterizedTest
@@ -156,20 +176,71 @@ final class BadInputIT {
     }
 
     @Test
-    void newClientIsServedWhile5000ConnectionsAreIdle() throws IOException {
+    void oldAndNewClientsAreServedWhile5000ConnectionsAreIdle() throws IOException {
         List<Socket> silent = new ArrayList<>();
-        try (TestServer usual = new TestServer()) {
+        try (TestServer usual = new TestServer();
+                RawClient oldClient = new RawClient(usual.port())) {
+            assertServed(oldClient);
             for (int i = 0; i < 5_000; i++) {
                 silent.add(new Socket(InetAddress.getLoopbackAddress(), usual.port()));
             }
-            try (RawClient client = new RawClient(usual.port())) {
-                assertThat(((MetadataResponse) client.call(metadata())).brokers())
-                        .hasSize(1);
+            try (RawClient newClient = new RawClient(usual.port())) {
+                assertServed(newClient);
             }
+            assertServed(oldClient);
         } finally {
             for (Socket socket : silent) {
                 socket.close();
             }
+        }
+    }
+
+    @Test
+    void smallRequestsAreServedWhileUnfinishedRequestsFillTheMemory() throws IOException {
+        Duration never = Duration.ofHours(1);
+        try (TestServer patient = new TestServer(new NetworkLimits(1 << 20, 1 << 20, 100, never, never));
+                RawClient stalled = new RawClient(patient.port());
+                RawClient client = new RawClient(patient.port())) {
+            stalled.send(ByteBuffer.allocate(4).putInt(1 << 20).array());
+
+            // The server may read the first request before it reads the size above.
+            assertServed(client);
+            assertServed(client);
+        }
+    }
+
+    @Test
+    void requestWithTooManyFieldsClosesTheConnection() throws IOException {
+        try (RawClient client = client()) {
+            client.send(metadata("a", 60_000));
+            assertThat(client.isClosedByServer()).isTrue();
+        }
+    }
+
+    @Test
+    void fieldsOfAnsweredRequestsDoNotCountTowardTheLimit() throws IOException {
+        try (RawClient client = client()) {
+            // Together, these requests have more fields than the server accepts at one time.
+            for (int i = 0; i < 15; i++) {
+                assertThat(client.call(metadata("a", 40_000))).isNotNull();
+            }
+        }
+    }
+
+    @Test
+    void topicThatIsNamedManyTimesIsDescribedOnce() throws IOException {
+        DescribeConfigsResource topic = new DescribeConfigsResource()
+                .setResourceType(ConfigResource.Type.TOPIC.id())
+                .setResourceName("a");
+        DescribeConfigsRequestData configs =
+                new DescribeConfigsRequestData().setResources(Collections.nCopies(1_000, topic));
+        try (RawClient client = client()) {
+            MetadataResponse metadata = (MetadataResponse) client.call(metadata("a", 1_000));
+            DescribeConfigsResponse described =
+                    (DescribeConfigsResponse) client.call(new DescribeConfigsRequest(configs, (short) 4));
+
+            assertThat(metadata.data().topics()).hasSize(1);
+            assertThat(described.data().results()).hasSize(1);
         }
     }
 

@@ -6,6 +6,7 @@ import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.DescribedTopicConfig;
 import io.tidemark.topic.TopicName;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.config.ConfigResource;
@@ -34,7 +35,8 @@ public final class DescribeConfigsApi {
     public AbstractResponse answer(DescribeConfigsRequest request) {
         boolean withSynonyms = request.data().includeSynonyms();
         DescribeConfigsResponseData response = new DescribeConfigsResponseData();
-        for (DescribeConfigsResource resource : request.data().resources()) {
+        for (DescribeConfigsResource resource :
+                new LinkedHashSet<>(request.data().resources())) {
             response.results().add(describe(resource, withSynonyms));
         }
         return new DescribeConfigsResponse(response);

@@ -8,6 +8,7 @@ import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.records.TopicNameResolver;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,7 +42,7 @@ public final class MetadataApi {
         if (request.isAllTopics()) {
             topics.all().forEach(topic -> response.topics().add(metadata(topic)));
         } else {
-            for (MetadataRequestTopic asked : request.data().topics()) {
+            for (MetadataRequestTopic asked : new LinkedHashSet<>(request.data().topics())) {
                 response.topics().add(answer(request, asked));
             }
         }

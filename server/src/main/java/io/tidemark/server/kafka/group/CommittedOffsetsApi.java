@@ -8,8 +8,10 @@ import io.tidemark.server.kafka.records.TopicNameResolver;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
@@ -126,7 +128,12 @@ final class CommittedOffsetsApi {
     CompletableFuture<AbstractResponse> fetch(
             RunningCoordinator coordinator, OffsetFetchRequest request, ClientRequestContext source) {
         List<CompletableFuture<OffsetFetchResponseGroup>> answers = new ArrayList<>();
+        Set<String> seen = new HashSet<>();
         for (OffsetFetchRequestGroup group : request.groups()) {
+            // Return all offsets of a group only once. Otherwise a small request could ask for a huge response.
+            if (group.topics() == null && !seen.add(group.groupId())) {
+                continue;
+            }
             answers.add(fetch(coordinator, request, group, source)
                     .exceptionally(failure ->
                             OffsetFetchResponse.groupError(group, Errors.forException(failure), request.version())));

@@ -6,6 +6,7 @@ import io.tidemark.server.kafka.group.EmbeddedGroupCoordinator.RunningCoordinato
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.server.kafka.network.KafkaReply;
 import io.tidemark.server.kafka.network.RequestHandlerRegistry;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.apache.kafka.common.errors.NotCoordinatorException;
@@ -157,7 +158,8 @@ public final class GroupRequestForwarder {
                 DescribeGroupsRequest.class,
                 (coordinator, request, source) -> coordinator
                         .service()
-                        .describeGroups(source.context(), request.data().groups())
+                        .describeGroups(
+                                source.context(), distinct(request.data().groups()))
                         .thenApply(described ->
                                 new DescribeGroupsResponse(new DescribeGroupsResponseData().setGroups(described))));
         add(
@@ -166,9 +168,7 @@ public final class GroupRequestForwarder {
                 (coordinator, request, source) -> coordinator
                         .service()
                         .deleteGroups(
-                                source.context(),
-                                request.data().groupsNames().stream().distinct().toList(),
-                                BufferSupplier.NO_CACHING)
+                                source.context(), distinct(request.data().groupsNames()), BufferSupplier.NO_CACHING)
                         .thenApply(results ->
                                 new DeleteGroupsResponse(new DeleteGroupsResponseData().setResults(results))));
         add(
@@ -176,7 +176,8 @@ public final class GroupRequestForwarder {
                 ConsumerGroupDescribeRequest.class,
                 (coordinator, request, source) -> coordinator
                         .service()
-                        .consumerGroupDescribe(source.context(), request.data().groupIds())
+                        .consumerGroupDescribe(
+                                source.context(), distinct(request.data().groupIds()))
                         .thenApply(described -> new ConsumerGroupDescribeResponse(
                                 new ConsumerGroupDescribeResponseData().setGroups(described))));
         add(
@@ -184,8 +185,14 @@ public final class GroupRequestForwarder {
                 StreamsGroupDescribeRequest.class,
                 (coordinator, request, source) -> coordinator
                         .service()
-                        .streamsGroupDescribe(source.context(), request.data().groupIds())
+                        .streamsGroupDescribe(
+                                source.context(), distinct(request.data().groupIds()))
                         .thenApply(described -> new StreamsGroupDescribeResponse(
                                 new StreamsGroupDescribeResponseData().setGroups(described))));
+    }
+
+    /** Removes repeated ids. Otherwise a small request could ask for a huge response. */
+    private static List<String> distinct(List<String> groupIds) {
+        return groupIds.stream().distinct().toList();
     }
 }

@@ -6,9 +6,9 @@ import java.time.Duration;
  * Limits for clients. They keep the server from running out of memory.
  *
  * @param maxRequestBytes maximum size of a request. A larger request closes the connection.
- * @param maxReceivedBytes approximate limit for the size of all requests in memory. When it is reached, the server
- *     reads no more requests for now.
- * @param maxConnections above this number of connections, the server closes the least recently used one
+ * @param maxReceivedBytes approximate limit for the size of all large requests in memory. When it is reached, further
+ *     large requests wait.
+ * @param maxConnections above this number of connections, the server closes an unused one
  * @param maxStall timeout for a connection that makes no progress in the middle of a request or response
  * @param maxIdle timeout for a connection without traffic
  */

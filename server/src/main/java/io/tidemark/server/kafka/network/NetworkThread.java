@@ -5,14 +5,12 @@ import java.io.IOException;
 import java.nio.channels.SocketChannel;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import org.apache.kafka.common.errors.InvalidRequestException;
-import org.apache.kafka.common.memory.MemoryPool;
-import org.apache.kafka.common.memory.SimpleMemoryPool;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.network.ChannelBuilder;
 import org.apache.kafka.common.network.KafkaChannel;
@@ -21,11 +19,6 @@ import org.apache.kafka.common.network.NetworkReceive;
 import org.apache.kafka.common.network.NetworkSend;
 import org.apache.kafka.common.network.Selector;
 import org.apache.kafka.common.network.Send;
-import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.requests.AbstractRequest;
-import org.apache.kafka.common.requests.RequestContext;
-import org.apache.kafka.common.requests.RequestHeader;
-import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.utils.LogContext;
 import org.apache.kafka.common.utils.Time;
 import org.slf4j.Logger;
@@ -39,19 +32,18 @@ public final class NetworkThread implements Runnable, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NetworkThread.class);
     private static final long POLL_MS = 300;
 
-    /**
-     * Maximum size of any request except Produce. The limit is low, because parsing multiplies a request's memory use.
-     */
-    private static final int MAX_NON_PRODUCE_BYTES = 2 << 20;
-
     private final RequestHandlerRegistry served;
     private final NetworkLimits limits;
     private final Time time = Time.SYSTEM;
     private final Metrics metrics = new Metrics();
     private final Selector selector;
-    private final ListenerName listener;
+    private final RequestParser parser;
     private final Map<String, ConnectionRequestQueue> connections = new HashMap<>();
     private final Set<String> muted = new HashSet<>();
+
+    /** The connections that have not sent a whole request yet, oldest first. */
+    private final Set<String> silent = new LinkedHashSet<>();
+
     private final Queue<SocketChannel> accepted = new ConcurrentLinkedQueue<>();
     private final Queue<String> done = new ConcurrentLinkedQueue<>();
     private volatile boolean isClosing;
@@ -62,9 +54,7 @@ public final class NetworkThread implements Runnable, AutoCloseable {
             RequestHandlerRegistry served, NetworkLimits limits, ListenerName listener, ChannelBuilder channelBuilder) {
         this.served = served;
         this.limits = limits;
-        this.listener = listener;
-        MemoryPool memory = new SimpleMemoryPool(
-                limits.maxReceivedBytes(), limits.maxRequestBytes(), false, metrics.sensor("memory"));
+        this.parser = new RequestParser(served, listener);
         this.selector = new Selector(
                 limits.maxRequestBytes(),
                 limits.maxIdle().toMillis(),
@@ -75,7 +65,7 @@ public final class NetworkThread implements Runnable, AutoCloseable {
                 false,
                 false,
                 channelBuilder,
-                memory,
+                new RequestMemoryPool(limits),
                 new LogContext());
     }
 
@@ -111,7 +101,8 @@ public final class NetworkThread implements Runnable, AutoCloseable {
             sendNext(send.destinationId());
         }
         selector.disconnected().keySet().forEach(this::forget);
-        closeStalledAndIdle();
+        closeAboveLimit();
+        closeStalled();
     }
 
     private void registerAccepted() {
@@ -124,6 +115,7 @@ public final class NetworkThread implements Runnable, AutoCloseable {
                     selector.wakeup();
                 };
                 connections.put(id, new ConnectionRequestQueue(served, whenDone, time.milliseconds()));
+                silent.add(id);
             } catch (IOException | RuntimeException e) {
                 LOG.debug("cannot register a new connection; closing it", e);
                 closeQuietly(next);
@@ -147,7 +139,8 @@ public final class NetworkThread implements Runnable, AutoCloseable {
             return;
         }
         try {
-            connection.received(parse(receive, channel.get()));
+            silent.remove(id);
+            connection.received(parser.parse(receive, channel.get()));
             muteIfFull(id, connection);
         } catch (RuntimeException e) {
             LOG.info(
@@ -173,31 +166,6 @@ public final class NetworkThread implements Runnable, AutoCloseable {
         }
     }
 
-    private PendingRequest parse(NetworkReceive receive, KafkaChannel channel) {
-        int size = receive.payload().remaining();
-        RequestHeader header = RequestHeader.parse(receive.payload());
-        if (header.apiKey() != ApiKeys.PRODUCE && size > MAX_NON_PRODUCE_BYTES) {
-            throw new InvalidRequestException(header.apiKey() + " with " + size + " bytes is too large");
-        }
-        RequestContext context = new RequestContext(
-                header,
-                channel.id(),
-                channel.socketAddress(),
-                channel.principal(),
-                listener,
-                SecurityProtocol.PLAINTEXT,
-                channel.channelMetadataRegistry().clientInformation(),
-                false);
-        AbstractRequest request = context.parseRequest(receive.payload()).request;
-        // A newer client may send ApiVersions in a version that this server does not know, and still needs a response.
-        // Kafka's parser treats such a request as version 0, so it passes this check.
-        boolean isServed = served.isServed(header.apiKey(), request.version());
-        if (!isServed) {
-            throw new InvalidRequestException(header.apiKey() + " version " + header.apiVersion() + " is unsupported");
-        }
-        return new PendingRequest(receive, context, request);
-    }
-
     private void sendNext(String id) {
         ConnectionRequestQueue connection = connections.get(id);
         if (connection == null || channel(id).isEmpty()) {
@@ -213,11 +181,21 @@ public final class NetworkThread implements Runnable, AutoCloseable {
         }
     }
 
-    /** Closes stalled connections. If too many connections are open, also closes the least recently used ones. */
-    private void closeStalledAndIdle() {
+    /**
+     * Closes connections while too many are open. If many of them have never sent a request, closes the oldest of
+     * those, so that they cannot push out working clients. Otherwise closes the least recently used connection.
+     */
+    private void closeAboveLimit() {
         for (int open = selector.channels().size(); open > limits.maxConnections(); open--) {
-            close(selector.lowestPriorityChannel().id());
+            if (silent.size() > limits.maxConnections() / 10) {
+                close(silent.iterator().next());
+            } else {
+                close(selector.lowestPriorityChannel().id());
+            }
         }
+    }
+
+    private void closeStalled() {
         long nowMs = time.milliseconds();
         if (nowMs - lastCheckMs < POLL_MS) {
             return;
@@ -241,6 +219,7 @@ public final class NetworkThread implements Runnable, AutoCloseable {
 
     private void forget(String id) {
         muted.remove(id);
+        silent.remove(id);
         Optional.ofNullable(connections.remove(id)).ifPresent(ConnectionRequestQueue::closed);
     }
 

@@ -1,12 +1,12 @@
 package io.tidemark.server.kafka.network;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.apache.kafka.common.errors.ApiException;
-import org.apache.kafka.common.network.NetworkReceive;
 import org.apache.kafka.common.network.Send;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.AbstractRequest;
@@ -18,19 +18,20 @@ import org.slf4j.LoggerFactory;
 final class PendingRequest {
     private static final Logger LOG = LoggerFactory.getLogger(PendingRequest.class);
 
-    private final NetworkReceive receive;
     private final RequestContext context;
     private final AbstractRequest request;
+    private final Closeable memory;
     private final CompletableFuture<WrittenAnswer> answer = new CompletableFuture<>();
     private volatile boolean isReleased;
 
     /** @param bytes the serialized response; empty if the client does not want one */
     private record WrittenAnswer(Optional<Send> bytes, Runnable afterSend) {}
 
-    PendingRequest(NetworkReceive receive, RequestContext context, AbstractRequest request) {
-        this.receive = receive;
+    /** @param memory closed when the request is no longer needed */
+    PendingRequest(RequestContext context, AbstractRequest request, Closeable memory) {
         this.context = context;
         this.request = request;
+        this.memory = memory;
     }
 
     boolean isProduce() {
@@ -71,9 +72,10 @@ final class PendingRequest {
 
     private KafkaReply error(Throwable failure) {
         ApiException error = KafkaExceptionConverter.toKafka(failure, context);
-        // A Produce request with acks=0 gets no response, so throw its error instead. The server then closes the
-        // connection, so that the client notices the failure.
+        // Some requests have no response that can report the error: Produce with acks=0, and requests for all topics.
+        // Throw the error instead. The server then closes the connection, so that the client notices the failure.
         return Optional.ofNullable(request.getErrorResponse(error))
+                .filter(response -> !response.errorCounts().isEmpty())
                 .map(KafkaReply::of)
                 .orElseThrow(() -> error);
     }
@@ -118,7 +120,7 @@ final class PendingRequest {
 
     private void releaseRequest() {
         try {
-            receive.close();
+            memory.close();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

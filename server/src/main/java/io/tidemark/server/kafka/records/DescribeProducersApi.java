@@ -6,7 +6,10 @@ import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.common.message.DescribeProducersRequestData.TopicRequest;
 import org.apache.kafka.common.message.DescribeProducersResponseData;
 import org.apache.kafka.common.message.DescribeProducersResponseData.PartitionResponse;
@@ -28,9 +31,14 @@ public final class DescribeProducersApi {
 
     public AbstractResponse answer(DescribeProducersRequest request) {
         DescribeProducersResponseData response = new DescribeProducersResponseData();
+        Set<Map.Entry<String, Integer>> seen = new HashSet<>();
         for (TopicRequest topic : request.data().topics()) {
             TopicResponse answered = new TopicResponse().setName(topic.name());
-            topic.partitionIndexes().forEach(partition -> answered.partitions().add(answer(topic.name(), partition)));
+            for (int partition : topic.partitionIndexes()) {
+                if (seen.add(Map.entry(topic.name(), partition))) {
+                    answered.partitions().add(answer(topic.name(), partition));
+                }
+            }
             response.topics().add(answered);
         }
         return new DescribeProducersResponse(response);

@@ -25,8 +25,8 @@ public final class DescribeTransactionsApi {
 
     public AbstractResponse answer(DescribeTransactionsRequest request) {
         DescribeTransactionsResponseData response = new DescribeTransactionsResponseData();
-        request.data()
-                .transactionalIds()
+        request.data().transactionalIds().stream()
+                .distinct()
                 .forEach(id -> response.transactionStates().add(describe(id)));
         return new DescribeTransactionsResponse(response);
     }

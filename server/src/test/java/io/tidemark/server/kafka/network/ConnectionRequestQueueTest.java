@@ -82,7 +82,7 @@ final class ConnectionRequestQueueTest {
                 releasedRequests++;
             }
         };
-        return new PendingRequest(receive, context, request);
+        return new PendingRequest(context, request, receive);
     }
 
     private void complete(int request, KafkaReply reply) {
@@ -102,7 +102,7 @@ final class ConnectionRequestQueueTest {
         List<Runnable> workers = new ArrayList<>();
         List<MetadataRequest> handled = new ArrayList<>();
         RequestHandlerRegistry transactional = new RequestHandlerRegistry(workers::add, () -> false);
-        transactional.addTransactional(ApiKeys.METADATA, MetadataRequest.class, request -> {
+        transactional.addTransactional(ApiKeys.METADATA, MetadataRequest.class, (request, deadline) -> {
             handled.add(request);
             return new MetadataResponse(new MetadataResponseData(), VERSION);
         });

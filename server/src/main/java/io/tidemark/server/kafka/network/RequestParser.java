@@ -1,0 +1,152 @@
+package io.tidemark.server.kafka.network;
+
+import java.nio.ByteBuffer;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.RequestHeaderData;
+import org.apache.kafka.common.network.KafkaChannel;
+import org.apache.kafka.common.network.ListenerName;
+import org.apache.kafka.common.network.NetworkReceive;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.protocol.Readable;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.ApiVersionsRequest;
+import org.apache.kafka.common.requests.RequestContext;
+import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
+
+/**
+ * Parses requests with Kafka's classes, and limits the memory that the parsed requests need.
+ *
+ * <p>A field of one byte can become a Java object of 50 bytes. So a limit on the size of requests is not enough: this
+ * class also limits the number of their fields.
+ */
+final class RequestParser {
+    /** Maximum number of fields in one request. It is enough to fetch from 14,000 partitions. */
+    private static final int MAX_FIELDS = 100_000;
+
+    /** Maximum number of fields in all unanswered requests together. */
+    private static final int MAX_TOTAL_FIELDS = 1_000_000;
+
+    /** A request with at most this many fields is accepted even if {@link #MAX_TOTAL_FIELDS} is reached. */
+    private static final int FEW_FIELDS = 100;
+
+    /** Maximum size of any request except Produce. The limit is low, because parsing copies their content. */
+    private static final int MAX_NON_PRODUCE_BYTES = 2 << 20;
+
+    private final RequestHandlerRegistry served;
+    private final ListenerName listener;
+    private final AtomicInteger freeFields = new AtomicInteger(MAX_TOTAL_FIELDS);
+
+    RequestParser(RequestHandlerRegistry served, ListenerName listener) {
+        this.served = served;
+        this.listener = listener;
+    }
+
+    /**
+     * Parses a request. Its fields count toward the total until the request is released.
+     *
+     * @throws RuntimeException if the request is invalid, unsupported or too large
+     */
+    PendingRequest parse(NetworkReceive receive, KafkaChannel channel) {
+        ByteBuffer bytes = receive.payload();
+        FieldCountingReader reader =
+                new FieldCountingReader(bytes, Math.min(MAX_FIELDS, Math.max(FEW_FIELDS, freeFields.get())));
+        RequestHeader header = parseHeader(bytes, reader);
+        if (header.apiKey() != ApiKeys.PRODUCE && bytes.limit() > MAX_NON_PRODUCE_BYTES) {
+            throw new InvalidRequestException(header.apiKey() + " with " + bytes.limit() + " bytes is too large");
+        }
+        AbstractRequest request = parseBody(header, reader);
+        RequestContext context = new RequestContext(
+                header,
+                channel.id(),
+                channel.socketAddress(),
+                channel.principal(),
+                listener,
+                SecurityProtocol.PLAINTEXT,
+                channel.channelMetadataRegistry().clientInformation(),
+                false);
+        int fields = reader.fields;
+        freeFields.addAndGet(-fields);
+        return new PendingRequest(context, request, () -> {
+            freeFields.addAndGet(fields);
+            receive.close();
+        });
+    }
+
+    private static RequestHeader parseHeader(ByteBuffer bytes, Readable reader) {
+        // Each request begins with its API key and its version. They determine the format of the header.
+        ApiKeys api = ApiKeys.forId(bytes.getShort(0));
+        short headerVersion = api.requestHeaderVersion(bytes.getShort(Short.BYTES));
+        RequestHeaderData data = new RequestHeaderData(reader, headerVersion);
+        return new RequestHeader(data.setClientId(Objects.requireNonNullElse(data.clientId(), "")), headerVersion);
+    }
+
+    private AbstractRequest parseBody(RequestHeader header, Readable reader) {
+        if (served.isServed(header.apiKey(), header.apiVersion())) {
+            return AbstractRequest.parseRequest(header.apiKey(), header.apiVersion(), reader).request;
+        }
+        if (header.apiKey() == ApiKeys.API_VERSIONS) {
+            // A newer client must learn which versions it can use. As in Kafka, it gets a response of version 0.
+            return new ApiVersionsRequest(new ApiVersionsRequestData(), (short) 0, header.apiVersion());
+        }
+        throw new InvalidRequestException(header.apiKey() + " version " + header.apiVersion() + " is unsupported");
+    }
+
+    /** Counts the fields that Kafka's parser reads, and throws above a limit. Each field begins with a number. */
+    private static final class FieldCountingReader extends ByteBufferAccessor {
+        private final int maxFields;
+        private int fields;
+
+        FieldCountingReader(ByteBuffer bytes, int maxFields) {
+            super(bytes);
+            this.maxFields = maxFields;
+        }
+
+        private void count() {
+            if (++fields > maxFields) {
+                throw new InvalidRequestException(
+                        "the request has more than " + maxFields + " fields; send fewer topics or partitions at once");
+            }
+        }
+
+        /** Returns the maximum length of the next list. Kafka's parser checks it before it allocates the list. */
+        @Override
+        public int remaining() {
+            return Math.min(super.remaining(), MAX_FIELDS);
+        }
+
+        @Override
+        public byte readByte() {
+            count();
+            return super.readByte();
+        }
+
+        @Override
+        public short readShort() {
+            count();
+            return super.readShort();
+        }
+
+        @Override
+        public int readInt() {
+            count();
+            return super.readInt();
+        }
+
+        @Override
+        public long readLong() {
+            count();
+            return super.readLong();
+        }
+
+        @Override
+        public int readUnsignedVarint() {
+            count();
+            return super.readUnsignedVarint();
+        }
+    }
+}
