@@ -33,7 +33,7 @@ class KafkaComparisonsOverNetworkIT {
     }
 
     @Nested
-    class Produce extends ProduceMatchesKafkaIT {
+    class ProduceOverNetwork extends ProduceMatchesKafkaIT {
         @Override
         TestStores stores() {
             return overNetwork();
@@ -41,7 +41,7 @@ class KafkaComparisonsOverNetworkIT {
     }
 
     @Nested
-    class Idempotence extends IdempotenceMatchesKafkaIT {
+    class IdempotenceOverNetwork extends IdempotenceMatchesKafkaIT {
         @Override
         TestStores stores() {
             return overNetwork();
@@ -49,7 +49,7 @@ class KafkaComparisonsOverNetworkIT {
     }
 
     @Nested
-    class ListOffsets extends ListOffsetsMatchesKafkaIT {
+    class ListOffsetsOverNetwork extends ListOffsetsMatchesKafkaIT {
         @Override
         TestStores stores() {
             return overNetwork();
@@ -57,7 +57,7 @@ class KafkaComparisonsOverNetworkIT {
     }
 
     @Nested
-    class Fetch extends FetchMatchesKafkaIT {
+    class FetchOverNetwork extends FetchMatchesKafkaIT {
         @Override
         TestStores stores() {
             return overNetwork();
@@ -65,7 +65,7 @@ class KafkaComparisonsOverNetworkIT {
     }
 
     @Nested
-    class Damage extends DamagedBatchesMatchKafkaIT {
+    class DamagedBatchesOverNetwork extends DamagedBatchesMatchKafkaIT {
         @Override
         TestStores stores() {
             return overNetwork();
@@ -73,7 +73,7 @@ class KafkaComparisonsOverNetworkIT {
     }
 
     @Nested
-    class Producers extends TransactionalProducerMatchesKafkaIT {
+    class TransactionalProducerOverNetwork extends TransactionalProducerMatchesKafkaIT {
         @Override
         ComparedProducer calls(Tidemark tidemark) {
             return new KafkaProducerCalls(connect(tidemark));
@@ -82,10 +82,10 @@ class KafkaComparisonsOverNetworkIT {
 
     /**
      * Sends only the reads of these tests over the network. Their writes use producer ids that the Kafka broker
-     * assigned, and Tidemark's server would reject these ids. {@link RandomTransactions} tests writes over the network.
+     * assigned, and Tidemark's server would reject these ids. {@link RandomTransactionsOverNetwork} tests writes over the network.
      */
     @Nested
-    class TransactionReads extends TransactionReadsMatchKafkaIT {
+    class TransactionReadsOverNetwork extends TransactionReadsMatchKafkaIT {
         @Override
         TestStores stores() {
             return overNetwork();
@@ -93,7 +93,7 @@ class KafkaComparisonsOverNetworkIT {
     }
 
     @Nested
-    class RandomTransactions extends RandomTransactionsMatchKafkaIT {
+    class RandomTransactionsOverNetwork extends RandomTransactionsMatchKafkaIT {
         @Override
         TestStores stores() {
             return overNetwork();
@@ -101,7 +101,7 @@ class KafkaComparisonsOverNetworkIT {
     }
 
     @Nested
-    class TopicCreation extends TopicCreationMatchesKafkaIT {
+    class TopicCreationOverNetwork extends TopicCreationMatchesKafkaIT {
         @Override
         TestStores stores() {
             return overNetwork();
@@ -109,7 +109,7 @@ class KafkaComparisonsOverNetworkIT {
     }
 
     @Nested
-    class Retention extends RetentionMatchesKafkaIT {
+    class RetentionOverNetwork extends RetentionMatchesKafkaIT {
         @Override
         TestStores stores() {
             return overNetwork();
@@ -117,7 +117,7 @@ class KafkaComparisonsOverNetworkIT {
     }
 
     @Nested
-    class Compaction extends CompactionMatchesKafkaIT {
+    class CompactionOverNetwork extends CompactionMatchesKafkaIT {
         @Override
         TestStores stores() {
             return overNetwork();
@@ -125,7 +125,7 @@ class KafkaComparisonsOverNetworkIT {
     }
 
     @Nested
-    class RawRequests extends RawRequestComparisons {}
+    class RawRequestsOverNetwork extends RawRequestComparisons {}
 
     @Test
     void randomRequestsGetTheSameResponsesAsFromKafka() throws InterruptedException {

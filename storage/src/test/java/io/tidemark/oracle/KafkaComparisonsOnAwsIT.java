@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Nested;
 @NeedsAws
 class KafkaComparisonsOnAwsIT {
     @Nested
-    class Produce extends ProduceMatchesKafkaIT {
+    class ProduceOnAws extends ProduceMatchesKafkaIT {
         @Override
         TestStores stores() {
             return TestStores.onEndpoint();
@@ -18,7 +18,7 @@ class KafkaComparisonsOnAwsIT {
     }
 
     @Nested
-    class Idempotence extends IdempotenceMatchesKafkaIT {
+    class IdempotenceOnAws extends IdempotenceMatchesKafkaIT {
         @Override
         TestStores stores() {
             return TestStores.onEndpoint();
@@ -26,7 +26,7 @@ class KafkaComparisonsOnAwsIT {
     }
 
     @Nested
-    class ListOffsets extends ListOffsetsMatchesKafkaIT {
+    class ListOffsetsOnAws extends ListOffsetsMatchesKafkaIT {
         @Override
         TestStores stores() {
             return TestStores.onEndpoint();
@@ -34,7 +34,7 @@ class KafkaComparisonsOnAwsIT {
     }
 
     @Nested
-    class Fetch extends FetchMatchesKafkaIT {
+    class FetchOnAws extends FetchMatchesKafkaIT {
         @Override
         TestStores stores() {
             return TestStores.onEndpoint();
@@ -42,7 +42,7 @@ class KafkaComparisonsOnAwsIT {
     }
 
     @Nested
-    class Transactions extends TransactionReadsMatchKafkaIT {
+    class TransactionReadsOnAws extends TransactionReadsMatchKafkaIT {
         @Override
         TestStores stores() {
             return TestStores.onEndpoint();
@@ -50,7 +50,7 @@ class KafkaComparisonsOnAwsIT {
     }
 
     @Nested
-    class Damage extends DamagedBatchesMatchKafkaIT {
+    class DamagedBatchesOnAws extends DamagedBatchesMatchKafkaIT {
         @Override
         TestStores stores() {
             return TestStores.onEndpoint();
@@ -58,7 +58,7 @@ class KafkaComparisonsOnAwsIT {
     }
 
     @Nested
-    class Producers extends TransactionalProducerMatchesKafkaIT {
+    class TransactionalProducerOnAws extends TransactionalProducerMatchesKafkaIT {
         @Override
         TestStores stores() {
             return TestStores.onEndpoint();
