@@ -7,8 +7,8 @@ import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemRangeQuery;
 import io.tidemark.store.ItemValue;
-import io.tidemark.store.embedded.RecordedFileChanges.Event;
-import io.tidemark.store.embedded.RecordedFileChanges.StoreFile;
+import io.tidemark.store.embedded.ItemStoreDiskRecorder.ItemDiskEvent;
+import io.tidemark.store.embedded.ItemStoreDiskRecorder.StoreFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,13 +40,13 @@ class CrashAfterEachFileChangeTest {
 
     @Test
     void acknowledgedWritesSurviveCrashAfterAnyFileChange() throws IOException {
-        List<Event> events = record();
+        List<ItemDiskEvent> events = record();
         Disk disk = new Disk();
         int acknowledged = 0;
         for (int i = 0; i < events.size(); i++) {
-            if (events.get(i) instanceof Event.Acknowledged ack) {
+            if (events.get(i) instanceof ItemDiskEvent.UpdateAcknowledged ack) {
                 acknowledged = ack.update();
-            } else if (events.get(i) instanceof Event.Changed changed) {
+            } else if (events.get(i) instanceof ItemDiskEvent.Changed changed) {
                 disk.change(changed);
                 assertContainsAcknowledged(disk, acknowledged, "crash after event " + i);
             }
@@ -55,20 +55,20 @@ class CrashAfterEachFileChangeTest {
 
     @Test
     void acknowledgedWritesSurvivePowerLossAfterAnyFileChange() throws IOException {
-        List<Event> events = record();
+        List<ItemDiskEvent> events = record();
         SplittableRandom random = new SplittableRandom(SEED);
         Disk synced = new Disk();
-        List<Event.Changed> unsynced = new ArrayList<>();
+        List<ItemDiskEvent.Changed> unsynced = new ArrayList<>();
         int acknowledged = 0;
         for (int i = 0; i < events.size(); i++) {
-            if (events.get(i) instanceof Event.Acknowledged ack) {
+            if (events.get(i) instanceof ItemDiskEvent.UpdateAcknowledged ack) {
                 acknowledged = ack.update();
-            } else if (events.get(i) instanceof Event.Synced sync) {
+            } else if (events.get(i) instanceof ItemDiskEvent.ItemFileSynced sync) {
                 unsynced.stream()
                         .filter(changed -> changed.file() == sync.file())
                         .forEach(synced::change);
                 unsynced.removeIf(changed -> changed.file() == sync.file());
-            } else if (events.get(i) instanceof Event.Changed changed) {
+            } else if (events.get(i) instanceof ItemDiskEvent.Changed changed) {
                 unsynced.add(changed);
                 assertContainsAcknowledged(
                         synced.afterPowerLoss(unsynced, random), acknowledged, "power loss after event " + i);
@@ -80,23 +80,23 @@ class CrashAfterEachFileChangeTest {
      * Puts random items into a store, and returns the recorded file changes and acknowledgements. After each put, adds
      * the expected store contents to {@link #states}.
      */
-    private List<Event> record() throws IOException {
+    private List<ItemDiskEvent> record() throws IOException {
         SplittableRandom random = new SplittableRandom(SEED);
         states.add(Map.of());
-        EmbeddedItemStore store = RecordedFileChanges.openStore(directory);
+        EmbeddedItemStore store = ItemStoreDiskRecorder.openStore(directory);
         for (int n = 1; n <= UPDATES; n++) {
             byte[] filling = new byte[random.nextInt(MAX_FILLING_BYTES)];
             random.nextBytes(filling);
             String sort = "k" + random.nextInt(KEYS);
             Item item = new Item(Map.of("n", ItemValue.of(n), "filling", ItemValue.of(Bytes.wrap(filling))));
             store.put(new ItemKey("p", sort), item, List.of());
-            RecordedFileChanges.acknowledge(n);
+            ItemStoreDiskRecorder.acknowledge(n);
             Map<String, Item> state = new HashMap<>(states.get(n - 1));
             state.put(sort, item);
             states.add(state);
         }
         store.close();
-        return RecordedFileChanges.events();
+        return ItemStoreDiskRecorder.events();
     }
 
     /**
@@ -125,19 +125,19 @@ class CrashAfterEachFileChangeTest {
     private static final class Disk {
         private final Map<StoreFile, byte[]> contents = new EnumMap<>(StoreFile.class);
 
-        private void change(Event.Changed changed) {
+        private void change(ItemDiskEvent.Changed changed) {
             byte[] before = contents.getOrDefault(changed.file(), new byte[0]);
             contents.put(changed.file(), changed(before, changed.change()));
         }
 
         /** Returns the files after a simulated power loss, which drops random sectors of the unsynced changes. */
-        private Disk afterPowerLoss(List<Event.Changed> unsynced, SplittableRandom random) {
+        private Disk afterPowerLoss(List<ItemDiskEvent.Changed> unsynced, SplittableRandom random) {
             Disk disk = new Disk();
             disk.contents.putAll(contents);
-            for (Event.Changed changed : unsynced) {
+            for (ItemDiskEvent.Changed changed : unsynced) {
                 for (JournaledFileChange sector : sectors(changed.change())) {
                     if (random.nextBoolean()) {
-                        disk.change(new Event.Changed(changed.file(), sector));
+                        disk.change(new ItemDiskEvent.Changed(changed.file(), sector));
                     }
                 }
             }

@@ -9,8 +9,8 @@ import io.tidemark.store.ItemValue;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoreUnavailableException.Effect;
 import io.tidemark.store.StoreUnavailableException.Kind;
-import io.tidemark.store.embedded.RecordedFileChanges.Event;
-import io.tidemark.store.embedded.RecordedFileChanges.StoreFile;
+import io.tidemark.store.embedded.ItemStoreDiskRecorder.ItemDiskEvent;
+import io.tidemark.store.embedded.ItemStoreDiskRecorder.StoreFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -39,18 +39,18 @@ class FailingDiskTest {
 
     @BeforeEach
     void open() throws IOException {
-        store = RecordedFileChanges.openStore(directory);
+        store = ItemStoreDiskRecorder.openStore(directory);
         store.put(KEY, FIRST, List.of());
     }
 
     @Test
     void writesFailOnFullDiskAndSucceedAgainWhenThereIsSpace() {
-        RecordedFileChanges.fail(event -> event instanceof Event.Changed);
+        ItemStoreDiskRecorder.fail(event -> event instanceof ItemDiskEvent.Changed);
         for (int i = 0; i < 100; i++) {
             assertFails(Effect.NONE, Kind.DISK, () -> store.put(KEY, SECOND, List.of()));
             assertThat(store.get(KEY)).contains(FIRST);
         }
-        RecordedFileChanges.fail(event -> false);
+        ItemStoreDiskRecorder.fail(event -> false);
         store.put(OTHER, SECOND, List.of());
         assertContainsAfterReopening(FIRST, Optional.of(SECOND));
     }
@@ -59,14 +59,16 @@ class FailingDiskTest {
     void itemWriteFailsIfTheObjectStoreCannotFsync() throws IOException {
         store.close();
         AtomicBoolean isFull = new AtomicBoolean(true);
-        store = RecordedFileChanges.openStore(directory, () -> {
+        store = ItemStoreDiskRecorder.openStore(directory, () -> {
             if (isFull.get()) {
                 throw new StoreUnavailableException(Effect.NONE, Kind.DISK, "items.mv: no space left");
             }
         });
-        int eventsBefore = RecordedFileChanges.events().size();
+        int eventsBefore = ItemStoreDiskRecorder.events().size();
         assertFails(Effect.NONE, Kind.DISK, () -> store.put(KEY, SECOND, List.of()));
-        assertThat(RecordedFileChanges.events()).as("the journal is unchanged").hasSize(eventsBefore);
+        assertThat(ItemStoreDiskRecorder.events())
+                .as("the journal is unchanged")
+                .hasSize(eventsBefore);
         assertThat(store.get(KEY)).contains(FIRST);
         isFull.set(false);
         store.put(KEY, SECOND, List.of());
@@ -75,17 +77,17 @@ class FailingDiskTest {
 
     @Test
     void itemStaysUnchangedIfFsyncFails() {
-        RecordedFileChanges.fail(event -> event.equals(new Event.Synced(StoreFile.WRITES)));
+        ItemStoreDiskRecorder.fail(event -> event.equals(new ItemDiskEvent.ItemFileSynced(StoreFile.WRITES)));
         assertFails(Effect.UNKNOWN, Kind.DISK, () -> store.put(KEY, SECOND, List.of()));
         assertThat(store.get(KEY)).contains(FIRST);
-        RecordedFileChanges.fail(event -> false);
+        ItemStoreDiskRecorder.fail(event -> false);
         store.put(OTHER, SECOND, List.of());
         assertContainsAfterReopening(FIRST, Optional.of(SECOND));
     }
 
     @Test
     void acknowledgedWritesAreKeptIfTheStoreIsClosedOnAFullDisk() {
-        RecordedFileChanges.fail(event -> true);
+        ItemStoreDiskRecorder.fail(event -> true);
         assertFails(Effect.NONE, Kind.DISK, () -> store.put(OTHER, SECOND, List.of()));
         assertContainsAfterReopening(FIRST, Optional.empty());
     }
@@ -97,16 +99,16 @@ class FailingDiskTest {
     @ParameterizedTest
     @CsvSource({"DATABASE,true", "DATABASE,false", "DATABASE_JOURNAL,true", "DATABASE_JOURNAL,false"})
     void storeRejectsWritesUntilCheckpointSucceeds(StoreFile file, boolean sync) {
-        Predicate<Event> fault = event -> sync
-                ? event.equals(new Event.Synced(file))
-                : event instanceof Event.Changed changed && changed.file() == file;
-        RecordedFileChanges.fail(fault);
+        Predicate<ItemDiskEvent> fault = event -> sync
+                ? event.equals(new ItemDiskEvent.ItemFileSynced(file))
+                : event instanceof ItemDiskEvent.Changed changed && changed.file() == file;
+        ItemStoreDiskRecorder.fail(fault);
         int written = writeUntilFailure();
         for (int i = 0; i < 10; i++) {
             assertFails(Effect.NONE, Kind.DISK, () -> store.put(OTHER, SECOND, List.of()));
             assertThat(store.get(KEY)).contains(numbered(written));
         }
-        RecordedFileChanges.fail(event -> false);
+        ItemStoreDiskRecorder.fail(event -> false);
         store.put(OTHER, SECOND, List.of());
         assertContainsAfterReopening(numbered(written), Optional.of(SECOND));
     }

@@ -9,7 +9,7 @@ import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ItemValue;
-import io.tidemark.store.embedded.RecordedFileChanges.Event;
+import io.tidemark.store.embedded.ItemStoreDiskRecorder.ItemDiskEvent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
@@ -31,7 +31,7 @@ class ItemStoreSyncCountTest {
         int threads = 64;
         int rounds = 30;
         long updates = (long) threads * rounds;
-        EmbeddedItemStore store = RecordedFileChanges.openStore(directory);
+        EmbeddedItemStore store = ItemStoreDiskRecorder.openStore(directory);
         store.put(HEAD, new Item(Map.of("high", ItemValue.of(0))), List.of());
         long before = syncs();
         ConcurrentRunner.run(threads, thread -> {
@@ -71,8 +71,8 @@ class ItemStoreSyncCountTest {
     }
 
     private static long syncs() {
-        return RecordedFileChanges.events().stream()
-                .filter(Event.Synced.class::isInstance)
+        return ItemStoreDiskRecorder.events().stream()
+                .filter(ItemDiskEvent.ItemFileSynced.class::isInstance)
                 .count();
     }
 }

@@ -11,7 +11,7 @@ import io.tidemark.store.ObjectWriter;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoreUnavailableException.Kind;
 import io.tidemark.store.StoredObject;
-import io.tidemark.store.embedded.objects.ChangeRecordingFileOpener.Event;
+import io.tidemark.store.embedded.objects.ObjectStoreDiskRecorder.ObjectDiskEvent;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,7 +26,7 @@ class LocalObjectStoreTest extends ObjectStoreContract {
     @TempDir
     Path directory;
 
-    private final ChangeRecordingFileOpener diskFiles = new ChangeRecordingFileOpener();
+    private final ObjectStoreDiskRecorder diskFiles = new ObjectStoreDiskRecorder();
     private LocalObjectStore store;
 
     @BeforeEach
@@ -169,7 +169,9 @@ class LocalObjectStoreTest extends ObjectStoreContract {
     }
 
     private long syncs() {
-        return diskFiles.events.stream().filter(Event.Synced.class::isInstance).count();
+        return diskFiles.events.stream()
+                .filter(ObjectDiskEvent.ObjectFileSynced.class::isInstance)
+                .count();
     }
 
     private boolean writeInParts(String key) {

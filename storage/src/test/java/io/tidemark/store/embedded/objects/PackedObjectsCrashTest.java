@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.record.Bytes;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoredObject;
-import io.tidemark.store.embedded.objects.ChangeRecordingFileOpener.Change;
-import io.tidemark.store.embedded.objects.ChangeRecordingFileOpener.Contents;
-import io.tidemark.store.embedded.objects.ChangeRecordingFileOpener.Event;
+import io.tidemark.store.embedded.objects.ObjectStoreDiskRecorder.Change;
+import io.tidemark.store.embedded.objects.ObjectStoreDiskRecorder.Contents;
+import io.tidemark.store.embedded.objects.ObjectStoreDiskRecorder.ObjectDiskEvent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,8 +52,8 @@ class PackedObjectsCrashTest {
     void acknowledgedWritesSurviveACrashAtAnyPoint() throws IOException {
         Contents contents = new Contents();
         int acknowledged = 0;
-        for (Event event : record()) {
-            if (event instanceof Event.Acknowledged) {
+        for (ObjectDiskEvent event : record()) {
+            if (event instanceof ObjectDiskEvent.OperationAcknowledged) {
                 acknowledged++;
             } else if (event instanceof Change change) {
                 contents.apply(change);
@@ -70,10 +70,10 @@ class PackedObjectsCrashTest {
         Contents synced = new Contents();
         List<Change> unsynced = new ArrayList<>();
         int acknowledged = 0;
-        for (Event event : record()) {
-            if (event instanceof Event.Acknowledged) {
+        for (ObjectDiskEvent event : record()) {
+            if (event instanceof ObjectDiskEvent.OperationAcknowledged) {
                 acknowledged++;
-            } else if (event instanceof Event.Synced sync) {
+            } else if (event instanceof ObjectDiskEvent.ObjectFileSynced sync) {
                 unsynced.stream()
                         .filter(change -> change.file().equals(sync.file()))
                         .forEach(synced::apply);
@@ -83,15 +83,15 @@ class PackedObjectsCrashTest {
             }
             Contents left = synced.copy();
             unsynced.stream()
-                    .flatMap(change -> ChangeRecordingFileOpener.sectors(change).stream())
+                    .flatMap(change -> ObjectStoreDiskRecorder.sectors(change).stream())
                     .filter(sector -> random.nextBoolean())
                     .forEach(left::apply);
             assertContains(left, acknowledged);
         }
     }
 
-    private List<Event> record() throws IOException {
-        ChangeRecordingFileOpener files = new ChangeRecordingFileOpener();
+    private List<ObjectDiskEvent> record() throws IOException {
+        ObjectStoreDiskRecorder files = new ObjectStoreDiskRecorder();
         try (SmallObjectDiskStore store =
                 SmallObjectDiskStore.open(directory.resolve("recorded"), files, SMALL_FILES)) {
             for (int call = 0; call < CALLS; call++) {
@@ -112,14 +112,14 @@ class PackedObjectsCrashTest {
                     attempts.add(state);
                 }
                 states.add(state);
-                files.events.add(new Event.Acknowledged());
+                files.events.add(new ObjectDiskEvent.OperationAcknowledged());
             }
         }
         return files.events;
     }
 
     /** Stores an object, and returns whether that succeeded. Injects an I/O error into about one put in four. */
-    private boolean put(SmallObjectDiskStore store, String key, Bytes content, ChangeRecordingFileOpener files) {
+    private boolean put(SmallObjectDiskStore store, String key, Bytes content, ObjectStoreDiskRecorder files) {
         int failing = random.nextInt(12);
         AtomicInteger count = new AtomicInteger();
         files.fault = event -> count.getAndIncrement() == failing;
@@ -176,7 +176,7 @@ class PackedObjectsCrashTest {
     private static Map<String, Bytes> reopen(Path crashed, List<String> deleted) throws IOException {
         Map<String, Bytes> found = new HashMap<>();
         try (SmallObjectDiskStore store =
-                SmallObjectDiskStore.open(crashed, new ChangeRecordingFileOpener(), SMALL_FILES)) {
+                SmallObjectDiskStore.open(crashed, new ObjectStoreDiskRecorder(), SMALL_FILES)) {
             store.delete(deleted);
             for (StoredObject object : store.list("", "", CALLS)) {
                 found.put(

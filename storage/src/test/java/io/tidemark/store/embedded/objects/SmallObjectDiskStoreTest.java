@@ -7,8 +7,8 @@ import io.tidemark.record.Bytes;
 import io.tidemark.store.ConcurrentRunner;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoreUnavailableException.Kind;
-import io.tidemark.store.embedded.objects.ChangeRecordingFileOpener.Change;
-import io.tidemark.store.embedded.objects.ChangeRecordingFileOpener.Event;
+import io.tidemark.store.embedded.objects.ObjectStoreDiskRecorder.Change;
+import io.tidemark.store.embedded.objects.ObjectStoreDiskRecorder.ObjectDiskEvent;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -34,7 +34,7 @@ class SmallObjectDiskStoreTest {
     @TempDir
     Path directory;
 
-    private final ChangeRecordingFileOpener files = new ChangeRecordingFileOpener();
+    private final ObjectStoreDiskRecorder files = new ObjectStoreDiskRecorder();
     private SmallObjectDiskStore store;
 
     @BeforeEach
@@ -85,7 +85,7 @@ class SmallObjectDiskStoreTest {
     @Test
     void putFailsOnFullDiskAndSucceedsWhenThereIsSpace() throws IOException {
         put(0, 1);
-        for (Class<?> failing : List.of(Change.Written.class, Event.Synced.class)) {
+        for (Class<?> failing : List.of(Change.Written.class, ObjectDiskEvent.ObjectFileSynced.class)) {
             files.fault = failing::isInstance;
             assertFailsWithDiskError(() -> put(1, 2));
             assertContains(0);

@@ -14,17 +14,19 @@ import org.h2.store.fs.FilePath;
 import org.h2.store.fs.FilePathWrapper;
 
 /**
- * Opens an embedded item store, and records all its file changes and fsyncs. Can simulate a failing disk. Only one such
- * store can be open at a time.
+ * Recorder of the file changes and fsyncs of an embedded item store. Can simulate a failing disk.
+ *
+ * <p>H2 creates the instances of this class, so the recording is static. Only one recorded store can be open at a time.
+ * Several threads may write to that store. For the object store, see {@code ObjectStoreDiskRecorder}.
  */
-public final class RecordedFileChanges extends FilePathWrapper {
+public final class ItemStoreDiskRecorder extends FilePathWrapper {
     private static final int SMALL_JOURNAL_BYTES = 60_000;
     private static final String SCHEME = "recorded";
     private static final String FILE_NAME = "items.mv";
-    private static final List<Event> EVENTS = Collections.synchronizedList(new ArrayList<>());
+    private static final List<ItemDiskEvent> EVENTS = Collections.synchronizedList(new ArrayList<>());
 
     static {
-        FilePath.register(new RecordedFileChanges());
+        FilePath.register(new ItemStoreDiskRecorder());
     }
 
     /** The store's files: the database, the journal that makes it crash-safe, and the write-ahead log of items. */
@@ -45,15 +47,15 @@ public final class RecordedFileChanges extends FilePathWrapper {
     }
 
     /** A file change, an fsync, or the store's acknowledgement of an update. */
-    sealed interface Event {
-        record Changed(StoreFile file, JournaledFileChange change) implements Event {}
+    sealed interface ItemDiskEvent {
+        record Changed(StoreFile file, JournaledFileChange change) implements ItemDiskEvent {}
 
-        record Synced(StoreFile file) implements Event {}
+        record ItemFileSynced(StoreFile file) implements ItemDiskEvent {}
 
-        record Acknowledged(int update) implements Event {}
+        record UpdateAcknowledged(int update) implements ItemDiskEvent {}
     }
 
-    private static volatile Predicate<Event> fault = event -> false;
+    private static volatile Predicate<ItemDiskEvent> fault = event -> false;
 
     static EmbeddedItemStore openStore(Path directory) throws IOException {
         return openStore(directory, () -> {});
@@ -67,18 +69,18 @@ public final class RecordedFileChanges extends FilePathWrapper {
     }
 
     static void acknowledge(int update) {
-        EVENTS.add(new Event.Acknowledged(update));
+        EVENTS.add(new ItemDiskEvent.UpdateAcknowledged(update));
     }
 
     /**
      * Simulates a failing disk: from now on, each write or sync fails if {@code events} returns true for it. A failed
      * write does not change the file.
      */
-    static void fail(Predicate<Event> events) {
+    static void fail(Predicate<ItemDiskEvent> events) {
         fault = events;
     }
 
-    static List<Event> events() {
+    static List<ItemDiskEvent> events() {
         return List.copyOf(EVENTS);
     }
 
@@ -92,24 +94,24 @@ public final class RecordedFileChanges extends FilePathWrapper {
         Path directory =
                 Optional.ofNullable(Path.of(unwrap().toString()).getParent()).orElseThrow();
         return new CrashSafeFile(
-                new RecordedFile(directory, StoreFile.DATABASE), journal(directory, StoreFile.DATABASE_JOURNAL));
+                new RecordedItemFile(directory, StoreFile.DATABASE), journal(directory, StoreFile.DATABASE_JOURNAL));
     }
 
     private static Journal journal(Path directory, StoreFile file) throws IOException {
-        return new Journal(new RecordedFile(directory, file), SMALL_JOURNAL_BYTES);
+        return new Journal(new RecordedItemFile(directory, file), SMALL_JOURNAL_BYTES);
     }
 
-    private static final class RecordedFile extends UninterruptibleFile {
+    private static final class RecordedItemFile extends UninterruptibleFile {
         private final StoreFile file;
 
-        private RecordedFile(Path directory, StoreFile file) throws IOException {
+        private RecordedItemFile(Path directory, StoreFile file) throws IOException {
             super(file.in(directory));
             this.file = file;
         }
 
         @Override
         public synchronized void write(long position, Bytes bytes) throws IOException {
-            Event event = new Event.Changed(file, new JournaledFileChange.WriteBytes(position, bytes));
+            ItemDiskEvent event = new ItemDiskEvent.Changed(file, new JournaledFileChange.WriteBytes(position, bytes));
             failOn(event);
             super.write(position, bytes);
             EVENTS.add(event);
@@ -118,18 +120,18 @@ public final class RecordedFileChanges extends FilePathWrapper {
         @Override
         public synchronized void setLength(long length) throws IOException {
             super.setLength(length);
-            EVENTS.add(new Event.Changed(file, new JournaledFileChange.Truncate(length)));
+            EVENTS.add(new ItemDiskEvent.Changed(file, new JournaledFileChange.Truncate(length)));
         }
 
         @Override
         public void sync() throws IOException {
-            Event event = new Event.Synced(file);
+            ItemDiskEvent event = new ItemDiskEvent.ItemFileSynced(file);
             failOn(event);
             super.sync();
             EVENTS.add(event);
         }
 
-        private static void failOn(Event event) throws IOException {
+        private static void failOn(ItemDiskEvent event) throws IOException {
             if (fault.test(event)) {
                 throw new IOException("no space left on the device");
             }

@@ -11,23 +11,28 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/** File opener that records all file changes, and can simulate a full or broken disk. Not thread-safe. */
-final class ChangeRecordingFileOpener implements SmallObjectDiskStore.FileOpener {
+/**
+ * Recorder of the file changes and fsyncs of a {@link SmallObjectDiskStore}. Can simulate a full or broken disk.
+ *
+ * <p>Each instance has its own recording, and skips the real fsyncs. Not thread-safe. For the item store, see
+ * {@code ItemStoreDiskRecorder}.
+ */
+final class ObjectStoreDiskRecorder implements SmallObjectDiskStore.FileOpener {
     private static final int SECTOR = 512;
 
-    final List<Event> events = new ArrayList<>();
+    final List<ObjectDiskEvent> events = new ArrayList<>();
 
     /** Selects the file changes and syncs that must fail. A failed operation leaves the file unchanged. */
-    Predicate<Event> fault = event -> false;
+    Predicate<ObjectDiskEvent> fault = event -> false;
 
     /** A recorded event: a file change, an fsync, or the acknowledgement of a store operation. */
-    sealed interface Event {
-        record Synced(String file) implements Event {}
+    sealed interface ObjectDiskEvent {
+        record ObjectFileSynced(String file) implements ObjectDiskEvent {}
 
-        record Acknowledged() implements Event {}
+        record OperationAcknowledged() implements ObjectDiskEvent {}
     }
 
-    sealed interface Change extends Event {
+    sealed interface Change extends ObjectDiskEvent {
         String file();
 
         record Written(String file, long position, Bytes bytes) implements Change {}
@@ -37,10 +42,10 @@ final class ChangeRecordingFileOpener implements SmallObjectDiskStore.FileOpener
 
     @Override
     public UninterruptibleFile open(Path path) throws IOException {
-        return new RecordedFile(path);
+        return new RecordedObjectFile(path);
     }
 
-    private void record(Event event) throws IOException {
+    private void record(ObjectDiskEvent event) throws IOException {
         if (fault.test(event)) {
             throw new IOException("no space left on the device");
         }
@@ -89,10 +94,10 @@ final class ChangeRecordingFileOpener implements SmallObjectDiskStore.FileOpener
         }
     }
 
-    private final class RecordedFile extends UninterruptibleFile {
+    private final class RecordedObjectFile extends UninterruptibleFile {
         private final String name;
 
-        private RecordedFile(Path path) throws IOException {
+        private RecordedObjectFile(Path path) throws IOException {
             super(path);
             this.name = path.getFileName().toString();
         }
@@ -112,7 +117,7 @@ final class ChangeRecordingFileOpener implements SmallObjectDiskStore.FileOpener
         @Override
         public void sync() throws IOException {
             // Only record the fsync. A real one is not needed, because power loss is simulated.
-            record(new Event.Synced(name));
+            record(new ObjectDiskEvent.ObjectFileSynced(name));
         }
     }
 }
