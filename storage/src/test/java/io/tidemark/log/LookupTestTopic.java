@@ -1,12 +1,9 @@
 package io.tidemark.log;
 
+import static io.tidemark.simulation.TestEnvironment.value;
+
 import io.tidemark.Tidemark;
-import io.tidemark.admin.NewTopic;
 import io.tidemark.layout.TimeIndexEntry;
-import io.tidemark.partition.SizeRoutingObjectStore;
-import io.tidemark.produce.BatchAppendResult;
-import io.tidemark.produce.PartitionBatch;
-import io.tidemark.produce.ProduceRequest;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.CompressionCodec;
@@ -14,26 +11,21 @@ import io.tidemark.record.KafkaError;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.OffsetAndTimestamp;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemQueryResult;
 import io.tidemark.store.ItemRangeQuery;
 import io.tidemark.store.ObjectStore;
-import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.StoredObject;
-import io.tidemark.store.embedded.EmbeddedStore;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
-import java.time.Clock;
-import java.time.Instant;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import java.util.function.UnaryOperator;
 
 /**
@@ -44,15 +36,11 @@ final class LookupTestTopic {
     static final long MAX_TIMESTAMP = -3;
 
     private static final TopicName NAME = new TopicName("lookups");
-    private static final Clock CLOCK = Clock.fixed(Instant.parse("2026-01-01T00:00:00Z"), ZoneOffset.UTC);
     private static final long FIRST_INDEX_VERSION = 1;
 
-    private final EmbeddedStore store = EmbeddedStore.inMemory();
-    private final Tidemark tidemark = new Tidemark(
-            store.objects(),
-            store.items(),
-            new RuntimeEnvironment(CLOCK, new Random(1), duration -> {}, Runnable::run));
-    private final Topic topic = given(tidemark.topics().create(new NewTopic(NAME.value(), Optional.of(2), Map.of())));
+    private final TestEnvironment env = new TestEnvironment(1);
+    private final Tidemark tidemark = env.process();
+    private final Topic topic = env.create(NAME.value(), 2, Map.of());
 
     /** Returns an encoded batch with one record for each timestamp. */
     static Bytes batch(CompressionCodec codec, long... timestampsMs) {
@@ -68,10 +56,8 @@ final class LookupTestTopic {
 
     /** Appends a batch to the partition, and returns the base offset of the batch. */
     long append(int partition, Bytes batch) {
-        PartitionBatch sent = new PartitionBatch(new TopicPartition(NAME, partition), batch);
-        List<ResultOrError<BatchAppendResult>> answers =
-                tidemark.produce(new ProduceRequest(Optional.empty(), List.of(sent)));
-        return given(answers.get(0)).baseOffset();
+        return value(TestEnvironment.produce(tidemark, new TopicPartition(NAME, partition), batch))
+                .baseOffset();
     }
 
     /** Appends enough filler records (timestamp 0) to push all earlier batches from the tail into pages. */
@@ -82,7 +68,7 @@ final class LookupTestTopic {
     }
 
     void deleteUpTo(long offset) {
-        given(tidemark.deleteRecords(new DeleteRecordsRequest(
+        value(tidemark.deleteRecords(new DeleteRecordsRequest(
                         NAME, List.of(new DeleteRecordsRequest.PartitionDeletion(0, Optional.of(offset)))))
                 .get(0));
     }
@@ -92,10 +78,10 @@ final class LookupTestTopic {
      * empty result if no record matches.
      */
     Optional<OffsetAndTimestamp> at(long timestamp) {
-        return given(ask(0, timestamp))
-                .offset()
-                .map(offset -> new OffsetAndTimestamp(
-                        offset, given(ask(0, timestamp)).timestampMs().orElseThrow()));
+        OffsetLookupResult found = value(TestEnvironment.list(tidemark, new TopicPartition(NAME, 0), timestamp));
+        return found.offset()
+                .map(offset ->
+                        new OffsetAndTimestamp(offset, found.timestampMs().orElseThrow()));
     }
 
     /**
@@ -126,18 +112,18 @@ final class LookupTestTopic {
         PartitionId partition = topic.partition(0);
         ItemRangeQuery all = TimeIndexEntry.atOrAbove(partition, FIRST_INDEX_VERSION, 0);
         ItemRangeQuery many = ItemRangeQuery.ascending(all.partition(), all.from(), all.to(), 1_000);
-        return store.items().query(many).entries().stream()
+        return env.items().query(many).entries().stream()
                 .map(ItemQueryResult.ItemWithKey::key)
                 .toList();
     }
 
     void prune(ItemKey indexEntry) {
-        store.items().delete(indexEntry, List.of());
+        env.items().delete(indexEntry, List.of());
     }
 
     /** Damages a stored batch by changing the bytes of its object. The object must contain no other batch. */
     void damage(Bytes batch, UnaryOperator<byte[]> damage) {
-        ObjectStore objects = SizeRoutingObjectStore.of(store.objects(), store.items(), Runnable::run);
+        ObjectStore objects = env.objects();
         List<String> keys = new ArrayList<>();
         for (StoredObject object : objects.list("data/", "", 1_000)) {
             Bytes content = objects.get(object.key(), 0, Integer.MAX_VALUE).orElseThrow();
@@ -151,24 +137,11 @@ final class LookupTestTopic {
         keys.forEach(key -> objects.putIfAbsent(key, damaged));
     }
 
-    private ResultOrError<OffsetLookupResult> ask(int partition, long timestamp) {
-        return tidemark.listOffsets(new ListOffsetsRequest(
-                        IsolationLevel.READ_UNCOMMITTED, false, List.of(entry(partition, timestamp))))
-                .get(0);
-    }
-
     private static ListOffsetsRequest.OffsetQuery entry(int partition, long timestamp) {
         return new ListOffsetsRequest.OffsetQuery(new TopicPartition(NAME, partition), timestamp, Optional.empty());
     }
 
     private static KafkaError error(ResultOrError<OffsetLookupResult> answer) {
         return ((ResultOrError.Failure<OffsetLookupResult>) answer).details().error();
-    }
-
-    private static <T> T given(ResultOrError<T> answer) {
-        if (answer instanceof ResultOrError.Success<T> value) {
-            return value.value();
-        }
-        throw new AssertionError(((ResultOrError.Failure<T>) answer).details());
     }
 }
