@@ -19,10 +19,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Checks all Java files of all modules with {@link CodeStyleRules}. The file {@code tidy-exceptions.txt} lists the
- * allowed exceptions.
+ * allowed exceptions. Also checks the length of the README.
  */
 class CodeStyleTest {
     private static final Path REPOSITORY = repository();
+    private static final int MAX_README_LINES = 150;
 
     @Test
     void javaFilesFollowTheStyleRules() throws IOException {
@@ -36,6 +37,13 @@ class CodeStyleTest {
                 .filteredOn(violation -> !excepted.contains(key(violation)))
                 .isEmpty();
         assertThat(excepted).as("exceptions that are still needed").isSubsetOf(keys);
+    }
+
+    @Test
+    void readmeHasAtMost150Lines() throws IOException {
+        int lines = Files.readAllLines(REPOSITORY.resolve("README.md")).size();
+
+        assertThat(lines).as("lines of README.md; move details to docs/").isLessThanOrEqualTo(MAX_README_LINES);
     }
 
     @ParameterizedTest
