@@ -63,7 +63,8 @@ final class CodeStyleRules extends TreeScanner<Void, List<CodeStyleRules.Violati
     static List<Violation> check(Map<String, String> sources) {
         List<Violation> violations = new ArrayList<>();
         sources.forEach((path, source) -> checkText(violations, path, source));
-        List<Text> files = sources.values().stream().map(Text::new).toList();
+        List<InMemorySourceFile> files =
+                sources.values().stream().map(InMemorySourceFile::new).toList();
         // Parses all files with one compiler task, because starting the compiler takes much longer than parsing a file.
         JavacTask task = (JavacTask)
                 ToolProvider.getSystemJavaCompiler().getTask(null, null, null, List.of("-proc:none"), null, files);
@@ -147,11 +148,11 @@ final class CodeStyleRules extends TreeScanner<Void, List<CodeStyleRules.Violati
         }
     }
 
-    private static final class Text extends SimpleJavaFileObject {
+    private static final class InMemorySourceFile extends SimpleJavaFileObject {
         private final String source;
 
-        Text(String source) {
-            super(URI.create("string:///Text.java"), JavaFileObject.Kind.SOURCE);
+        InMemorySourceFile(String source) {
+            super(URI.create("string:///Source.java"), JavaFileObject.Kind.SOURCE);
             this.source = source;
         }
 

@@ -49,9 +49,11 @@ abstract class RawRequestComparisons {
     /** The name of the topic, the transactional id and the consumer group. */
     private final String name = "raw-" + UUID.randomUUID();
 
-    private final Client kafka = new Client(KafkaBroker.running().connect(), name);
+    private final ComparedConnection kafka =
+            new ComparedConnection(KafkaBroker.running().connect(), name);
     private final TestServer server = TestServer.withBrokerConfigs(Map.of());
-    private final Client tidemark = new Client(KafkaConnection.to(server.bootstrapServers()), name);
+    private final ComparedConnection tidemark =
+            new ComparedConnection(KafkaConnection.to(server.bootstrapServers()), name);
     private final SoftAssertions softly = new SoftAssertions();
 
     @AfterEach
@@ -159,7 +161,7 @@ abstract class RawRequestComparisons {
         expect(NONE, client -> client.current.abort(4));
     }
 
-    private void expect(Errors expected, Function<Client, AbstractRequest> request) {
+    private void expect(Errors expected, Function<ComparedConnection, AbstractRequest> request) {
         AbstractRequest toKafka = request.apply(kafka);
         softly.assertThat(kafka.errors(toKafka)).as("Kafka: %s", toKafka).containsExactly(expected);
         AbstractRequest toTidemark = request.apply(tidemark);
@@ -168,19 +170,19 @@ abstract class RawRequestComparisons {
                 .containsExactly(expected);
     }
 
-    private void expectSame(String description, Function<Client, Object> call) {
+    private void expectSame(String description, Function<ComparedConnection, Object> call) {
         softly.assertThat(call.apply(tidemark)).as(description).isEqualTo(call.apply(kafka));
     }
 
     /** Connection to one of the two servers. It creates a topic with two partitions, and starts a producer twice. */
-    private static final class Client {
+    private static final class ComparedConnection {
         private final KafkaConnection wire;
         private final String name;
         private final OlderClientRequests fenced;
         private final OlderClientRequests current;
         private final OlderClientRequests unknown;
 
-        Client(KafkaConnection wire, String name) {
+        ComparedConnection(KafkaConnection wire, String name) {
             this.wire = wire;
             this.name = name;
             assertThat(new KafkaLog(wire).createTopic(name, 2, Map.of())).isEqualTo(NONE);

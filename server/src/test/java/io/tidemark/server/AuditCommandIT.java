@@ -28,7 +28,7 @@ class AuditCommandIT {
 
     private Path data;
 
-    private record CommandResult(int status, String out, String err) {}
+    private record AuditOutput(int status, String out, String err) {}
 
     /**
      * Creates two topics, each with one record. The value of the record is the name of its topic, so that tests can
@@ -65,15 +65,15 @@ class AuditCommandIT {
 
     @Test
     void auditOfIntactDataExitsWithStatus0() {
-        assertThat(audit("--data", data.toString())).isEqualTo(new CommandResult(0, INTACT, ""));
-        assertThat(audit("--data", data.toString(), "--deep")).isEqualTo(new CommandResult(0, INTACT, ""));
+        assertThat(audit("--data", data.toString())).isEqualTo(new AuditOutput(0, INTACT, ""));
+        assertThat(audit("--data", data.toString(), "--deep")).isEqualTo(new AuditOutput(0, INTACT, ""));
     }
 
     @Test
     void auditReportsMissingObjectAndSaysWhatToDo() throws Exception {
         Files.delete(objectOf("orders"));
 
-        CommandResult ended = audit("--data", data.toString());
+        AuditOutput ended = audit("--data", data.toString());
 
         assertThat(ended.status()).isEqualTo(1);
         assertThat(ended.out())
@@ -92,7 +92,7 @@ class AuditCommandIT {
         Files.write(object, content);
 
         assertThat(audit("--data", data.toString()).status()).isZero();
-        CommandResult deep = audit("--data", data.toString(), "--deep");
+        AuditOutput deep = audit("--data", data.toString(), "--deep");
         assertThat(deep.status()).isEqualTo(1);
         assertThat(deep.out()).startsWith("BATCH_IS_VALID").contains("\n  - payments-0 offset 0: ");
 
@@ -105,15 +105,15 @@ class AuditCommandIT {
     void auditThatCannotRunExitsWithStatus2() throws Exception {
         Path missing = directory.resolve("missing");
         assertThat(audit("--data", missing.toString()))
-                .isEqualTo(new CommandResult(
-                        2, "", "tidemark: not audited: there is no data directory " + missing + "\n"));
+                .isEqualTo(
+                        new AuditOutput(2, "", "tidemark: not audited: there is no data directory " + missing + "\n"));
         assertThat(missing).doesNotExist();
 
         assertThat(audit("--data", data.toString(), "--topic", "returns"))
-                .isEqualTo(new CommandResult(2, "", "tidemark: not audited: there is no topic returns\n"));
+                .isEqualTo(new AuditOutput(2, "", "tidemark: not audited: there is no topic returns\n"));
         assertThat(audit("--depth").err()).startsWith("tidemark: unknown option --depth\nusage: tidemark audit");
         assertThat(audit("--depth").status()).isEqualTo(2);
-        assertThat(audit("--help")).isEqualTo(new CommandResult(0, AuditOptions.USAGE, ""));
+        assertThat(audit("--help")).isEqualTo(new AuditOutput(0, AuditOptions.USAGE, ""));
     }
 
     @Test
@@ -123,7 +123,7 @@ class AuditCommandIT {
             HttpApiClient api = new HttpApiClient(server.url());
 
             assertThat(audit("--data", data.toString()))
-                    .isEqualTo(new CommandResult(
+                    .isEqualTo(new AuditOutput(
                             2,
                             "",
                             "tidemark: not audited: data directory " + data.toRealPath()
@@ -149,13 +149,13 @@ class AuditCommandIT {
         throw new AssertionError("no object of " + topic);
     }
 
-    private static CommandResult audit(String... arguments) {
+    private static AuditOutput audit(String... arguments) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         int status = AuditCommand.run(
                 List.of(arguments),
                 new PrintStream(out, true, StandardCharsets.UTF_8),
                 new PrintStream(err, true, StandardCharsets.UTF_8));
-        return new CommandResult(status, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
+        return new AuditOutput(status, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
     }
 }

@@ -16,18 +16,18 @@ public final class DocumentationCommands {
      *
      * @param status exit code; 0 if every command printed the documented output
      */
-    public record Result(int status, String output) {}
+    public record SessionResult(int status, String output) {}
 
     /**
      * Runs the example commands of a Markdown file against a server.
      *
      * @param page path of the file, relative to the project root
      */
-    public static Result run(String page, URI server) throws IOException, InterruptedException {
+    public static SessionResult run(String page, URI server) throws IOException, InterruptedException {
         Process script = new ProcessBuilder("sh", "../docs/session.sh", page, server + "/v3/clusters/local")
                 .redirectErrorStream(true)
                 .start();
         String output = new String(script.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        return new Result(script.waitFor(), output);
+        return new SessionResult(script.waitFor(), output);
     }
 }

@@ -68,7 +68,7 @@ class DocumentationCommandsIT {
         assertThat(run(directory, "3\n3").status()).isEqualTo(1);
     }
 
-    private static DocumentationCommands.Result run(Path directory, String answer)
+    private static DocumentationCommands.SessionResult run(Path directory, String answer)
             throws IOException, InterruptedException {
         Path page =
                 Files.writeString(directory.resolve("page.md"), "```console\n$ echo $((1 + 2))\n" + answer + "\n```\n");
@@ -76,7 +76,7 @@ class DocumentationCommandsIT {
     }
 
     private static void assertSucceeds(String page) throws IOException, InterruptedException {
-        DocumentationCommands.Result result = DocumentationCommands.run(page, server.url());
+        DocumentationCommands.SessionResult result = DocumentationCommands.run(page, server.url());
         assertThat(result.status()).as(result.output()).isZero();
     }
 }

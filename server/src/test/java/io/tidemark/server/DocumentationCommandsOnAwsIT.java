@@ -29,7 +29,7 @@ class DocumentationCommandsOnAwsIT {
         AwsSettings stores = AwsTestEndpoint.newStores();
 
         try (ServerProcess server = on(stores)) {
-            DocumentationCommands.Result tour = DocumentationCommands.run("docs/tour.md", server.url());
+            DocumentationCommands.SessionResult tour = DocumentationCommands.run("docs/tour.md", server.url());
             assertThat(tour.status()).as(tour.output()).isZero();
             assertThat(server.errors()).isEmpty();
         }

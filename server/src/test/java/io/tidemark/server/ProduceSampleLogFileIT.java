@@ -142,7 +142,7 @@ class ProduceSampleLogFileIT {
 
     private List<Line> readAll(int partition) throws IOException, InterruptedException {
         List<Line> all = new ArrayList<>();
-        Page page = read(partition, 0, 50_000);
+        PageOfLines page = read(partition, 0, 50_000);
         while (!page.lines().isEmpty()) {
             all.addAll(page.lines());
             page = read(partition, page.nextOffset(), 50_000);
@@ -150,9 +150,9 @@ class ProduceSampleLogFileIT {
         return all;
     }
 
-    private record Page(List<Line> lines, long nextOffset) {}
+    private record PageOfLines(List<Line> lines, long nextOffset) {}
 
-    private Page read(int partition, long offset, int maxBytes) throws IOException, InterruptedException {
+    private PageOfLines read(int partition, long offset, int maxBytes) throws IOException, InterruptedException {
         JsonNode list = get(partition, "records?offset=" + offset + "&value_format=string&max_bytes=" + maxBytes);
         List<Line> lines = new ArrayList<>();
         for (JsonNode record : list.path("data")) {
@@ -161,7 +161,7 @@ class ProduceSampleLogFileIT {
                     record.path("timestamp").asLong(-1),
                     record.path("value").path("data").asText()));
         }
-        return new Page(lines, list.path("next_offset").asLong(-1));
+        return new PageOfLines(lines, list.path("next_offset").asLong(-1));
     }
 
     private JsonNode get(int partition, String query) throws IOException, InterruptedException {

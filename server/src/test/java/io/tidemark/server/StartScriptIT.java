@@ -26,26 +26,26 @@ class StartScriptIT {
     @TempDir
     private Path directory;
 
-    private record CommandResult(int status, String out) {}
+    private record ScriptResult(int status, String out) {}
 
     /** Runs the script once to compile the server, so that no test has to wait for the build. */
     @BeforeAll
     static void scriptRunsTheServer(@TempDir Path elsewhere) throws Exception {
-        CommandResult ended =
+        ScriptResult ended =
                 run(List.of(SCRIPT.toString(), "local", "--help"), elsewhere, System.getProperty("java.home"));
 
         assertThat(ended.status()).as(ended.out()).isZero();
         assertThat(ended.out()).endsWith(ServerOptions.USAGE);
 
-        CommandResult audit = run(List.of(SCRIPT.toString(), "audit"), elsewhere, System.getProperty("java.home"));
+        ScriptResult audit = run(List.of(SCRIPT.toString(), "audit"), elsewhere, System.getProperty("java.home"));
 
         assertThat(audit)
-                .isEqualTo(new CommandResult(2, "tidemark: not audited: there is no data directory .tidemark\n"));
+                .isEqualTo(new ScriptResult(2, "tidemark: not audited: there is no data directory .tidemark\n"));
     }
 
     @Test
     void startScriptIsValidPosixShell() throws Exception {
-        assertThat(run(List.of("sh", "-n", SCRIPT.toString()), "")).isEqualTo(new CommandResult(0, ""));
+        assertThat(run(List.of("sh", "-n", SCRIPT.toString()), "")).isEqualTo(new ScriptResult(0, ""));
     }
 
     @Test
@@ -64,7 +64,7 @@ class StartScriptIT {
         Path second = Files.createSymbolicLink(directory.resolve("second link"), Path.of("link"));
         Path java = java("17.0.1", "echo \"in $(pwd -P)\"; for word; do echo \"[$word]\"; done");
 
-        CommandResult ended = run(List.of(second.toString(), "local", "--data", "my data"), java.toString());
+        ScriptResult ended = run(List.of(second.toString(), "local", "--data", "my data"), java.toString());
 
         assertThat(ended.status()).as(ended.out()).isZero();
         assertThat(link).isSymbolicLink();
@@ -80,13 +80,13 @@ class StartScriptIT {
         Path ancient = java("1.8.0_402", "exit 9");
 
         assertThat(run(List.of(SCRIPT.toString(), "local"), old.toString()))
-                .isEqualTo(new CommandResult(
-                        1, "tidemark: " + old + "/bin/java is Java 16: Java 17 or later is needed\n"));
+                .isEqualTo(
+                        new ScriptResult(1, "tidemark: " + old + "/bin/java is Java 16: Java 17 or later is needed\n"));
         assertThat(run(List.of(SCRIPT.toString(), "local"), ancient.toString()))
-                .isEqualTo(new CommandResult(
+                .isEqualTo(new ScriptResult(
                         1, "tidemark: " + ancient + "/bin/java is Java 1: Java 17 or later is needed\n"));
         assertThat(run(List.of(SCRIPT.toString(), "local"), directory + "/none"))
-                .isEqualTo(new CommandResult(
+                .isEqualTo(new ScriptResult(
                         1, "tidemark: JAVA_HOME is " + directory + "/none, but there is no bin/java in it\n"));
     }
 
@@ -151,7 +151,7 @@ class StartScriptIT {
         Path script = Files.copy(SCRIPT, root.resolve("tidemark"), StandardCopyOption.COPY_ATTRIBUTES);
         executable(root.resolve("mvnw"), "echo BUILD SUCCESS");
 
-        CommandResult ended = run(
+        ScriptResult ended = run(
                 List.of(script.toString(), "local"),
                 java("17.0.1", "echo java.base@17").toString());
 
@@ -166,7 +166,7 @@ class StartScriptIT {
         Path script = Files.copy(SCRIPT, root.resolve("tidemark"), StandardCopyOption.COPY_ATTRIBUTES);
         executable(root.resolve("mvnw"), "echo 'no route to host'; exit 1");
 
-        CommandResult ended =
+        ScriptResult ended =
                 run(List.of(script.toString(), "local"), java("17.0.1", "true").toString());
 
         assertThat(ended.status()).isEqualTo(1);
@@ -210,17 +210,17 @@ class StartScriptIT {
         return home;
     }
 
-    private CommandResult run(List<String> command, String javaHome) throws IOException, InterruptedException {
+    private ScriptResult run(List<String> command, String javaHome) throws IOException, InterruptedException {
         return run(command, directory, javaHome);
     }
 
-    private static CommandResult run(List<String> command, Path directory, String javaHome)
+    private static ScriptResult run(List<String> command, Path directory, String javaHome)
             throws IOException, InterruptedException {
         ProcessBuilder builder =
                 new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true);
         builder.environment().put("JAVA_HOME", javaHome);
         Process process = builder.start();
         String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        return new CommandResult(process.waitFor(), out);
+        return new ScriptResult(process.waitFor(), out);
     }
 }

@@ -30,7 +30,7 @@ final class CompactionCrashTest {
 
     /** What another process does to the log while the maintenance run is active. */
     @SuppressWarnings("ImmutableEnumChecker") // the lambdas have no state
-    enum ConcurrentChange {
+    enum ChangeDuringCompaction {
         APPEND_NEWER_VALUES(compacted -> {
             for (int i = 0; i < KEYS; i++) {
                 compacted.append("k" + i + "=newer@" + (300 + i));
@@ -54,7 +54,7 @@ final class CompactionCrashTest {
 
         final Consumer<CompactedTopicEnvironment> action;
 
-        ConcurrentChange(Consumer<CompactedTopicEnvironment> action) {
+        ChangeDuringCompaction(Consumer<CompactedTopicEnvironment> action) {
             this.action = action;
         }
     }
@@ -78,9 +78,9 @@ final class CompactionCrashTest {
     }
 
     @ParameterizedTest
-    @EnumSource(ConcurrentChange.class)
+    @EnumSource(ChangeDuringCompaction.class)
     @SuppressWarnings("EnumOrdinal") // the ordinal only decides which calls are tested
-    void compactionLosesNoRecordsWhileAnotherProcessChangesTheLog(ConcurrentChange other) {
+    void compactionLosesNoRecordsWhileAnotherProcessChangesTheLog(ChangeDuringCompaction other) {
         int calls = countCallsOfRun();
         // to save time, test only every second store call
         for (int at = 1 + other.ordinal() % 2; at <= calls; at += 2) {

@@ -28,13 +28,13 @@ final class CompactionInSeveralRunsCrashTest {
     private static final int SHORT_LIMIT = 19;
 
     /** Whether the maintenance run under test has enough time to complete the compaction. */
-    enum Run {
+    enum RunLength {
         STOPS_EARLY(SHORT_LIMIT),
         COMPLETES(LimitedCompactionRunner.ENDLESS);
 
         private final int calls;
 
-        Run(int calls) {
+        RunLength(int calls) {
             this.calls = calls;
         }
     }
@@ -61,12 +61,13 @@ final class CompactionInSeveralRunsCrashTest {
     }
 
     static Stream<Arguments> crashPoints() {
-        return Stream.of(Run.values()).flatMap(run -> Stream.of(Stop.values()).map(stop -> Arguments.of(run, stop)));
+        return Stream.of(RunLength.values())
+                .flatMap(run -> Stream.of(Stop.values()).map(stop -> Arguments.of(run, stop)));
     }
 
     @ParameterizedTest
     @MethodSource("crashPoints")
-    void unfinishedCompactionIsCompletedAfterACrash(Run run, Stop stop) {
+    void unfinishedCompactionIsCompletedAfterACrash(RunLength run, Stop stop) {
         int calls = callsOf(run);
         for (int at = 1; at <= calls; at += SeededTestRunner.CALL_STEP) {
             String where = run + ", " + stop + " call " + at + " of " + calls;
@@ -82,9 +83,9 @@ final class CompactionInSeveralRunsCrashTest {
     }
 
     @ParameterizedTest
-    @EnumSource(CompactionCrashTest.ConcurrentChange.class)
+    @EnumSource(CompactionCrashTest.ChangeDuringCompaction.class)
     @SuppressWarnings("EnumOrdinal") // the ordinal only decides which calls are tested
-    void compactionLosesNoRecordsWhileAnotherProcessChangesTheLog(CompactionCrashTest.ConcurrentChange other) {
+    void compactionLosesNoRecordsWhileAnotherProcessChangesTheLog(CompactionCrashTest.ChangeDuringCompaction other) {
         eachThirdCall(other.ordinal(), other.toString(), other.action);
     }
 
@@ -96,7 +97,7 @@ final class CompactionInSeveralRunsCrashTest {
     }
 
     private static void eachThirdCall(int from, String what, Consumer<CompactedTopicEnvironment> other) {
-        for (Run run : Run.values()) {
+        for (RunLength run : RunLength.values()) {
             int calls = callsOf(run);
             for (int at = 1 + from % 3; at <= calls; at += 3) {
                 String where = run + ", " + what + " before call " + at + " of " + calls;
@@ -135,13 +136,13 @@ final class CompactionInSeveralRunsCrashTest {
                 .doesNotHaveDuplicates();
     }
 
-    private static int callsOf(Run run) {
+    private static int callsOf(RunLength run) {
         CompactedTopicEnvironment compacted = startCompaction(1);
         FaultInjector watched = new FaultInjector();
         MaintenanceStepResult outcome = new LimitedCompactionRunner(compacted).run(watched, run.calls, call -> {});
         assertThat(outcome)
                 .isInstanceOf(
-                        run == Run.COMPLETES
+                        run == RunLength.COMPLETES
                                 ? MaintenanceStepResult.Done.class
                                 : MaintenanceStepResult.Unfinished.class);
         return watched.count();

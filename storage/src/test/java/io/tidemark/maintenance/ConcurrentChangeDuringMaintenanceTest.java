@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class ConcurrentChangeDuringMaintenanceTest {
     /** What another process does to the partition while the maintenance run is active. */
     @SuppressWarnings("ImmutableEnumChecker") // the lambdas have no state
-    enum ConcurrentChange {
+    enum ChangeDuringMaintenance {
         APPEND(maintained -> maintained.append(maintained.now().toEpochMilli())),
         APPEND_AN_OLDER_TIME(maintained -> maintained.append(7)),
         SEAL(maintained -> {
@@ -37,14 +37,14 @@ final class ConcurrentChangeDuringMaintenanceTest {
 
         private final Consumer<PendingMaintenanceEnvironment> action;
 
-        ConcurrentChange(Consumer<PendingMaintenanceEnvironment> action) {
+        ChangeDuringMaintenance(Consumer<PendingMaintenanceEnvironment> action) {
             this.action = action;
         }
     }
 
     @ParameterizedTest
-    @EnumSource(ConcurrentChange.class)
-    void maintenancePreservesConcurrentChanges(ConcurrentChange change) {
+    @EnumSource(ChangeDuringMaintenance.class)
+    void maintenancePreservesConcurrentChanges(ChangeDuringMaintenance change) {
         int calls = MaintenanceCrashTest.countCallsOfRun();
         for (int at = 1; at <= calls; at += SeededTestRunner.CALL_STEP) {
             String where = change + " before call " + at + " of " + calls;
@@ -69,9 +69,9 @@ final class ConcurrentChangeDuringMaintenanceTest {
      */
     @ParameterizedTest
     @EnumSource(
-            value = ConcurrentChange.class,
+            value = ChangeDuringMaintenance.class,
             names = {"APPEND", "APPEND_AN_OLDER_TIME"})
-    void concurrentAppendsDoNotBlockMaintenance(ConcurrentChange change) {
+    void concurrentAppendsDoNotBlockMaintenance(ChangeDuringMaintenance change) {
         PendingMaintenanceEnvironment maintained = new PendingMaintenanceEnvironment(5);
         FaultInjector watched = new FaultInjector();
         watched.beforeEach((call, number) -> {

@@ -60,7 +60,7 @@ record LimitedCompactionRunner(CompactedTopicEnvironment compacted, int mapSizeB
      */
     int runUntilIdle(int calls) {
         for (int runs = 0; ; runs++) {
-            Progress before = progress();
+            CompactionPosition before = progress();
             MaintenanceStepResult outcome = run(calls);
             if (outcome instanceof MaintenanceStepResult.Idle) {
                 return runs;
@@ -76,16 +76,16 @@ record LimitedCompactionRunner(CompactedTopicEnvironment compacted, int mapSizeB
      * @param cleaned the offset below which the log is already compacted
      * @param next the offset at which an unfinished compaction continues; -1 if there is none
      */
-    private record Progress(long cleaned, long next) implements Comparable<Progress> {
+    private record CompactionPosition(long cleaned, long next) implements Comparable<CompactionPosition> {
         @Override
-        public int compareTo(Progress other) {
+        public int compareTo(CompactionPosition other) {
             return cleaned == other.cleaned ? Long.compare(next, other.next) : Long.compare(cleaned, other.cleaned);
         }
     }
 
-    private Progress progress() {
+    private CompactionPosition progress() {
         long cleaned = compacted.offsets().cleaned();
-        return new Progress(
+        return new CompactionPosition(
                 cleaned,
                 cursor().filter(cursor -> cursor.cleaned() == cleaned)
                         .map(CompactionCursor::next)

@@ -45,7 +45,7 @@ final class LookupDuringMaintenanceTest {
             int calls = 1;
             for (int at = 0; at < calls; at++) {
                 LogWithPendingMaintenance log = new LogWithPendingMaintenance(expires);
-                Reader reader = new Reader(log);
+                ReadingProcess reader = new ReadingProcess(log);
                 String where = "a run at call " + at;
 
                 reader.send(request, new FaultInjector().beforeCall(at + 1, () -> log.run(new FaultInjector())), where);
@@ -60,7 +60,7 @@ final class LookupDuringMaintenanceTest {
     @ValueSource(booleans = {false, true})
     void lookupIsCorrectAtEveryPointDuringMaintenance(boolean expires) {
         LogWithPendingMaintenance log = new LogWithPendingMaintenance(expires);
-        Reader reader = new Reader(log);
+        ReadingProcess reader = new ReadingProcess(log);
         log.run(new FaultInjector().beforeEach((call, number) -> {
             LookupOrFetch.all(log).forEach(request -> reader.send(request, new FaultInjector(), "before " + call));
         }));
@@ -79,7 +79,7 @@ final class LookupDuringMaintenanceTest {
             for (int at = 0; at < calls[0]; at++) {
                 int atCall = at;
                 LogWithPendingMaintenance log = new LogWithPendingMaintenance(expires);
-                Reader reader = new Reader(log);
+                ReadingProcess reader = new ReadingProcess(log);
                 log.run(new StoreInterceptor() {
                     @Override
                     public <T> T intercept(StoreCall call, Supplier<T> action) {
@@ -104,12 +104,12 @@ final class LookupDuringMaintenanceTest {
      * Process that sends lookups and fetches while another process runs maintenance. It already has the topic in its
      * cache. Not thread-safe.
      */
-    private static final class Reader {
+    private static final class ReadingProcess {
         private final LogWithPendingMaintenance log;
         private final Tidemark tidemark;
         private FaultInjector current = new FaultInjector();
 
-        Reader(LogWithPendingMaintenance log) {
+        ReadingProcess(LogWithPendingMaintenance log) {
             this.log = log;
             StoreInterceptor faults = new StoreInterceptor() {
                 @Override

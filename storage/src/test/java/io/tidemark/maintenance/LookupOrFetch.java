@@ -44,7 +44,7 @@ sealed interface LookupOrFetch {
             LogWithPendingMaintenance.PAGED + 50,
             high - 1
         }) {
-            requests.add(new Read(offset));
+            requests.add(new FetchFromOffset(offset));
         }
         return requests;
     }
@@ -91,7 +91,7 @@ sealed interface LookupOrFetch {
     }
 
     /** A fetch that begins at this offset. */
-    record Read(long offset) implements LookupOrFetch {
+    record FetchFromOffset(long offset) implements LookupOrFetch {
         private static final int SIZE_BYTES = 2_000;
 
         @Override

@@ -31,7 +31,7 @@ final class MaintenanceOfDamagedPartitionTest {
 
     /** How the stored data of one partition is damaged before maintenance runs. */
     @SuppressWarnings("ImmutableEnumChecker") // the lambdas have no state
-    enum Damage {
+    enum PartitionDamage {
         NEWER_HEAD(env -> newer(env, PartitionHead.key(env.contested))),
         NEWER_PAGE(env -> newer(env, BatchReferencePage.key(env.contested, SEGMENT_END))),
         NEWER_SEGMENT(env -> newer(env, LogSegment.key(env.contested, 0))),
@@ -47,7 +47,7 @@ final class MaintenanceOfDamagedPartitionTest {
 
         private final Consumer<ConcurrentChangeEnvironment> action;
 
-        Damage(Consumer<ConcurrentChangeEnvironment> action) {
+        PartitionDamage(Consumer<ConcurrentChangeEnvironment> action) {
             this.action = action;
         }
 
@@ -58,8 +58,8 @@ final class MaintenanceOfDamagedPartitionTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Damage.class)
-    void damagedPartitionDoesNotStopMaintenanceOfOtherPartitions(Damage damage) {
+    @EnumSource(PartitionDamage.class)
+    void damagedPartitionDoesNotStopMaintenanceOfOtherPartitions(PartitionDamage damage) {
         ConcurrentChangeEnvironment env = new ConcurrentChangeEnvironment();
         for (int partition = 0; partition < ConcurrentChangeEnvironment.PARTITIONS; partition++) {
             env.append(partition, ConcurrentChangeEnvironment.PAGE, 1);

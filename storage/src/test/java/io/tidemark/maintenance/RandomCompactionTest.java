@@ -43,17 +43,17 @@ final class RandomCompactionTest {
 
     @Test
     void compactionLosesNoRecordsUnderRandomOperations() throws InterruptedException {
-        SeededTestRunner.forEach(4, 8, seed -> new Run(seed).run());
+        SeededTestRunner.forEach(4, 8, seed -> new RandomCompactionCase(seed).run());
     }
 
     /** One random test case. Call {@link #run()} only once. Not thread-safe. */
-    private static final class Run {
+    private static final class RandomCompactionCase {
         private final Random random;
         private final CompactedTopicEnvironment compacted;
         private final RandomCompactedLog log;
         private int number;
 
-        Run(long seed) {
+        RandomCompactionCase(long seed) {
             this.random = new Random(seed);
             this.compacted = new CompactedTopicEnvironment(
                     seed,

@@ -2,7 +2,7 @@ package io.tidemark.oracle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.oracle.ComparedLog.Listed;
+import io.tidemark.oracle.ComparedLog.ListOffsetsOutcome;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.CompressionCodec;
@@ -42,11 +42,11 @@ class CompactionMatchesKafkaIT {
         assertThat(pair.left())
                 .extracting(shape -> shape.substring(0, shape.indexOf('=')))
                 .containsExactly("0..2 [2:k3", "3..3 [3:k2", "4..5 [4:k1", "6..6 [6:k4", "7..7 [7:k1");
-        assertThat(both.listOffset(pair.topic(), 250)).isEqualTo(Listed.of(3, 300));
-        assertThat(both.listOffset(pair.topic(), 401)).isEqualTo(Listed.of(7, 500));
-        assertThat(both.listOffset(pair.topic(), 900)).isEqualTo(Listed.NO_MATCH);
-        assertThat(both.listOffset(pair.topic(), -3)).isEqualTo(Listed.of(7, 500));
-        assertThat(both.listOffset(pair.topic(), -2)).isEqualTo(Listed.of(0, -1));
+        assertThat(both.listOffset(pair.topic(), 250)).isEqualTo(ListOffsetsOutcome.of(3, 300));
+        assertThat(both.listOffset(pair.topic(), 401)).isEqualTo(ListOffsetsOutcome.of(7, 500));
+        assertThat(both.listOffset(pair.topic(), 900)).isEqualTo(ListOffsetsOutcome.NO_MATCH);
+        assertThat(both.listOffset(pair.topic(), -3)).isEqualTo(ListOffsetsOutcome.of(7, 500));
+        assertThat(both.listOffset(pair.topic(), -2)).isEqualTo(ListOffsetsOutcome.of(0, -1));
         for (long offset = 0; offset <= 8; offset++) {
             both.fetch(pair.topic(), 0, offset, 0);
         }
@@ -65,8 +65,8 @@ class CompactionMatchesKafkaIT {
 
         pair.compactBefore(batch(CompressionCodec.UNCOMPRESSED, "z=z@1"));
 
-        assertThat(both.listOffset(pair.topic(), -2)).isEqualTo(Listed.of(0, -1));
-        assertThat(both.listOffset(pair.topic(), 0)).isEqualTo(Listed.of(4, 104));
+        assertThat(both.listOffset(pair.topic(), -2)).isEqualTo(ListOffsetsOutcome.of(0, -1));
+        assertThat(both.listOffset(pair.topic(), 0)).isEqualTo(ListOffsetsOutcome.of(4, 104));
         assertThat(both.fetch(pair.topic(), 0, 0, 0).batches())
                 .singleElement()
                 .satisfies(batch -> assertThat(batch.asByteBuffer().getLong()).isEqualTo(4));
@@ -91,7 +91,7 @@ class CompactionMatchesKafkaIT {
         assertThat(pair.left())
                 .extracting(shape -> shape.substring(0, shape.indexOf('=')))
                 .containsExactly("2..2 [2:filler", "3..3 [3:filler");
-        assertThat(both.listOffset(pair.topic(), 100)).isEqualTo(Listed.NO_MATCH);
+        assertThat(both.listOffset(pair.topic(), 100)).isEqualTo(ListOffsetsOutcome.NO_MATCH);
     }
 
     @Tag("D86")

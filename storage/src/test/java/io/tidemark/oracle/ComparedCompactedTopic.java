@@ -6,7 +6,7 @@ import io.tidemark.maintenance.MaintenanceReport;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.maintenance.MaintenanceRunner;
 import io.tidemark.maintenance.MaintenanceStepName;
-import io.tidemark.oracle.ComparedLog.Listed;
+import io.tidemark.oracle.ComparedLog.ListOffsetsOutcome;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.record.StoredRecord;
@@ -141,17 +141,17 @@ final class ComparedCompactedTopic {
                 .toList();
         long max = left.stream().mapToLong(StoredRecord::timestampMs).max().orElseThrow();
         for (long asked : timestamps) {
-            Listed expected = left.stream()
+            ListOffsetsOutcome expected = left.stream()
                     .filter(record -> record.timestampMs() >= (asked < 0 ? max : asked))
                     .findFirst()
-                    .map(record -> Listed.of(record.offset(), record.timestampMs()))
-                    .orElse(Listed.NO_MATCH);
+                    .map(record -> ListOffsetsOutcome.of(record.offset(), record.timestampMs()))
+                    .orElse(ListOffsetsOutcome.NO_MATCH);
             assertThat(both.compared().listOffset(topic, asked))
                     .as("%d in %s", asked, topic)
                     .isEqualTo(expected);
             assertThat(both.broker().listOffset(topic, asked))
                     .as("broker, %d in %s", asked, topic)
-                    .isIn(expected, Listed.NO_MATCH);
+                    .isIn(expected, ListOffsetsOutcome.NO_MATCH);
         }
     }
 

@@ -3,8 +3,8 @@ package io.tidemark.oracle;
 import static io.tidemark.record.CompressionCodec.GZIP;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.oracle.ComparedLog.Listed;
-import io.tidemark.oracle.ComparedLog.Read;
+import io.tidemark.oracle.ComparedLog.FetchOutcome;
+import io.tidemark.oracle.ComparedLog.ListOffsetsOutcome;
 import io.tidemark.record.Bytes;
 import io.tidemark.store.SilencedLogger;
 import java.io.IOException;
@@ -45,35 +45,40 @@ class DamagedBatchesMatchKafkaIT {
     @Test
     void lookupThatReadsADamagedBatchFails_differsFromKafka() {
         String topic = threeBatches(RawBatch.of(300, 200), RawBatch.RECORDS, 0x7F);
-        assertThat(both.broker().listOffset(topic, 150)).isEqualTo(Listed.refused(Errors.INVALID_RECORD));
-        assertThat(both.tidemark().listOffset(topic, 150)).isEqualTo(Listed.refused(Errors.CORRUPT_MESSAGE));
+        assertThat(both.broker().listOffset(topic, 150)).isEqualTo(ListOffsetsOutcome.refused(Errors.INVALID_RECORD));
+        assertThat(both.tidemark().listOffset(topic, 150))
+                .isEqualTo(ListOffsetsOutcome.refused(Errors.CORRUPT_MESSAGE));
     }
 
     @Tag("D92")
     @Test
     void lookupThatReadsADamagedCompressedBatchFails_differsFromKafka() {
         String topic = threeBatches(RawBatch.of(300, 200).in(GZIP), RawBatch.RECORDS, 0x7F);
-        assertThat(both.broker().listOffset(topic, 150)).isEqualTo(Listed.refused(Errors.UNKNOWN_SERVER_ERROR));
-        assertThat(both.tidemark().listOffset(topic, 150)).isEqualTo(Listed.refused(Errors.CORRUPT_MESSAGE));
+        assertThat(both.broker().listOffset(topic, 150))
+                .isEqualTo(ListOffsetsOutcome.refused(Errors.UNKNOWN_SERVER_ERROR));
+        assertThat(both.tidemark().listOffset(topic, 150))
+                .isEqualTo(ListOffsetsOutcome.refused(Errors.CORRUPT_MESSAGE));
     }
 
     @Tag("D92")
     @Test
     void lookupThatDoesNotReadTheDamagedBatchSucceeds() {
         String topic = threeBatches(RawBatch.of(300, 200), RawBatch.RECORDS, 0x7F);
-        assertThat(both.listOffset(topic, 100)).isEqualTo(Listed.of(0, 100));
-        assertThat(both.listOffset(topic, 301)).isEqualTo(Listed.of(3, 400));
-        assertThat(both.listOffset(topic, MAX_TIMESTAMP)).isEqualTo(Listed.of(3, 400));
-        assertThat(both.listOffset(topic, -1)).isEqualTo(Listed.of(4, -1));
-        assertThat(both.listOffset(topic, -2)).isEqualTo(Listed.of(0, -1));
+        assertThat(both.listOffset(topic, 100)).isEqualTo(ListOffsetsOutcome.of(0, 100));
+        assertThat(both.listOffset(topic, 301)).isEqualTo(ListOffsetsOutcome.of(3, 400));
+        assertThat(both.listOffset(topic, MAX_TIMESTAMP)).isEqualTo(ListOffsetsOutcome.of(3, 400));
+        assertThat(both.listOffset(topic, -1)).isEqualTo(ListOffsetsOutcome.of(4, -1));
+        assertThat(both.listOffset(topic, -2)).isEqualTo(ListOffsetsOutcome.of(0, -1));
     }
 
     @Tag("D92")
     @Test
     void lookupOfMaxTimestampFailsOnDamagedBatch_differsFromKafka() {
         String topic = threeBatches(RawBatch.of(900, 200), RawBatch.RECORDS, 0x7F);
-        assertThat(both.broker().listOffset(topic, MAX_TIMESTAMP)).isEqualTo(Listed.refused(Errors.INVALID_RECORD));
-        assertThat(both.tidemark().listOffset(topic, MAX_TIMESTAMP)).isEqualTo(Listed.refused(Errors.CORRUPT_MESSAGE));
+        assertThat(both.broker().listOffset(topic, MAX_TIMESTAMP))
+                .isEqualTo(ListOffsetsOutcome.refused(Errors.INVALID_RECORD));
+        assertThat(both.tidemark().listOffset(topic, MAX_TIMESTAMP))
+                .isEqualTo(ListOffsetsOutcome.refused(Errors.CORRUPT_MESSAGE));
     }
 
     @Tag("D92")
@@ -81,10 +86,12 @@ class DamagedBatchesMatchKafkaIT {
     void lookupSucceedsIfAnEarlierBatchHasDamagedLength_differsFromKafka() {
         String topic = threeBatches(RawBatch.of(300, 200), RawBatch.LENGTH + 3, 5);
         for (long timestamp : new long[] {150, 301}) {
-            assertThat(both.broker().listOffset(topic, timestamp)).isEqualTo(Listed.refused(Errors.CORRUPT_MESSAGE));
+            assertThat(both.broker().listOffset(topic, timestamp))
+                    .isEqualTo(ListOffsetsOutcome.refused(Errors.CORRUPT_MESSAGE));
         }
-        assertThat(both.tidemark().listOffset(topic, 150)).isEqualTo(Listed.refused(Errors.CORRUPT_MESSAGE));
-        assertThat(both.tidemark().listOffset(topic, 301)).isEqualTo(Listed.of(3, 400));
+        assertThat(both.tidemark().listOffset(topic, 150))
+                .isEqualTo(ListOffsetsOutcome.refused(Errors.CORRUPT_MESSAGE));
+        assertThat(both.tidemark().listOffset(topic, 301)).isEqualTo(ListOffsetsOutcome.of(3, 400));
     }
 
     @Tag("D92")
@@ -92,7 +99,8 @@ class DamagedBatchesMatchKafkaIT {
     void fetchOfADamagedBatchFails_differsFromKafka() {
         String topic = threeBatches(RawBatch.of(300, 200), RawBatch.RECORDS, 0x7F);
         assertThat(both.broker().fetch(topic, 0, 1, MANY_BYTES).batches()).hasSize(2);
-        assertThat(both.tidemark().fetch(topic, 0, 1, MANY_BYTES)).isEqualTo(Read.refused(Errors.CORRUPT_MESSAGE));
+        assertThat(both.tidemark().fetch(topic, 0, 1, MANY_BYTES))
+                .isEqualTo(FetchOutcome.refused(Errors.CORRUPT_MESSAGE));
         assertThat(both.fetch(topic, 0, 3, MANY_BYTES).batches()).hasSize(1);
     }
 
@@ -100,8 +108,9 @@ class DamagedBatchesMatchKafkaIT {
     @Test
     void lookupFailsIfBatchHasWrongChecksum_differsFromKafka() {
         String topic = threeBatches(RawBatch.of(300, 200), RawBatch.CRC, 0);
-        assertThat(both.broker().listOffset(topic, 150)).isEqualTo(Listed.of(1, 300));
-        assertThat(both.tidemark().listOffset(topic, 150)).isEqualTo(Listed.refused(Errors.CORRUPT_MESSAGE));
+        assertThat(both.broker().listOffset(topic, 150)).isEqualTo(ListOffsetsOutcome.of(1, 300));
+        assertThat(both.tidemark().listOffset(topic, 150))
+                .isEqualTo(ListOffsetsOutcome.refused(Errors.CORRUPT_MESSAGE));
     }
 
     @Tag("D92")
@@ -113,9 +122,9 @@ class DamagedBatchesMatchKafkaIT {
         both.produce(topic, new TreeMap<>(Map.of(1, RawBatch.of(500).bytes())));
         damage(topic, damaged.bytes(), 0, RawBatch.RECORDS, 0x7F);
         assertThat(both.broker().listOffsets(topic, 2, 100))
-                .containsExactly(Listed.refused(Errors.INVALID_RECORD), Listed.of(0, 500));
+                .containsExactly(ListOffsetsOutcome.refused(Errors.INVALID_RECORD), ListOffsetsOutcome.of(0, 500));
         assertThat(both.tidemark().listOffsets(topic, 2, 100))
-                .containsExactly(Listed.refused(Errors.CORRUPT_MESSAGE), Listed.of(0, 500));
+                .containsExactly(ListOffsetsOutcome.refused(Errors.CORRUPT_MESSAGE), ListOffsetsOutcome.of(0, 500));
     }
 
     /**

@@ -6,8 +6,8 @@ import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchResult;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.IsolationLevel;
-import io.tidemark.oracle.ComparedLog.Read;
-import io.tidemark.oracle.ComparedLog.Trimmed;
+import io.tidemark.oracle.ComparedLog.DeleteRecordsOutcome;
+import io.tidemark.oracle.ComparedLog.FetchOutcome;
 import io.tidemark.record.Bytes;
 import java.time.Duration;
 import java.util.List;
@@ -57,9 +57,9 @@ class FetchMatchesKafkaIT {
     @Test
     void fetchAcceptsOnlyOffsetsFromLogStartToHighWatermark() {
         String topic = tenPairs();
-        assertThat(both.fetch(topic, 0, 20, MANY_BYTES)).isEqualTo(new Read(Errors.NONE, 20, 20, 0, List.of()));
-        assertThat(both.fetch(topic, 0, 21, MANY_BYTES)).isEqualTo(Read.refused(Errors.OFFSET_OUT_OF_RANGE));
-        assertThat(both.fetch(topic, 0, -1, MANY_BYTES)).isEqualTo(Read.refused(Errors.OFFSET_OUT_OF_RANGE));
+        assertThat(both.fetch(topic, 0, 20, MANY_BYTES)).isEqualTo(new FetchOutcome(Errors.NONE, 20, 20, 0, List.of()));
+        assertThat(both.fetch(topic, 0, 21, MANY_BYTES)).isEqualTo(FetchOutcome.refused(Errors.OFFSET_OUT_OF_RANGE));
+        assertThat(both.fetch(topic, 0, -1, MANY_BYTES)).isEqualTo(FetchOutcome.refused(Errors.OFFSET_OUT_OF_RANGE));
     }
 
     @Tag("D77")
@@ -68,7 +68,7 @@ class FetchMatchesKafkaIT {
         String topic = tenPairs();
         Duration wait = Duration.ofMillis(300);
         long begun = System.nanoTime();
-        Read brokers = both.broker()
+        FetchOutcome brokers = both.broker()
                 .fetch(
                         topic,
                         new FetchPartition().setFetchOffset(20).setPartitionMaxBytes(MANY_BYTES),
@@ -93,14 +93,14 @@ class FetchMatchesKafkaIT {
                     assertThat(answer.highWatermark()).isEqualTo(20);
                 });
         assertThat(both.broker().fetch(topic, 0, 21, MANY_BYTES))
-                .isEqualTo(new Read(Errors.OFFSET_OUT_OF_RANGE, -1, -1, -1, List.of()));
+                .isEqualTo(new FetchOutcome(Errors.OFFSET_OUT_OF_RANGE, -1, -1, -1, List.of()));
     }
 
     @Tag("D78")
     @Test
     void fetchWithTooHighLeaderEpochFails() {
         String topic = tenPairs();
-        Read brokers = both.broker()
+        FetchOutcome brokers = both.broker()
                 .fetch(
                         topic,
                         new FetchPartition()
@@ -118,16 +118,18 @@ class FetchMatchesKafkaIT {
 
     @Test
     void fetchOfUnknownTopicOrPartitionFails() {
-        assertThat(both.fetch("nowhere", 0, 0, MANY_BYTES)).isEqualTo(Read.refused(Errors.UNKNOWN_TOPIC_OR_PARTITION));
-        assertThat(both.fetch(tenPairs(), 1, 0, MANY_BYTES)).isEqualTo(Read.refused(Errors.UNKNOWN_TOPIC_OR_PARTITION));
+        assertThat(both.fetch("nowhere", 0, 0, MANY_BYTES))
+                .isEqualTo(FetchOutcome.refused(Errors.UNKNOWN_TOPIC_OR_PARTITION));
+        assertThat(both.fetch(tenPairs(), 1, 0, MANY_BYTES))
+                .isEqualTo(FetchOutcome.refused(Errors.UNKNOWN_TOPIC_OR_PARTITION));
     }
 
     @Test
     void fetchReturnsWholeBatchIfLogStartIsInsideIt() {
         String topic = tenPairs();
         both.deleteRecords(topic, 0, 7);
-        assertThat(both.fetch(topic, 0, 6, MANY_BYTES)).isEqualTo(Read.refused(Errors.OFFSET_OUT_OF_RANGE));
-        Read read = both.fetch(topic, 0, 7, MANY_BYTES);
+        assertThat(both.fetch(topic, 0, 6, MANY_BYTES)).isEqualTo(FetchOutcome.refused(Errors.OFFSET_OUT_OF_RANGE));
+        FetchOutcome read = both.fetch(topic, 0, 7, MANY_BYTES);
         assertThat(read.logStartOffset()).isEqualTo(7);
         assertThat(baseOffsets(read)).startsWith(6L, 8L);
     }
@@ -136,14 +138,17 @@ class FetchMatchesKafkaIT {
     @Test
     void deleteRecordsNeverLowersTheLogStart() {
         String topic = tenPairs();
-        assertThat(both.deleteRecords(topic, 0, 0)).isEqualTo(new Trimmed(Errors.NONE, 0));
-        assertThat(both.deleteRecords(topic, 0, 7)).isEqualTo(new Trimmed(Errors.NONE, 7));
-        assertThat(both.deleteRecords(topic, 0, 5)).isEqualTo(new Trimmed(Errors.NONE, 7));
-        assertThat(both.deleteRecords(topic, 0, 100)).isEqualTo(new Trimmed(Errors.OFFSET_OUT_OF_RANGE, -1));
-        assertThat(both.deleteRecords(topic, 0, 21)).isEqualTo(new Trimmed(Errors.OFFSET_OUT_OF_RANGE, -1));
-        assertThat(both.deleteRecords(topic, 0, -2)).isEqualTo(new Trimmed(Errors.OFFSET_OUT_OF_RANGE, -1));
-        assertThat(both.deleteRecords(topic, 0, 20)).isEqualTo(new Trimmed(Errors.NONE, 20));
-        assertThat(both.deleteRecords(topic, 0, -1)).isEqualTo(new Trimmed(Errors.NONE, 20));
+        assertThat(both.deleteRecords(topic, 0, 0)).isEqualTo(new DeleteRecordsOutcome(Errors.NONE, 0));
+        assertThat(both.deleteRecords(topic, 0, 7)).isEqualTo(new DeleteRecordsOutcome(Errors.NONE, 7));
+        assertThat(both.deleteRecords(topic, 0, 5)).isEqualTo(new DeleteRecordsOutcome(Errors.NONE, 7));
+        assertThat(both.deleteRecords(topic, 0, 100))
+                .isEqualTo(new DeleteRecordsOutcome(Errors.OFFSET_OUT_OF_RANGE, -1));
+        assertThat(both.deleteRecords(topic, 0, 21))
+                .isEqualTo(new DeleteRecordsOutcome(Errors.OFFSET_OUT_OF_RANGE, -1));
+        assertThat(both.deleteRecords(topic, 0, -2))
+                .isEqualTo(new DeleteRecordsOutcome(Errors.OFFSET_OUT_OF_RANGE, -1));
+        assertThat(both.deleteRecords(topic, 0, 20)).isEqualTo(new DeleteRecordsOutcome(Errors.NONE, 20));
+        assertThat(both.deleteRecords(topic, 0, -1)).isEqualTo(new DeleteRecordsOutcome(Errors.NONE, 20));
     }
 
     @Tag("D80")
@@ -153,17 +158,18 @@ class FetchMatchesKafkaIT {
         for (String policy : List.of("compact,delete", "delete", "")) {
             String topic = both.topic("cleanup.policy", policy);
             both.produce(topic, batch.bytes());
-            assertThat(both.deleteRecords(topic, 0, 1)).isEqualTo(new Trimmed(Errors.NONE, 1));
+            assertThat(both.deleteRecords(topic, 0, 1)).isEqualTo(new DeleteRecordsOutcome(Errors.NONE, 1));
         }
         String compacted = both.topic("cleanup.policy", "compact");
         both.produce(compacted, batch.bytes());
-        assertThat(both.deleteRecords(compacted, 0, 1)).isEqualTo(new Trimmed(Errors.POLICY_VIOLATION, -1));
+        assertThat(both.deleteRecords(compacted, 0, 1))
+                .isEqualTo(new DeleteRecordsOutcome(Errors.POLICY_VIOLATION, -1));
     }
 
     @Tag("D80")
     @Test
     void deleteRecordsOfUnknownPartitionFails() {
-        Trimmed unknown = new Trimmed(Errors.UNKNOWN_TOPIC_OR_PARTITION, -1);
+        DeleteRecordsOutcome unknown = new DeleteRecordsOutcome(Errors.UNKNOWN_TOPIC_OR_PARTITION, -1);
         assertThat(both.deleteRecords("nowhere", 0, 0)).isEqualTo(unknown);
         assertThat(both.deleteRecords(tenPairs(), 1, 0)).isEqualTo(unknown);
     }
@@ -186,7 +192,7 @@ class FetchMatchesKafkaIT {
                 leaderEpoch);
     }
 
-    private static List<Long> baseOffsets(Read read) {
+    private static List<Long> baseOffsets(FetchOutcome read) {
         return read.batches().stream()
                 .map(Bytes::asByteBuffer)
                 .map(batch -> batch.getLong(RawBatch.BASE_OFFSET))

@@ -2,8 +2,8 @@ package io.tidemark.oracle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.oracle.ComparedLog.Appended;
-import io.tidemark.oracle.ComparedLog.Trimmed;
+import io.tidemark.oracle.ComparedLog.DeleteRecordsOutcome;
+import io.tidemark.oracle.ComparedLog.ProduceOutcome;
 import io.tidemark.record.Bytes;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -70,10 +70,10 @@ class IdempotenceMatchesKafkaIT {
     void sequenceIsCheckedOnlyIfTheBatchHasAProducerId() {
         String topic = both.topic();
         Bytes noSequence = RawBatch.of(1).forged(batch -> batch.putLong(RawBatch.PRODUCER_ID, 13));
-        assertThat(both.produce(topic, noSequence)).isEqualTo(Appended.refused(Errors.INVALID_RECORD));
+        assertThat(both.produce(topic, noSequence)).isEqualTo(ProduceOutcome.refused(Errors.INVALID_RECORD));
         Bytes noProducer = RawBatch.of(1).forged(batch -> batch.putInt(RawBatch.BASE_SEQUENCE, 7));
-        assertThat(both.produce(topic, noProducer)).isEqualTo(Appended.at(0));
-        assertThat(both.produce(topic, noProducer)).isEqualTo(Appended.at(1));
+        assertThat(both.produce(topic, noProducer)).isEqualTo(ProduceOutcome.at(0));
+        assertThat(both.produce(topic, noProducer)).isEqualTo(ProduceOutcome.at(1));
     }
 
     @Test
@@ -81,8 +81,8 @@ class IdempotenceMatchesKafkaIT {
         String topic = both.topic();
         Bytes noEpoch = RawBatch.of(1)
                 .forged(batch -> batch.putLong(RawBatch.PRODUCER_ID, 13).putInt(RawBatch.BASE_SEQUENCE, 0));
-        assertThat(both.broker().produce(topic, noEpoch)).isEqualTo(Appended.at(0));
-        assertThat(both.tidemark().produce(topic, noEpoch)).isEqualTo(Appended.refused(Errors.INVALID_RECORD));
+        assertThat(both.broker().produce(topic, noEpoch)).isEqualTo(ProduceOutcome.at(0));
+        assertThat(both.tidemark().produce(topic, noEpoch)).isEqualTo(ProduceOutcome.refused(Errors.INVALID_RECORD));
     }
 
     @Tag("D64")
@@ -90,10 +90,10 @@ class IdempotenceMatchesKafkaIT {
     void responseToDuplicateBatchHasNoAppendTime_differsFromKafka() {
         String topic = both.topic();
         assertThat(both.produce(topic, RawBatch.of(500, 600).by(9, 0, 0).bytes()))
-                .isEqualTo(Appended.at(0));
+                .isEqualTo(ProduceOutcome.at(0));
         Bytes other = RawBatch.of(1, 2).valued("other").by(9, 0, 0).bytes();
-        assertThat(both.tidemark().produce(topic, other)).isEqualTo(Appended.at(0));
-        Appended brokers = both.broker().produce(topic, other);
+        assertThat(both.tidemark().produce(topic, other)).isEqualTo(ProduceOutcome.at(0));
+        ProduceOutcome brokers = both.broker().produce(topic, other);
         assertThat(brokers.error()).isEqualTo(Errors.NONE);
         assertThat(brokers.baseOffset()).isZero();
         assertThat(brokers.logAppendTimeMs()).isEqualTo(600);
@@ -103,7 +103,7 @@ class IdempotenceMatchesKafkaIT {
     @Test
     void producerContinuesItsSequenceAfterDeleteRecords() {
         String topic = sequences7To12();
-        assertThat(both.deleteRecords(topic, 0, -1)).isEqualTo(new Trimmed(Errors.NONE, 8));
+        assertThat(both.deleteRecords(topic, 0, -1)).isEqualTo(new DeleteRecordsOutcome(Errors.NONE, 8));
         rejects(topic, 0, 15, 1, Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
         accepts(topic, 0, 13, 1, 8);
         accepts(topic, 0, 9, 1, 4);
@@ -125,14 +125,14 @@ class IdempotenceMatchesKafkaIT {
     private void accepts(String topic, int epoch, int sequence, int count, long baseOffset) {
         Bytes batch = batch(epoch, sequence, count);
         for (ComparedLog log : List.of(both.broker(), both.tidemark())) {
-            Appended appended = log.produce(topic, batch);
+            ProduceOutcome appended = log.produce(topic, batch);
             assertThat(appended.error()).isEqualTo(Errors.NONE);
             assertThat(appended.baseOffset()).isEqualTo(baseOffset);
         }
     }
 
     private void rejects(String topic, int epoch, int sequence, int count, Errors error) {
-        assertThat(both.produce(topic, batch(epoch, sequence, count))).isEqualTo(Appended.refused(error));
+        assertThat(both.produce(topic, batch(epoch, sequence, count))).isEqualTo(ProduceOutcome.refused(error));
     }
 
     private static Bytes batch(int epoch, int sequence, int count) {

@@ -1,6 +1,6 @@
 package io.tidemark.oracle;
 
-import io.tidemark.oracle.ComparedLog.Appended;
+import io.tidemark.oracle.ComparedLog.ProduceOutcome;
 import io.tidemark.record.Bytes;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -24,7 +24,7 @@ final class IdempotentProducerModel {
      * Returns the expected response for a duplicate batch, or for a wrong epoch or sequence number. Returns empty if
      * the log must append the batch.
      */
-    Optional<Appended> decide(Bytes batch, int count, long logStartOffset) {
+    Optional<ProduceOutcome> decide(Bytes batch, int count, long logStartOffset) {
         ByteBuffer header = batch.asByteBuffer();
         Producer producer = producers.get(header.getLong(RawBatch.PRODUCER_ID));
         if (producer == null) {
@@ -33,19 +33,22 @@ final class IdempotentProducerModel {
         int first = header.getInt(RawBatch.BASE_SEQUENCE);
         short epoch = header.getShort(RawBatch.PRODUCER_EPOCH);
         if (epoch < producer.epoch) {
-            return Optional.of(Appended.refused(Errors.INVALID_PRODUCER_EPOCH));
+            return Optional.of(ProduceOutcome.refused(Errors.INVALID_PRODUCER_EPOCH));
         }
         if (epoch > producer.epoch) {
-            return first == 0 ? Optional.empty() : Optional.of(Appended.refused(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER));
+            return first == 0
+                    ? Optional.empty()
+                    : Optional.of(ProduceOutcome.refused(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER));
         }
         for (Remembered batchBefore : producer.window) {
             if (batchBefore.firstSequence == first && batchBefore.count == count) {
-                return Optional.of(new Appended(Errors.NONE, batchBefore.baseOffset, -1, logStartOffset, List.of()));
+                return Optional.of(
+                        new ProduceOutcome(Errors.NONE, batchBefore.baseOffset, -1, logStartOffset, List.of()));
             }
         }
         return first == producer.nextSequence
                 ? Optional.empty()
-                : Optional.of(Appended.refused(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER));
+                : Optional.of(ProduceOutcome.refused(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER));
     }
 
     void remember(Bytes batch, int count, long baseOffset) {

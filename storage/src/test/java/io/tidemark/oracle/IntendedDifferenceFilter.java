@@ -1,7 +1,7 @@
 package io.tidemark.oracle;
 
-import io.tidemark.oracle.ComparedLog.Appended;
-import io.tidemark.oracle.ComparedLog.Listed;
+import io.tidemark.oracle.ComparedLog.ListOffsetsOutcome;
+import io.tidemark.oracle.ComparedLog.ProduceOutcome;
 import io.tidemark.simulation.ManualClock;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -25,11 +25,13 @@ final class IntendedDifferenceFilter {
      * @param broker the broker's result
      * @param intended the result to expect if Tidemark differs
      */
-    static Listed corrected(long timestamp, Listed broker, Listed intended, long logStartOffset) {
+    static ListOffsetsOutcome corrected(
+            long timestamp, ListOffsetsOutcome broker, ListOffsetsOutcome intended, long logStartOffset) {
         boolean belowLogStart = timestamp == MAX_TIMESTAMP && broker.offset() >= 0 && broker.offset() < logStartOffset;
-        boolean missesTimeless =
-                timestamp == MAX_TIMESTAMP && broker.equals(Listed.NO_MATCH) && intended.timestampMs() == -1;
-        boolean noTiers = timestamp == EARLIEST_PENDING_UPLOAD && broker.equals(Listed.NO_MATCH);
+        boolean missesTimeless = timestamp == MAX_TIMESTAMP
+                && broker.equals(ListOffsetsOutcome.NO_MATCH)
+                && intended.timestampMs() == -1;
+        boolean noTiers = timestamp == EARLIEST_PENDING_UPLOAD && broker.equals(ListOffsetsOutcome.NO_MATCH);
         return belowLogStart || missesTimeless || noTiers ? intended : broker;
     }
 
@@ -37,9 +39,9 @@ final class IntendedDifferenceFilter {
      * Advances the test clock to the broker's LogAppendTime, so that Tidemark stores the same timestamp. Never moves
      * the clock back: for a duplicate batch, the broker returns an old time.
      */
-    static void follow(SortedMap<Integer, Appended> answers, ManualClock clock) {
+    static void follow(SortedMap<Integer, ProduceOutcome> answers, ManualClock clock) {
         answers.values().stream()
-                .mapToLong(Appended::logAppendTimeMs)
+                .mapToLong(ProduceOutcome::logAppendTimeMs)
                 .filter(stamped -> stamped >= clock.millis())
                 .findFirst()
                 .ifPresent(clock::setMillis);
@@ -49,14 +51,14 @@ final class IntendedDifferenceFilter {
      * Removes the append time from the results, so that tests can compare them. For a duplicate batch, a broker and
      * Tidemark return different append times on purpose.
      */
-    static SortedMap<Integer, Appended> comparable(SortedMap<Integer, Appended> answers) {
-        SortedMap<Integer, Appended> comparable = new TreeMap<>();
+    static SortedMap<Integer, ProduceOutcome> comparable(SortedMap<Integer, ProduceOutcome> answers) {
+        SortedMap<Integer, ProduceOutcome> comparable = new TreeMap<>();
         answers.forEach((partition, answer) -> comparable.put(
                 partition,
                 answer.error() == Errors.NONE
-                        ? new Appended(
+                        ? new ProduceOutcome(
                                 answer.error(), answer.baseOffset(), -1, answer.logStartOffset(), answer.recordErrors())
-                        : Appended.refused(answer.error())));
+                        : ProduceOutcome.refused(answer.error())));
         return comparable;
     }
 }

@@ -110,36 +110,36 @@ final class KafkaAndTidemarkLog implements ComparedLog {
      * sets Tidemark's clock to the broker's append time, so that both store the same timestamps.
      */
     @Override
-    public SortedMap<Integer, Appended> produce(String topic, SortedMap<Integer, Bytes> batches) {
+    public SortedMap<Integer, ProduceOutcome> produce(String topic, SortedMap<Integer, Bytes> batches) {
         clock.setMillis(ManualClock.atSystemTime().millis());
-        SortedMap<Integer, Appended> answers = broker.produce(topic, batches);
+        SortedMap<Integer, ProduceOutcome> answers = broker.produce(topic, batches);
         IntendedDifferenceFilter.follow(answers, clock);
         return same(withoutDetail(answers), withoutDetail(compared.produce(topic, batches)));
     }
 
     @Override
-    public List<Listed> listOffsets(String topic, int partitions, long timestamp) {
+    public List<ListOffsetsOutcome> listOffsets(String topic, int partitions, long timestamp) {
         return same(
                 broker.listOffsets(topic, partitions, timestamp), compared.listOffsets(topic, partitions, timestamp));
     }
 
     @Override
-    public Read fetch(String topic, int partition, long offset, int maxSizeBytes) {
+    public FetchOutcome fetch(String topic, int partition, long offset, int maxSizeBytes) {
         return same(
                 broker.fetch(topic, partition, offset, maxSizeBytes),
                 compared.fetch(topic, partition, offset, maxSizeBytes));
     }
 
     @Override
-    public Trimmed deleteRecords(String topic, int partition, long offset) {
+    public DeleteRecordsOutcome deleteRecords(String topic, int partition, long offset) {
         return same(broker.deleteRecords(topic, partition, offset), compared.deleteRecords(topic, partition, offset));
     }
 
     /** Removes the log start offset from error responses, because only the broker includes it there. */
-    private static SortedMap<Integer, Appended> withoutDetail(SortedMap<Integer, Appended> answers) {
-        SortedMap<Integer, Appended> plain = new TreeMap<>(answers);
+    private static SortedMap<Integer, ProduceOutcome> withoutDetail(SortedMap<Integer, ProduceOutcome> answers) {
+        SortedMap<Integer, ProduceOutcome> plain = new TreeMap<>(answers);
         plain.replaceAll((partition, answer) ->
-                answer.error() == Errors.NONE ? answer : Appended.refused(answer.error(), answer.recordErrors()));
+                answer.error() == Errors.NONE ? answer : ProduceOutcome.refused(answer.error(), answer.recordErrors()));
         return plain;
     }
 

@@ -2,8 +2,8 @@ package io.tidemark.oracle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.oracle.ComparedLog.Appended;
-import io.tidemark.oracle.ComparedLog.Listed;
+import io.tidemark.oracle.ComparedLog.ListOffsetsOutcome;
+import io.tidemark.oracle.ComparedLog.ProduceOutcome;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.record.Bytes;
 import io.tidemark.simulation.ManualClock;
@@ -94,11 +94,11 @@ final class KafkaAndTidemarkProducer {
 
     private Errors produce(String topic, Bytes batch) {
         logs.clock().setMillis(ManualClock.atSystemTime().millis());
-        Appended brokers = broker.produce(topic, transactionalId, batch);
+        ProduceOutcome brokers = broker.produce(topic, transactionalId, batch);
         if (brokers.logAppendTimeMs() >= 0) {
             logs.clock().setMillis(brokers.logAppendTimeMs());
         }
-        Appended tidemarks = tidemark.produce(topic, transactionalId, batch);
+        ProduceOutcome tidemarks = tidemark.produce(topic, transactionalId, batch);
         assertThat(tidemarks.error()).isEqualTo(brokers.error());
         if (brokers.error() == Errors.NONE) {
             assertThat(tidemarks).isEqualTo(brokers);
@@ -123,14 +123,14 @@ final class KafkaAndTidemarkProducer {
         return markerMs;
     }
 
-    Listed listCommitted(String topic, long timestamp) {
-        Listed brokers = broker.listCommitted(topic, timestamp);
+    ListOffsetsOutcome listCommitted(String topic, long timestamp) {
+        ListOffsetsOutcome brokers = broker.listCommitted(topic, timestamp);
         assertThat(tidemark.listCommitted(topic, timestamp)).isEqualTo(brokers);
         return brokers;
     }
 
     /** Checks a READ_COMMITTED timestamp lookup whose result differs on purpose between Kafka and Tidemark. */
-    void listCommitted(String topic, long timestamp, Listed ofBroker, Listed ofTidemark) {
+    void listCommitted(String topic, long timestamp, ListOffsetsOutcome ofBroker, ListOffsetsOutcome ofTidemark) {
         assertThat(broker.listCommitted(topic, timestamp)).isEqualTo(ofBroker);
         assertThat(tidemark.listCommitted(topic, timestamp)).isEqualTo(ofTidemark);
     }

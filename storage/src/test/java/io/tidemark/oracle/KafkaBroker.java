@@ -51,7 +51,7 @@ public final class KafkaBroker {
 
     /** Returns the broker. The first call also starts it. */
     public static KafkaBroker running() {
-        return Holder.RUNNING;
+        return SharedBroker.RUNNING;
     }
 
     public String bootstrapServers() {
@@ -165,7 +165,7 @@ public final class KafkaBroker {
         }
     }
 
-    private static final class Holder {
+    private static final class SharedBroker {
         private static final KafkaBroker RUNNING = start();
     }
 }

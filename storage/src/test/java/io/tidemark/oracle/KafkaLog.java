@@ -103,11 +103,12 @@ final class KafkaLog implements ComparedLog, AutoCloseable {
     }
 
     @Override
-    public SortedMap<Integer, Appended> produce(String topic, SortedMap<Integer, Bytes> batches) {
+    public SortedMap<Integer, ProduceOutcome> produce(String topic, SortedMap<Integer, Bytes> batches) {
         return produce(topic, batches, PRODUCE_VERSION, (short) -1);
     }
 
-    SortedMap<Integer, Appended> produce(String topic, SortedMap<Integer, Bytes> batches, int version, short acks) {
+    SortedMap<Integer, ProduceOutcome> produce(
+            String topic, SortedMap<Integer, Bytes> batches, int version, short acks) {
         List<PartitionProduceData> partitions = new ArrayList<>();
         batches.forEach((partition, batch) -> partitions.add(new PartitionProduceData()
                 .setIndex(partition)
@@ -118,7 +119,7 @@ final class KafkaLog implements ComparedLog, AutoCloseable {
                 .setAcks(acks)
                 .setTimeoutMs(KafkaConnection.PATIENCE_MS)
                 .setTopicData(topics);
-        SortedMap<Integer, Appended> answers = new TreeMap<>();
+        SortedMap<Integer, ProduceOutcome> answers = new TreeMap<>();
         for (var topicAnswer : wire.call(ApiKeys.PRODUCE, version, request, ProduceResponseData::new)
                 .responses()) {
             topicAnswer.partitionResponses().forEach(answer -> answers.put(answer.index(), appended(answer)));
@@ -127,7 +128,7 @@ final class KafkaLog implements ComparedLog, AutoCloseable {
     }
 
     @Override
-    public List<Listed> listOffsets(String topic, int partitions, long timestamp) {
+    public List<ListOffsetsOutcome> listOffsets(String topic, int partitions, long timestamp) {
         List<ListOffsetsPartition> asked = new ArrayList<>();
         for (int partition = 0; partition < partitions; partition++) {
             asked.add(new ListOffsetsPartition().setPartitionIndex(partition).setTimestamp(timestamp));
@@ -136,19 +137,19 @@ final class KafkaLog implements ComparedLog, AutoCloseable {
     }
 
     /** Sends a ListOffsets request for one topic, and returns the results sorted by partition. */
-    List<Listed> listOffsets(
+    List<ListOffsetsOutcome> listOffsets(
             String topic, List<ListOffsetsPartition> asked, int version, ListOffsetsRequestData request) {
         request.setTopics(List.of(new ListOffsetsTopic().setName(topic).setPartitions(asked)));
         return wire.call(ApiKeys.LIST_OFFSETS, version, request, ListOffsetsResponseData::new).topics().stream()
                 .flatMap(answer -> answer.partitions().stream())
                 .sorted(Comparator.comparing(ListOffsetsPartitionResponse::partitionIndex))
-                .map(answer -> new Listed(
+                .map(answer -> new ListOffsetsOutcome(
                         Errors.forCode(answer.errorCode()), answer.offset(), answer.timestamp(), answer.leaderEpoch()))
                 .toList();
     }
 
     @Override
-    public Read fetch(String topic, int partition, long offset, int maxSizeBytes) {
+    public FetchOutcome fetch(String topic, int partition, long offset, int maxSizeBytes) {
         FetchPartition asked = new FetchPartition()
                 .setPartition(partition)
                 .setFetchOffset(offset)
@@ -157,7 +158,7 @@ final class KafkaLog implements ComparedLog, AutoCloseable {
     }
 
     /** Sends a fetch request for one partition. */
-    Read fetch(String topic, FetchPartition asked, FetchRequestData request) {
+    FetchOutcome fetch(String topic, FetchPartition asked, FetchRequestData request) {
         return read(answer(topic, asked, request));
     }
 
@@ -170,8 +171,8 @@ final class KafkaLog implements ComparedLog, AutoCloseable {
                 .get(0);
     }
 
-    static Read read(FetchResponseData.PartitionData answer) {
-        return new Read(
+    static FetchOutcome read(FetchResponseData.PartitionData answer) {
+        return new FetchOutcome(
                 Errors.forCode(answer.errorCode()),
                 answer.highWatermark(),
                 answer.lastStableOffset(),
@@ -180,7 +181,7 @@ final class KafkaLog implements ComparedLog, AutoCloseable {
     }
 
     @Override
-    public Trimmed deleteRecords(String topic, int partition, long offset) {
+    public DeleteRecordsOutcome deleteRecords(String topic, int partition, long offset) {
         DeleteRecordsRequestData request = new DeleteRecordsRequestData()
                 .setTimeoutMs(KafkaConnection.PATIENCE_MS)
                 .setTopics(List.of(new DeleteRecordsTopic()
@@ -193,7 +194,7 @@ final class KafkaLog implements ComparedLog, AutoCloseable {
                 .find(topic)
                 .partitions()
                 .find(partition);
-        return new Trimmed(Errors.forCode(answer.errorCode()), answer.lowWatermark());
+        return new DeleteRecordsOutcome(Errors.forCode(answer.errorCode()), answer.lowWatermark());
     }
 
     InitProducerIdResponseData initProducerId(InitProducerIdRequestData request) {
@@ -231,8 +232,8 @@ final class KafkaLog implements ComparedLog, AutoCloseable {
         return fetch(topic, 0, offset, BATCH_HEADER_SIZE_BYTES).batches().get(0);
     }
 
-    static Appended appended(PartitionProduceResponse answer) {
-        return new Appended(
+    static ProduceOutcome appended(PartitionProduceResponse answer) {
+        return new ProduceOutcome(
                 Errors.forCode(answer.errorCode()),
                 answer.baseOffset(),
                 answer.logAppendTimeMs(),

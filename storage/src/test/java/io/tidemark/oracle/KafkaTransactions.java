@@ -1,7 +1,7 @@
 package io.tidemark.oracle;
 
-import io.tidemark.oracle.ComparedLog.Appended;
-import io.tidemark.oracle.ComparedLog.Listed;
+import io.tidemark.oracle.ComparedLog.ListOffsetsOutcome;
+import io.tidemark.oracle.ComparedLog.ProduceOutcome;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.record.Bytes;
 import io.tidemark.store.ConditionWaiter;
@@ -80,7 +80,7 @@ final class KafkaTransactions {
         return new ProducerEpoch(answer.producerId(), answer.producerEpoch());
     }
 
-    Appended produce(String topic, String transactionalId, Bytes batch) {
+    ProduceOutcome produce(String topic, String transactionalId, Bytes batch) {
         ProduceRequestData request = new ProduceRequestData()
                 .setTransactionalId(transactionalId)
                 .setAcks((short) -1)
@@ -123,7 +123,7 @@ final class KafkaTransactions {
         return new ProducerEpoch(answer.producerId(), answer.producerEpoch());
     }
 
-    Listed listCommitted(String topic, long timestamp) {
+    ListOffsetsOutcome listCommitted(String topic, long timestamp) {
         return log.listOffsets(
                         topic,
                         List.of(new ListOffsetsPartition().setPartitionIndex(0).setTimestamp(timestamp)),

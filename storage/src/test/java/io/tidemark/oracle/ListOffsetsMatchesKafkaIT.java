@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.log.ListOffsetsRequest.OffsetQuery;
-import io.tidemark.oracle.ComparedLog.Listed;
-import io.tidemark.oracle.ComparedLog.Trimmed;
+import io.tidemark.oracle.ComparedLog.DeleteRecordsOutcome;
+import io.tidemark.oracle.ComparedLog.ListOffsetsOutcome;
 import io.tidemark.record.CompressionCodec;
 import io.tidemark.simulation.ManualClock;
 import io.tidemark.store.ConditionWaiter;
@@ -41,9 +41,9 @@ class ListOffsetsMatchesKafkaIT {
     @Test
     void earliestAndLatestOffsetOfEmptyLogAreZero() {
         String topic = both.topic();
-        assertThat(both.listOffset(topic, LATEST)).isEqualTo(Listed.of(0, -1));
-        assertThat(both.listOffset(topic, EARLIEST)).isEqualTo(Listed.of(0, -1));
-        assertThat(both.listOffset(topic, EARLIEST_LOCAL)).isEqualTo(Listed.of(0, -1));
+        assertThat(both.listOffset(topic, LATEST)).isEqualTo(ListOffsetsOutcome.of(0, -1));
+        assertThat(both.listOffset(topic, EARLIEST)).isEqualTo(ListOffsetsOutcome.of(0, -1));
+        assertThat(both.listOffset(topic, EARLIEST_LOCAL)).isEqualTo(ListOffsetsOutcome.of(0, -1));
     }
 
     @Tag("D02")
@@ -51,7 +51,7 @@ class ListOffsetsMatchesKafkaIT {
     void lookupInEmptyLogFindsNothing() {
         String topic = both.topic();
         for (long timestamp : new long[] {MAX_TIMESTAMP, 0, Long.MAX_VALUE, LATEST_TIERED}) {
-            assertThat(both.listOffset(topic, timestamp)).isEqualTo(Listed.NO_MATCH);
+            assertThat(both.listOffset(topic, timestamp)).isEqualTo(ListOffsetsOutcome.NO_MATCH);
         }
     }
 
@@ -59,8 +59,8 @@ class ListOffsetsMatchesKafkaIT {
     @Test
     void emptyLogReturnsZeroForEarliestPendingUpload_differsFromKafka() {
         String topic = both.topic();
-        assertThat(both.broker().listOffset(topic, EARLIEST_PENDING_UPLOAD)).isEqualTo(Listed.NO_MATCH);
-        assertThat(both.tidemark().listOffset(topic, EARLIEST_PENDING_UPLOAD)).isEqualTo(Listed.of(0, -1));
+        assertThat(both.broker().listOffset(topic, EARLIEST_PENDING_UPLOAD)).isEqualTo(ListOffsetsOutcome.NO_MATCH);
+        assertThat(both.tidemark().listOffset(topic, EARLIEST_PENDING_UPLOAD)).isEqualTo(ListOffsetsOutcome.of(0, -1));
     }
 
     @Tag("D03")
@@ -68,7 +68,8 @@ class ListOffsetsMatchesKafkaIT {
     void lookupRejectsNegativeTimestampThatKafkaDoesNotDefine() {
         String topic = both.topic();
         for (long timestamp : new long[] {-7, -1000, Long.MIN_VALUE}) {
-            assertThat(both.listOffset(topic, timestamp)).isEqualTo(Listed.refused(Errors.UNSUPPORTED_VERSION));
+            assertThat(both.listOffset(topic, timestamp))
+                    .isEqualTo(ListOffsetsOutcome.refused(Errors.UNSUPPORTED_VERSION));
         }
     }
 
@@ -76,17 +77,17 @@ class ListOffsetsMatchesKafkaIT {
     @Test
     void lookupWithNonZeroLeaderEpochIsRejected() {
         String topic = both.topic();
-        assertThat(withLeaderEpoch(topic, 0)).isEqualTo(Listed.of(0, -1));
-        assertThat(withLeaderEpoch(topic, 5)).isEqualTo(Listed.refused(Errors.UNKNOWN_LEADER_EPOCH));
-        assertThat(withLeaderEpoch(topic, -2)).isEqualTo(Listed.refused(Errors.FENCED_LEADER_EPOCH));
+        assertThat(withLeaderEpoch(topic, 0)).isEqualTo(ListOffsetsOutcome.of(0, -1));
+        assertThat(withLeaderEpoch(topic, 5)).isEqualTo(ListOffsetsOutcome.refused(Errors.UNKNOWN_LEADER_EPOCH));
+        assertThat(withLeaderEpoch(topic, -2)).isEqualTo(ListOffsetsOutcome.refused(Errors.FENCED_LEADER_EPOCH));
     }
 
     @Tag("D07")
     @Test
     void partitionListedTwiceGetsTwoErrors_differsFromKafka() {
         String topic = both.topic();
-        Listed invalid = Listed.refused(Errors.INVALID_REQUEST);
-        Listed unknown = Listed.refused(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+        ListOffsetsOutcome invalid = ListOffsetsOutcome.refused(Errors.INVALID_REQUEST);
+        ListOffsetsOutcome unknown = ListOffsetsOutcome.refused(Errors.UNKNOWN_TOPIC_OR_PARTITION);
         List<ListOffsetsPartition> toBroker = List.of(asked(0, LATEST), asked(0, EARLIEST), asked(1, LATEST));
         assertThat(both.broker().listOffsets(topic, toBroker, 11, new ListOffsetsRequestData().setReplicaId(-1)))
                 .containsExactly(invalid, unknown);
@@ -99,29 +100,30 @@ class ListOffsetsMatchesKafkaIT {
     @Tag("D08")
     @Test
     void timestampIsValidatedBeforeTheTopicIsLookedUp() {
-        assertThat(both.listOffset("nowhere", LATEST)).isEqualTo(Listed.refused(Errors.UNKNOWN_TOPIC_OR_PARTITION));
-        assertThat(both.listOffset("nowhere", -9)).isEqualTo(Listed.refused(Errors.UNSUPPORTED_VERSION));
+        assertThat(both.listOffset("nowhere", LATEST))
+                .isEqualTo(ListOffsetsOutcome.refused(Errors.UNKNOWN_TOPIC_OR_PARTITION));
+        assertThat(both.listOffset("nowhere", -9)).isEqualTo(ListOffsetsOutcome.refused(Errors.UNSUPPORTED_VERSION));
     }
 
     @Tag("D10")
     @Test
     void lookupReturnsTheMatchWithTheLowestOffset() {
         String topic = disordered();
-        assertThat(both.listOffset(topic, 0)).isEqualTo(Listed.of(0, 100));
-        assertThat(both.listOffset(topic, 100)).isEqualTo(Listed.of(0, 100));
+        assertThat(both.listOffset(topic, 0)).isEqualTo(ListOffsetsOutcome.of(0, 100));
+        assertThat(both.listOffset(topic, 100)).isEqualTo(ListOffsetsOutcome.of(0, 100));
         for (long timestamp : new long[] {101, 200, 250, 300}) {
-            assertThat(both.listOffset(topic, timestamp)).isEqualTo(Listed.of(1, 300));
+            assertThat(both.listOffset(topic, timestamp)).isEqualTo(ListOffsetsOutcome.of(1, 300));
         }
-        assertThat(both.listOffset(topic, 301)).isEqualTo(Listed.NO_MATCH);
+        assertThat(both.listOffset(topic, 301)).isEqualTo(ListOffsetsOutcome.NO_MATCH);
     }
 
     @Tag("D11")
     @Test
     void maxTimestampLookupReturnsTheFirstRecordWithTheLargestTimestamp() {
         String topic = disordered();
-        assertThat(both.listOffset(topic, MAX_TIMESTAMP)).isEqualTo(Listed.of(1, 300));
-        assertThat(both.listOffset(topic, LATEST)).isEqualTo(Listed.of(5, -1));
-        assertThat(both.listOffset(topic, EARLIEST)).isEqualTo(Listed.of(0, -1));
+        assertThat(both.listOffset(topic, MAX_TIMESTAMP)).isEqualTo(ListOffsetsOutcome.of(1, 300));
+        assertThat(both.listOffset(topic, LATEST)).isEqualTo(ListOffsetsOutcome.of(5, -1));
+        assertThat(both.listOffset(topic, EARLIEST)).isEqualTo(ListOffsetsOutcome.of(0, -1));
     }
 
     @Tag("D13")
@@ -129,9 +131,9 @@ class ListOffsetsMatchesKafkaIT {
     void lookupFindsARecordInsideACompressedBatch() {
         for (CompressionCodec codec : CompressionCodec.values()) {
             String topic = both.topicOf(RawBatch.of(100, 300, 200, 300).in(codec));
-            assertThat(both.listOffset(topic, 101)).isEqualTo(Listed.of(1, 300));
-            assertThat(both.listOffset(topic, 300)).isEqualTo(Listed.of(1, 300));
-            assertThat(both.listOffset(topic, 301)).isEqualTo(Listed.NO_MATCH);
+            assertThat(both.listOffset(topic, 101)).isEqualTo(ListOffsetsOutcome.of(1, 300));
+            assertThat(both.listOffset(topic, 300)).isEqualTo(ListOffsetsOutcome.of(1, 300));
+            assertThat(both.listOffset(topic, 301)).isEqualTo(ListOffsetsOutcome.NO_MATCH);
         }
     }
 
@@ -139,8 +141,8 @@ class ListOffsetsMatchesKafkaIT {
     @Test
     void maxTimestampLookupReturnsTheLowestOffsetIfSeveralBatchesTie() {
         String topic = both.topicOf(RawBatch.of(10, 500), RawBatch.of(500, 400), RawBatch.of(500));
-        assertThat(both.listOffset(topic, 500)).isEqualTo(Listed.of(1, 500));
-        assertThat(both.listOffset(topic, MAX_TIMESTAMP)).isEqualTo(Listed.of(1, 500));
+        assertThat(both.listOffset(topic, 500)).isEqualTo(ListOffsetsOutcome.of(1, 500));
+        assertThat(both.listOffset(topic, MAX_TIMESTAMP)).isEqualTo(ListOffsetsOutcome.of(1, 500));
     }
 
     @Tag("D15")
@@ -148,8 +150,8 @@ class ListOffsetsMatchesKafkaIT {
     void batchMaxTimestampIsCorrectedIfTooLarge() {
         String topic = both.topic();
         both.produce(topic, RawBatch.of(100, 200).forged(header -> header.putLong(RawBatch.MAX_TIMESTAMP, 999)));
-        assertThat(both.listOffset(topic, 201)).isEqualTo(Listed.NO_MATCH);
-        assertThat(both.listOffset(topic, MAX_TIMESTAMP)).isEqualTo(Listed.of(1, 200));
+        assertThat(both.listOffset(topic, 201)).isEqualTo(ListOffsetsOutcome.NO_MATCH);
+        assertThat(both.listOffset(topic, MAX_TIMESTAMP)).isEqualTo(ListOffsetsOutcome.of(1, 200));
         assertThat(both.fetch(topic, 0, 0, 1_000).batches())
                 .containsExactly(RawBatch.withBaseOffset(RawBatch.of(100, 200).bytes(), 0));
     }
@@ -159,37 +161,37 @@ class ListOffsetsMatchesKafkaIT {
     void batchMaxTimestampIsCorrectedIfTooSmall() {
         String topic = both.topic();
         both.produce(topic, RawBatch.of(500, 600).forged(header -> header.putLong(RawBatch.MAX_TIMESTAMP, 1)));
-        assertThat(both.listOffset(topic, 550)).isEqualTo(Listed.of(1, 600));
+        assertThat(both.listOffset(topic, 550)).isEqualTo(ListOffsetsOutcome.of(1, 600));
     }
 
     @Tag("D17")
     @Test
     void maxTimestampLookupReturnsFirstRecordIfNoneHasATimestamp() {
         String topic = both.topicOf(RawBatch.of(-1, -1));
-        assertThat(both.listOffset(topic, 0)).isEqualTo(Listed.NO_MATCH);
-        assertThat(both.listOffset(topic, MAX_TIMESTAMP)).isEqualTo(Listed.of(0, -1));
+        assertThat(both.listOffset(topic, 0)).isEqualTo(ListOffsetsOutcome.NO_MATCH);
+        assertThat(both.listOffset(topic, MAX_TIMESTAMP)).isEqualTo(ListOffsetsOutcome.of(0, -1));
     }
 
     @Tag("D19")
     @Test
     void lookupSkipsRecordWithoutTimestamp() {
         String topic = both.topicOf(RawBatch.of(-1, 5));
-        assertThat(both.listOffset(topic, 0)).isEqualTo(Listed.of(1, 5));
-        assertThat(both.listOffset(topic, 6)).isEqualTo(Listed.NO_MATCH);
+        assertThat(both.listOffset(topic, 0)).isEqualTo(ListOffsetsOutcome.of(1, 5));
+        assertThat(both.listOffset(topic, 6)).isEqualTo(ListOffsetsOutcome.NO_MATCH);
     }
 
     @Test
     void lookupsIgnoreRecordsWithTimestampsBelowMinusOne() {
         String topic = both.topicOf(RawBatch.of(-5, -7), RawBatch.of(-3));
-        assertThat(both.listOffset(topic, 0)).isEqualTo(Listed.NO_MATCH);
-        assertThat(both.listOffset(topic, MAX_TIMESTAMP)).isEqualTo(Listed.NO_MATCH);
+        assertThat(both.listOffset(topic, 0)).isEqualTo(ListOffsetsOutcome.NO_MATCH);
+        assertThat(both.listOffset(topic, MAX_TIMESTAMP)).isEqualTo(ListOffsetsOutcome.NO_MATCH);
     }
 
     @Test
     void maxTimestampLookupSkipsTimestampsBelowMinusOne_differsFromKafka() {
         String topic = both.topicOf(RawBatch.of(-5), RawBatch.of(-1));
-        assertThat(both.broker().listOffset(topic, MAX_TIMESTAMP)).isEqualTo(Listed.NO_MATCH);
-        assertThat(both.tidemark().listOffset(topic, MAX_TIMESTAMP)).isEqualTo(Listed.of(1, -1));
+        assertThat(both.broker().listOffset(topic, MAX_TIMESTAMP)).isEqualTo(ListOffsetsOutcome.NO_MATCH);
+        assertThat(both.tidemark().listOffset(topic, MAX_TIMESTAMP)).isEqualTo(ListOffsetsOutcome.of(1, -1));
     }
 
     @Tag("D21")
@@ -197,12 +199,12 @@ class ListOffsetsMatchesKafkaIT {
     void lookupByAppendTimeReturnsTheFirstRecordOfABatch() {
         String topic = both.topic("message.timestamp.type", "LogAppendTime");
         long first = both.produce(topic, RawBatch.of(100, 200).bytes()).logAppendTimeMs();
-        assertThat(both.listOffset(topic, 100)).isEqualTo(Listed.of(0, first));
+        assertThat(both.listOffset(topic, 100)).isEqualTo(ListOffsetsOutcome.of(0, first));
         awaitMillisecondAfter(first);
         long second = both.produce(topic, RawBatch.of(5, 6, 7).bytes()).logAppendTimeMs();
         assertThat(second).isGreaterThan(first);
-        assertThat(both.listOffset(topic, MAX_TIMESTAMP)).isEqualTo(Listed.of(2, second));
-        assertThat(both.listOffset(topic, first + 1)).isEqualTo(Listed.of(2, second));
+        assertThat(both.listOffset(topic, MAX_TIMESTAMP)).isEqualTo(ListOffsetsOutcome.of(2, second));
+        assertThat(both.listOffset(topic, first + 1)).isEqualTo(ListOffsetsOutcome.of(2, second));
         assertThat(both.fetch(topic, 0, 0, 1_000).batches()).hasSize(2);
     }
 
@@ -210,28 +212,28 @@ class ListOffsetsMatchesKafkaIT {
     @Test
     void lookupIgnoresRecordsBelowTheLogStart() {
         String topic = risingInPairs();
-        assertThat(both.deleteRecords(topic, 0, 3)).isEqualTo(new Trimmed(Errors.NONE, 3));
-        assertThat(both.listOffset(topic, 0)).isEqualTo(Listed.of(3, 1150));
-        assertThat(both.listOffset(topic, 1000)).isEqualTo(Listed.of(3, 1150));
-        assertThat(both.listOffset(topic, 1200)).isEqualTo(Listed.of(4, 1200));
-        assertThat(both.listOffset(topic, EARLIEST)).isEqualTo(Listed.of(3, -1));
+        assertThat(both.deleteRecords(topic, 0, 3)).isEqualTo(new DeleteRecordsOutcome(Errors.NONE, 3));
+        assertThat(both.listOffset(topic, 0)).isEqualTo(ListOffsetsOutcome.of(3, 1150));
+        assertThat(both.listOffset(topic, 1000)).isEqualTo(ListOffsetsOutcome.of(3, 1150));
+        assertThat(both.listOffset(topic, 1200)).isEqualTo(ListOffsetsOutcome.of(4, 1200));
+        assertThat(both.listOffset(topic, EARLIEST)).isEqualTo(ListOffsetsOutcome.of(3, -1));
     }
 
     @Tag("D26")
     @Test
     void lookupAfterDeletingAllRecordsFindsNothing() {
         String topic = emptied();
-        assertThat(both.listOffset(topic, LATEST)).isEqualTo(Listed.of(11, -1));
-        assertThat(both.listOffset(topic, EARLIEST)).isEqualTo(Listed.of(11, -1));
-        assertThat(both.listOffset(topic, 0)).isEqualTo(Listed.NO_MATCH);
+        assertThat(both.listOffset(topic, LATEST)).isEqualTo(ListOffsetsOutcome.of(11, -1));
+        assertThat(both.listOffset(topic, EARLIEST)).isEqualTo(ListOffsetsOutcome.of(11, -1));
+        assertThat(both.listOffset(topic, 0)).isEqualTo(ListOffsetsOutcome.NO_MATCH);
     }
 
     @Tag("D26")
     @Test
     void maxTimestampLookupIgnoresDeletedRecords_differsFromKafka() {
         String topic = emptied();
-        assertThat(both.broker().listOffset(topic, MAX_TIMESTAMP)).isEqualTo(Listed.of(9, 1450));
-        assertThat(both.tidemark().listOffset(topic, MAX_TIMESTAMP)).isEqualTo(Listed.NO_MATCH);
+        assertThat(both.broker().listOffset(topic, MAX_TIMESTAMP)).isEqualTo(ListOffsetsOutcome.of(9, 1450));
+        assertThat(both.tidemark().listOffset(topic, MAX_TIMESTAMP)).isEqualTo(ListOffsetsOutcome.NO_MATCH);
     }
 
     @Tag("D27")
@@ -245,11 +247,11 @@ class ListOffsetsMatchesKafkaIT {
             both.produce(topic, RawBatch.of(times).valued(large).bytes());
         }
         both.deleteRecords(topic, 0, 2);
-        assertThat(both.tidemark().listOffset(topic, 150)).isEqualTo(Listed.of(2, 200));
-        assertThat(both.broker().listOffset(topic, 150)).isEqualTo(Listed.NO_MATCH);
-        assertThat(both.tidemark().listOffset(topic, 450)).isEqualTo(Listed.of(5, 600));
-        assertThat(both.broker().listOffset(topic, 450)).isEqualTo(Listed.NO_MATCH);
-        assertThat(both.listOffset(topic, 550)).isEqualTo(Listed.of(5, 600));
+        assertThat(both.tidemark().listOffset(topic, 150)).isEqualTo(ListOffsetsOutcome.of(2, 200));
+        assertThat(both.broker().listOffset(topic, 150)).isEqualTo(ListOffsetsOutcome.NO_MATCH);
+        assertThat(both.tidemark().listOffset(topic, 450)).isEqualTo(ListOffsetsOutcome.of(5, 600));
+        assertThat(both.broker().listOffset(topic, 450)).isEqualTo(ListOffsetsOutcome.NO_MATCH);
+        assertThat(both.listOffset(topic, 550)).isEqualTo(ListOffsetsOutcome.of(5, 600));
     }
 
     @Test
@@ -258,7 +260,8 @@ class ListOffsetsMatchesKafkaIT {
         for (long timestamp : new long[] {LATEST, EARLIEST, MAX_TIMESTAMP, 0, 101, 301}) {
             ListOffsetsRequestData readCommitted =
                     new ListOffsetsRequestData().setReplicaId(-1).setIsolationLevel((byte) 1);
-            List<Listed> brokers = both.broker().listOffsets(topic, List.of(asked(0, timestamp)), 11, readCommitted);
+            List<ListOffsetsOutcome> brokers =
+                    both.broker().listOffsets(topic, List.of(asked(0, timestamp)), 11, readCommitted);
             assertThat(both.tidemark().listOffsets(IsolationLevel.READ_COMMITTED, List.of(entry(topic, 0, timestamp))))
                     .isEqualTo(brokers);
             assertThat(both.listOffset(topic, timestamp)).isEqualTo(brokers.get(0));
@@ -269,7 +272,7 @@ class ListOffsetsMatchesKafkaIT {
     void lookupFindsARecordWithTheLargestPossibleTimestamp() {
         String topic = both.topic("message.timestamp.after.max.ms", Long.toString(Long.MAX_VALUE));
         both.produce(topic, RawBatch.of(1, Long.MAX_VALUE).in(GZIP).bytes());
-        assertThat(both.listOffset(topic, Long.MAX_VALUE)).isEqualTo(Listed.of(1, Long.MAX_VALUE));
+        assertThat(both.listOffset(topic, Long.MAX_VALUE)).isEqualTo(ListOffsetsOutcome.of(1, Long.MAX_VALUE));
     }
 
     private String disordered() {
@@ -288,19 +291,19 @@ class ListOffsetsMatchesKafkaIT {
 
     private String emptied() {
         String topic = risingInPairs();
-        assertThat(both.deleteRecords(topic, 0, -1)).isEqualTo(new Trimmed(Errors.NONE, 11));
+        assertThat(both.deleteRecords(topic, 0, -1)).isEqualTo(new DeleteRecordsOutcome(Errors.NONE, 11));
         return topic;
     }
 
-    private Listed withLeaderEpoch(String topic, int epoch) {
-        Listed brokers = both.broker()
+    private ListOffsetsOutcome withLeaderEpoch(String topic, int epoch) {
+        ListOffsetsOutcome brokers = both.broker()
                 .listOffsets(
                         topic,
                         List.of(asked(0, LATEST).setCurrentLeaderEpoch(epoch)),
                         11,
                         new ListOffsetsRequestData().setReplicaId(-1))
                 .get(0);
-        Listed tidemarks = both.tidemark()
+        ListOffsetsOutcome tidemarks = both.tidemark()
                 .listOffsets(List.of(new OffsetQuery(TidemarkLog.partition(topic, 0), LATEST, Optional.of(epoch))))
                 .get(0);
         assertThat(tidemarks).isEqualTo(brokers);

@@ -80,36 +80,38 @@ final class LogWithRandomMaintenance implements ComparedLog {
     }
 
     @Override
-    public SortedMap<Integer, Appended> produce(String topic, SortedMap<Integer, Bytes> batches) {
+    public SortedMap<Integer, ProduceOutcome> produce(String topic, SortedMap<Integer, Bytes> batches) {
         maintain();
         return log.produce(topic, batches);
     }
 
     @Override
-    public List<Listed> listOffsets(String topic, int partitions, long timestamp) {
+    public List<ListOffsetsOutcome> listOffsets(String topic, int partitions, long timestamp) {
         if (timestamp > -4 || timestamp < -6) {
             maintain();
             return log.listOffsets(topic, partitions, timestamp);
         }
-        List<Listed> earliest = log.listOffsets(topic, partitions, -2);
-        List<Listed> local = log.listOffsets(topic, partitions, -4);
-        List<Listed> tiered = log.listOffsets(topic, partitions, -5);
+        List<ListOffsetsOutcome> earliest = log.listOffsets(topic, partitions, -2);
+        List<ListOffsetsOutcome> local = log.listOffsets(topic, partitions, -4);
+        List<ListOffsetsOutcome> tiered = log.listOffsets(topic, partitions, -5);
         assertThat(log.listOffsets(topic, partitions, -6)).isEqualTo(local);
         for (int i = 0; i < partitions; i++) {
             long behindTier = tiered.get(i).offset() + 1;
             assertThat(local.get(i).offset()).isEqualTo(Math.max(earliest.get(i).offset(), behindTier));
         }
-        return timestamp == -5 ? tiered.stream().map(answer -> Listed.NO_MATCH).toList() : earliest;
+        return timestamp == -5
+                ? tiered.stream().map(answer -> ListOffsetsOutcome.NO_MATCH).toList()
+                : earliest;
     }
 
     @Override
-    public Read fetch(String topic, int partition, long offset, int maxSizeBytes) {
+    public FetchOutcome fetch(String topic, int partition, long offset, int maxSizeBytes) {
         maintain();
         return log.fetch(topic, partition, offset, maxSizeBytes);
     }
 
     @Override
-    public Trimmed deleteRecords(String topic, int partition, long offset) {
+    public DeleteRecordsOutcome deleteRecords(String topic, int partition, long offset) {
         maintain();
         return log.deleteRecords(topic, partition, offset);
     }

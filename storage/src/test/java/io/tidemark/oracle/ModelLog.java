@@ -36,16 +36,16 @@ final class ModelLog implements ComparedLog {
     }
 
     @Override
-    public SortedMap<Integer, Appended> produce(String topic, SortedMap<Integer, Bytes> batches) {
-        SortedMap<Integer, Appended> answers = new TreeMap<>();
+    public SortedMap<Integer, ProduceOutcome> produce(String topic, SortedMap<Integer, Bytes> batches) {
+        SortedMap<Integer, ProduceOutcome> answers = new TreeMap<>();
         batches.forEach((partition, batch) ->
                 answers.put(partition, partition(topic, partition).append(batch, clock.millis())));
         return answers;
     }
 
     @Override
-    public List<Listed> listOffsets(String topic, int partitions, long timestamp) {
-        List<Listed> answers = new ArrayList<>();
+    public List<ListOffsetsOutcome> listOffsets(String topic, int partitions, long timestamp) {
+        List<ListOffsetsOutcome> answers = new ArrayList<>();
         for (int partition = 0; partition < partitions; partition++) {
             answers.add(partition(topic, partition).list(timestamp));
         }
@@ -53,12 +53,12 @@ final class ModelLog implements ComparedLog {
     }
 
     @Override
-    public Read fetch(String topic, int partition, long offset, int maxSizeBytes) {
+    public FetchOutcome fetch(String topic, int partition, long offset, int maxSizeBytes) {
         return partition(topic, partition).fetch(offset, maxSizeBytes);
     }
 
     @Override
-    public Trimmed deleteRecords(String topic, int partition, long offset) {
+    public DeleteRecordsOutcome deleteRecords(String topic, int partition, long offset) {
         return partition(topic, partition).trim(offset);
     }
 
@@ -103,8 +103,8 @@ final class ModelLog implements ComparedLog {
     }
 
     private record TimedRecord(long offset, long timestampMs) {
-        Listed asAnswer() {
-            return Listed.of(offset, timestampMs);
+        ListOffsetsOutcome asAnswer() {
+            return ListOffsetsOutcome.of(offset, timestampMs);
         }
     }
 
@@ -121,10 +121,10 @@ final class ModelLog implements ComparedLog {
             this.usesLogAppendTime = usesLogAppendTime;
         }
 
-        Appended append(Bytes sent, long nowMs) {
+        ProduceOutcome append(Bytes sent, long nowMs) {
             Bytes stored = usesLogAppendTime ? RawBatch.appendedAt(sent, nowMs) : sent;
             List<Long> times = RawBatch.timestampsOf(stored);
-            Optional<Appended> decided = producers.decide(sent, times.size(), logStartOffset);
+            Optional<ProduceOutcome> decided = producers.decide(sent, times.size(), logStartOffset);
             if (decided.isPresent()) {
                 return decided.get();
             }
@@ -133,25 +133,26 @@ final class ModelLog implements ComparedLog {
             batches.add(RawBatch.withBaseOffset(stored, baseOffset));
             baseOffsets.add(baseOffset);
             producers.remember(sent, times.size(), baseOffset);
-            return new Appended(Errors.NONE, baseOffset, usesLogAppendTime ? nowMs : -1, logStartOffset, List.of());
+            return new ProduceOutcome(
+                    Errors.NONE, baseOffset, usesLogAppendTime ? nowMs : -1, logStartOffset, List.of());
         }
 
-        Listed list(long timestamp) {
+        ListOffsetsOutcome list(long timestamp) {
             return switch ((int) Math.max(-7, Math.min(0, timestamp))) {
-                case -1 -> Listed.of(highWatermark, -1);
+                case -1 -> ListOffsetsOutcome.of(highWatermark, -1);
                 // EARLIEST, EARLIEST_LOCAL and EARLIEST_PENDING_UPLOAD. This model has no tiered storage, so all three
                 // return the log start offset.
-                case -2, -4, -6 -> Listed.of(logStartOffset, -1);
+                case -2, -4, -6 -> ListOffsetsOutcome.of(logStartOffset, -1);
                 case -3 -> maxTimestamp();
-                case -5 -> Listed.NO_MATCH;
-                case -7 -> Listed.refused(Errors.UNSUPPORTED_VERSION);
+                case -5 -> ListOffsetsOutcome.NO_MATCH;
+                case -7 -> ListOffsetsOutcome.refused(Errors.UNSUPPORTED_VERSION);
                 default -> atOrAfter(timestamp);
             };
         }
 
-        Read fetch(long offset, int maxSizeBytes) {
+        FetchOutcome fetch(long offset, int maxSizeBytes) {
             if (offset < logStartOffset || offset > highWatermark) {
-                return Read.refused(Errors.OFFSET_OUT_OF_RANGE);
+                return FetchOutcome.refused(Errors.OFFSET_OUT_OF_RANGE);
             }
             List<Bytes> fetched = new ArrayList<>();
             long room = maxSizeBytes;
@@ -166,20 +167,20 @@ final class ModelLog implements ComparedLog {
                 }
                 fetched.add(batches.get(i));
             }
-            return new Read(Errors.NONE, highWatermark, highWatermark, logStartOffset, fetched);
+            return new FetchOutcome(Errors.NONE, highWatermark, highWatermark, logStartOffset, fetched);
         }
 
-        Trimmed trim(long offset) {
+        DeleteRecordsOutcome trim(long offset) {
             long asked = offset == -1 ? highWatermark : offset;
             if (asked < 0 || asked > highWatermark) {
-                return new Trimmed(Errors.OFFSET_OUT_OF_RANGE, -1);
+                return new DeleteRecordsOutcome(Errors.OFFSET_OUT_OF_RANGE, -1);
             }
             logStartOffset = Math.max(logStartOffset, asked);
-            return new Trimmed(Errors.NONE, logStartOffset);
+            return new DeleteRecordsOutcome(Errors.NONE, logStartOffset);
         }
 
         /** Returns the first record with the largest timestamp. Ignores deleted records and timestamps below -1. */
-        private Listed maxTimestamp() {
+        private ListOffsetsOutcome maxTimestamp() {
             Optional<TimedRecord> best = Optional.empty();
             for (TimedRecord record : records) {
                 if (record.offset() >= logStartOffset
@@ -188,16 +189,16 @@ final class ModelLog implements ComparedLog {
                     best = Optional.of(record);
                 }
             }
-            return best.map(TimedRecord::asAnswer).orElse(Listed.NO_MATCH);
+            return best.map(TimedRecord::asAnswer).orElse(ListOffsetsOutcome.NO_MATCH);
         }
 
-        private Listed atOrAfter(long timestampMs) {
+        private ListOffsetsOutcome atOrAfter(long timestampMs) {
             for (TimedRecord record : records) {
                 if (record.offset() >= logStartOffset && record.timestampMs() >= timestampMs) {
                     return record.asAnswer();
                 }
             }
-            return Listed.NO_MATCH;
+            return ListOffsetsOutcome.NO_MATCH;
         }
     }
 }

@@ -26,22 +26,22 @@ final class MultiInstanceLog implements ComparedLog {
     }
 
     @Override
-    public SortedMap<Integer, Appended> produce(String topic, SortedMap<Integer, Bytes> batches) {
+    public SortedMap<Integer, ProduceOutcome> produce(String topic, SortedMap<Integer, Bytes> batches) {
         return any().produce(topic, batches);
     }
 
     @Override
-    public List<Listed> listOffsets(String topic, int partitions, long timestamp) {
+    public List<ListOffsetsOutcome> listOffsets(String topic, int partitions, long timestamp) {
         return any().listOffsets(topic, partitions, timestamp);
     }
 
     @Override
-    public Read fetch(String topic, int partition, long offset, int maxSizeBytes) {
+    public FetchOutcome fetch(String topic, int partition, long offset, int maxSizeBytes) {
         return any().fetch(topic, partition, offset, maxSizeBytes);
     }
 
     @Override
-    public Trimmed deleteRecords(String topic, int partition, long offset) {
+    public DeleteRecordsOutcome deleteRecords(String topic, int partition, long offset) {
         return any().deleteRecords(topic, partition, offset);
     }
 

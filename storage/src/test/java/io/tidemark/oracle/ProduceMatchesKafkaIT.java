@@ -3,7 +3,7 @@ package io.tidemark.oracle;
 import static io.tidemark.record.CompressionCodec.GZIP;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.oracle.ComparedLog.Appended;
+import io.tidemark.oracle.ComparedLog.ProduceOutcome;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.CompressionCodec;
 import java.util.Arrays;
@@ -141,7 +141,8 @@ class ProduceMatchesKafkaIT {
     void batchWithLogAppendTimeBitIsRejectedOnLogAppendTimeTopic() {
         String topic = both.topic("message.timestamp.type", "LogAppendTime");
         Bytes sent = withAttributes(RawBatch.of(1, 2), RawBatch.LOG_APPEND_TIME_BIT);
-        assertThat(both.produce(topic, sent)).isEqualTo(Appended.refused(Errors.INVALID_TIMESTAMP, List.of(0, 1)));
+        assertThat(both.produce(topic, sent))
+                .isEqualTo(ProduceOutcome.refused(Errors.INVALID_TIMESTAMP, List.of(0, 1)));
     }
 
     @Tag("D23")
@@ -149,9 +150,9 @@ class ProduceMatchesKafkaIT {
     void batchWithLogAppendTimeBitIsRejectedOnCreateTimeTopic_differsFromKafka() {
         String topic = both.topic();
         Bytes sent = withAttributes(RawBatch.of(100, 200), RawBatch.LOG_APPEND_TIME_BIT);
-        assertThat(both.broker().produce(topic, sent)).isEqualTo(Appended.at(0));
+        assertThat(both.broker().produce(topic, sent)).isEqualTo(ProduceOutcome.at(0));
         assertThat(both.tidemark().produce(topic, sent))
-                .isEqualTo(Appended.refused(Errors.INVALID_TIMESTAMP, List.of(0, 1)));
+                .isEqualTo(ProduceOutcome.refused(Errors.INVALID_TIMESTAMP, List.of(0, 1)));
     }
 
     @Tag("D49")
@@ -161,8 +162,8 @@ class ProduceMatchesKafkaIT {
         Bytes batch = RawBatch.of(1).bytes();
         SortedMap<Integer, Bytes> request = new TreeMap<>(Map.of(0, batch, 1, batch));
         assertThat(both.produce(topic, request))
-                .containsEntry(0, Appended.at(0))
-                .containsEntry(1, Appended.refused(Errors.UNKNOWN_TOPIC_OR_PARTITION));
+                .containsEntry(0, ProduceOutcome.at(0))
+                .containsEntry(1, ProduceOutcome.refused(Errors.UNKNOWN_TOPIC_OR_PARTITION));
         rejects("nowhere", batch, Errors.UNKNOWN_TOPIC_OR_PARTITION);
     }
 
@@ -195,7 +196,8 @@ class ProduceMatchesKafkaIT {
                 both.topic("message.timestamp.before.max.ms", "1000000", "message.timestamp.after.max.ms", "1000000");
         long now = both.nowMs();
         Bytes sent = RawBatch.of(now - 1_100_000, now, now + 1_100_000).bytes();
-        assertThat(both.produce(topic, sent)).isEqualTo(Appended.refused(Errors.INVALID_TIMESTAMP, List.of(0, 2)));
+        assertThat(both.produce(topic, sent))
+                .isEqualTo(ProduceOutcome.refused(Errors.INVALID_TIMESTAMP, List.of(0, 2)));
         accepts(topic, RawBatch.of(-1).bytes(), 0);
     }
 
@@ -294,11 +296,11 @@ class ProduceMatchesKafkaIT {
     }
 
     private void accepts(String topic, Bytes sent, long baseOffset) {
-        assertThat(both.produce(topic, sent)).isEqualTo(Appended.at(baseOffset));
+        assertThat(both.produce(topic, sent)).isEqualTo(ProduceOutcome.at(baseOffset));
     }
 
     private void rejects(String topic, Bytes sent, Errors error, Integer... recordErrors) {
-        assertThat(both.produce(topic, sent)).isEqualTo(Appended.refused(error, Arrays.asList(recordErrors)));
+        assertThat(both.produce(topic, sent)).isEqualTo(ProduceOutcome.refused(error, Arrays.asList(recordErrors)));
     }
 
     private static Bytes withAttributes(RawBatch batch, int attributes) {

@@ -8,7 +8,7 @@ import java.util.random.RandomGenerator;
  * missing.
  */
 final class RandomRecordTimes {
-    private enum Order {
+    private enum TimestampOrder {
         RISING,
         FALLING,
         EQUAL,
@@ -23,7 +23,7 @@ final class RandomRecordTimes {
     private static final long FIRST_MS = 1_000;
 
     private final RandomGenerator random;
-    private Order order;
+    private TimestampOrder order;
     private long lastMs = FIRST_MS;
 
     RandomRecordTimes(RandomGenerator random) {
@@ -55,8 +55,8 @@ final class RandomRecordTimes {
         return lastMs;
     }
 
-    private Order anyOrder() {
-        List<Order> orders = List.of(Order.values());
+    private TimestampOrder anyOrder() {
+        List<TimestampOrder> orders = List.of(TimestampOrder.values());
         return orders.get(random.nextInt(orders.size()));
     }
 }

@@ -3,10 +3,10 @@ package io.tidemark.oracle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.layout.TimeIndexEntry;
-import io.tidemark.oracle.ComparedLog.Appended;
-import io.tidemark.oracle.ComparedLog.Listed;
-import io.tidemark.oracle.ComparedLog.Read;
-import io.tidemark.oracle.ComparedLog.Trimmed;
+import io.tidemark.oracle.ComparedLog.DeleteRecordsOutcome;
+import io.tidemark.oracle.ComparedLog.FetchOutcome;
+import io.tidemark.oracle.ComparedLog.ListOffsetsOutcome;
+import io.tidemark.oracle.ComparedLog.ProduceOutcome;
 import io.tidemark.record.Bytes;
 import io.tidemark.simulation.ManualClock;
 import java.util.ArrayList;
@@ -117,13 +117,13 @@ final class RandomRequestsCheck {
 
     private void produceAtOnce(SortedMap<Integer, Bytes> request) {
         step++;
-        Optional<SortedMap<Integer, Appended>> brokers = broker.map(kafka -> kafka.produce(topic, request));
+        Optional<SortedMap<Integer, ProduceOutcome>> brokers = broker.map(kafka -> kafka.produce(topic, request));
         if (calls.appendTimes() && brokers.isPresent()) {
             IntendedDifferenceFilter.follow(brokers.get(), clock);
         } else {
             clock.setMillis(clock.millis() + 1 + calls.random().nextInt(3));
         }
-        SortedMap<Integer, Appended> expected = model.produce(topic, request);
+        SortedMap<Integer, ProduceOutcome> expected = model.produce(topic, request);
         brokers.ifPresent(answer -> assertThat(IntendedDifferenceFilter.comparable(answer))
                 .as("broker, produce to %s, %s", request.keySet(), this)
                 .isEqualTo(IntendedDifferenceFilter.comparable(expected)));
@@ -136,7 +136,7 @@ final class RandomRequestsCheck {
         step++;
         long offset =
                 calls.deletionOffset(model.logStartOffset(topic, partition), model.highWatermark(topic, partition));
-        Trimmed expected = model.deleteRecords(topic, partition, offset);
+        DeleteRecordsOutcome expected = model.deleteRecords(topic, partition, offset);
         String question = "delete " + partition + " to " + offset + ", " + this;
         broker.ifPresent(kafka -> assertThat(kafka.deleteRecords(topic, partition, offset))
                 .as("broker, " + question)
@@ -163,9 +163,9 @@ final class RandomRequestsCheck {
     }
 
     private void list(long timestamp) {
-        List<Listed> expected = model.listOffsets(topic, calls.partitions(), timestamp);
+        List<ListOffsetsOutcome> expected = model.listOffsets(topic, calls.partitions(), timestamp);
         broker.ifPresent(kafka -> {
-            List<Listed> answers = kafka.listOffsets(topic, calls.partitions(), timestamp);
+            List<ListOffsetsOutcome> answers = kafka.listOffsets(topic, calls.partitions(), timestamp);
             for (int partition = 0; partition < answers.size(); partition++) {
                 long low = model.logStartOffset(topic, partition);
                 assertThat(IntendedDifferenceFilter.corrected(
@@ -180,7 +180,7 @@ final class RandomRequestsCheck {
     }
 
     private void fetch(int partition, long offset, int maxSizeBytes) {
-        Read expected = model.fetch(topic, partition, offset, maxSizeBytes);
+        FetchOutcome expected = model.fetch(topic, partition, offset, maxSizeBytes);
         String question = "fetch " + partition + " from " + offset + ", " + maxSizeBytes + " bytes, " + this;
         broker.ifPresent(kafka -> assertThat(kafka.fetch(topic, partition, offset, maxSizeBytes))
                 .as("broker, " + question)

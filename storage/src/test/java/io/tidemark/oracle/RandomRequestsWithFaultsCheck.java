@@ -2,10 +2,10 @@ package io.tidemark.oracle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.oracle.ComparedLog.Appended;
-import io.tidemark.oracle.ComparedLog.Listed;
-import io.tidemark.oracle.ComparedLog.Read;
-import io.tidemark.oracle.ComparedLog.Trimmed;
+import io.tidemark.oracle.ComparedLog.DeleteRecordsOutcome;
+import io.tidemark.oracle.ComparedLog.FetchOutcome;
+import io.tidemark.oracle.ComparedLog.ListOffsetsOutcome;
+import io.tidemark.oracle.ComparedLog.ProduceOutcome;
 import io.tidemark.record.Bytes;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.ManualClock;
@@ -80,14 +80,14 @@ final class RandomRequestsWithFaultsCheck {
     }
 
     private void produce(SortedMap<Integer, Bytes> request) {
-        SortedMap<Integer, Appended> answers = faulty.produce(topic, request);
+        SortedMap<Integer, ProduceOutcome> answers = faulty.produce(topic, request);
         if (answers.values().stream().anyMatch(answer -> answer.error() == UNKNOWN)) {
             faults.applyLateCalls();
         }
         answers.forEach((partition, answer) -> settle(partition, single(partition, request), answer));
     }
 
-    private void settle(int partition, SortedMap<Integer, Bytes> batch, Appended answer) {
+    private void settle(int partition, SortedMap<Integer, Bytes> batch, ProduceOutcome answer) {
         long high = model.highWatermark(topic, partition);
         boolean outage = OUTAGES.contains(answer.error());
         outages += outage ? 1 : 0;
@@ -97,7 +97,7 @@ final class RandomRequestsWithFaultsCheck {
         assertThat(answer.error())
                 .as("answer to an append that was applied, %s", this)
                 .isNotEqualTo(Errors.KAFKA_STORAGE_ERROR);
-        SortedMap<Integer, Appended> expected = model.produce(topic, batch);
+        SortedMap<Integer, ProduceOutcome> expected = model.produce(topic, batch);
         if (outage) {
             assertThat(cleanHigh(partition))
                     .as("after an unknown append, %s", this)
@@ -113,7 +113,7 @@ final class RandomRequestsWithFaultsCheck {
         long low = model.logStartOffset(topic, partition);
         long high = model.highWatermark(topic, partition);
         long offset = calls.deletionOffset(low, high);
-        Trimmed answer = faulty.deleteRecords(topic, partition, offset);
+        DeleteRecordsOutcome answer = faulty.deleteRecords(topic, partition, offset);
         if (!OUTAGES.contains(answer.error())) {
             assertThat(answer)
                     .as("delete to %d, %s", offset, this)
@@ -154,8 +154,8 @@ final class RandomRequestsWithFaultsCheck {
     }
 
     private void list(ComparedLog log, long timestamp) {
-        List<Listed> expected = model.listOffsets(topic, calls.partitions(), timestamp);
-        List<Listed> answers = log.listOffsets(topic, calls.partitions(), timestamp);
+        List<ListOffsetsOutcome> expected = model.listOffsets(topic, calls.partitions(), timestamp);
+        List<ListOffsetsOutcome> answers = log.listOffsets(topic, calls.partitions(), timestamp);
         for (int partition = 0; partition < answers.size(); partition++) {
             if (isAnswer(answers.get(partition).error())) {
                 assertThat(answers.get(partition))
@@ -166,7 +166,7 @@ final class RandomRequestsWithFaultsCheck {
     }
 
     private void fetch(ComparedLog log, int partition, long offset, int maxSizeBytes) {
-        Read answer = log.fetch(topic, partition, offset, maxSizeBytes);
+        FetchOutcome answer = log.fetch(topic, partition, offset, maxSizeBytes);
         if (isAnswer(answer.error())) {
             assertThat(answer)
                     .as("fetch %d from %d, %d bytes, %s", partition, offset, maxSizeBytes, this)

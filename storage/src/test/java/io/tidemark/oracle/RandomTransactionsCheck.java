@@ -2,8 +2,8 @@ package io.tidemark.oracle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.oracle.ComparedLog.Listed;
-import io.tidemark.oracle.ComparedLog.Read;
+import io.tidemark.oracle.ComparedLog.FetchOutcome;
+import io.tidemark.oracle.ComparedLog.ListOffsetsOutcome;
 import io.tidemark.record.Bytes;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -117,7 +117,7 @@ final class RandomTransactionsCheck {
         // Kafka, but not in Tidemark.
         for (long target : deletes ? new long[] {-2} : new long[] {-1, -2, -3, 0, time(), time()}) {
             same("offset at " + target, broker.listCommitted(topic, target), tidemark.listCommitted(topic, target));
-            Listed unused = both.listOffset(topic, target);
+            ListOffsetsOutcome unused = both.listOffset(topic, target);
         }
     }
 
@@ -137,7 +137,7 @@ final class RandomTransactionsCheck {
     }
 
     /** Normalizes the producer ids in the batches, because Kafka and Tidemark assign different ids. */
-    private Read shape(Read read, boolean brokers) {
+    private FetchOutcome shape(FetchOutcome read, boolean brokers) {
         List<Bytes> batches = read.batches().stream()
                 .map(batch -> {
                     byte[] bytes = batch.toByteArray();
@@ -146,7 +146,7 @@ final class RandomTransactionsCheck {
                     return RawBatch.withCrc(bytes);
                 })
                 .toList();
-        return new Read(
+        return new FetchOutcome(
                 read.error(),
                 read.highWatermark(),
                 Math.max(read.lastStableOffset(), read.logStartOffset()),

@@ -2,7 +2,7 @@ package io.tidemark.oracle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.oracle.ComparedLog.Listed;
+import io.tidemark.oracle.ComparedLog.ListOffsetsOutcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -70,7 +70,7 @@ class RetentionMatchesKafkaIT {
         long nextMs = agoMs(Duration.ofMinutes(-1));
         pair.append(ComparedRetentionTopic.batch(nextMs, SIZE_BYTES));
         assertThat(pair.retain()).isEqualTo(2);
-        assertThat(both.listOffset(topic, 0)).isEqualTo(Listed.of(2, nextMs));
+        assertThat(both.listOffset(topic, 0)).isEqualTo(ListOffsetsOutcome.of(2, nextMs));
     }
 
     /**

@@ -46,11 +46,11 @@ final class TidemarkLog implements ComparedLog {
     }
 
     @Override
-    public SortedMap<Integer, Appended> produce(String topic, SortedMap<Integer, Bytes> batches) {
+    public SortedMap<Integer, ProduceOutcome> produce(String topic, SortedMap<Integer, Bytes> batches) {
         List<PartitionBatch> sent = new ArrayList<>();
         batches.forEach((partition, batch) -> sent.add(new PartitionBatch(partition(topic, partition), batch)));
         List<ResultOrError<BatchAppendResult>> answers = tidemark.produce(new ProduceRequest(Optional.empty(), sent));
-        SortedMap<Integer, Appended> appended = new TreeMap<>();
+        SortedMap<Integer, ProduceOutcome> appended = new TreeMap<>();
         for (int i = 0; i < sent.size(); i++) {
             appended.put(
                     sent.get(i).partition().partition(),
@@ -60,7 +60,7 @@ final class TidemarkLog implements ComparedLog {
     }
 
     @Override
-    public List<Listed> listOffsets(String topic, int partitions, long timestamp) {
+    public List<ListOffsetsOutcome> listOffsets(String topic, int partitions, long timestamp) {
         List<ListOffsetsRequest.OffsetQuery> asked = new ArrayList<>();
         for (int partition = 0; partition < partitions; partition++) {
             asked.add(new ListOffsetsRequest.OffsetQuery(partition(topic, partition), timestamp, Optional.empty()));
@@ -68,19 +68,20 @@ final class TidemarkLog implements ComparedLog {
         return listOffsets(asked);
     }
 
-    List<Listed> listOffsets(List<ListOffsetsRequest.OffsetQuery> asked) {
+    List<ListOffsetsOutcome> listOffsets(List<ListOffsetsRequest.OffsetQuery> asked) {
         return listOffsets(IsolationLevel.READ_UNCOMMITTED, asked);
     }
 
-    List<Listed> listOffsets(IsolationLevel isolation, List<ListOffsetsRequest.OffsetQuery> asked) {
+    List<ListOffsetsOutcome> listOffsets(IsolationLevel isolation, List<ListOffsetsRequest.OffsetQuery> asked) {
         return tidemark.listOffsets(new ListOffsetsRequest(isolation, false, asked)).stream()
-                .map(answer -> answered(answer, TidemarkLog::listed, refusal -> Listed.refused(errorOf(refusal))))
+                .map(answer ->
+                        answered(answer, TidemarkLog::listed, refusal -> ListOffsetsOutcome.refused(errorOf(refusal))))
                 .toList();
     }
 
     /** Fetches without waiting for new records. On failure, all returned offsets are -1, as in Kafka. */
     @Override
-    public Read fetch(String topic, int partition, long offset, int maxSizeBytes) {
+    public FetchOutcome fetch(String topic, int partition, long offset, int maxSizeBytes) {
         return read(fetchAnswer(new FetchRequest(
                 partition(topic, partition),
                 offset,
@@ -90,16 +91,16 @@ final class TidemarkLog implements ComparedLog {
                 Optional.empty())));
     }
 
-    static Read read(FetchResult answer) {
+    static FetchOutcome read(FetchResult answer) {
         if (answer instanceof FetchedBatches fetched) {
-            return new Read(
+            return new FetchOutcome(
                     Errors.NONE,
                     fetched.highWatermark(),
                     fetched.lastStableOffset(),
                     fetched.logStartOffset(),
                     fetched.batches().stream().map(StoredBatch::bytesWithOffset).toList());
         }
-        return Read.refused(
+        return FetchOutcome.refused(
                 answer instanceof FetchResult.OutOfRange outOfRange
                         ? errorOf(outOfRange.details())
                         : errorOf(((FetchResult.FailedFetch) answer).details()));
@@ -110,27 +111,27 @@ final class TidemarkLog implements ComparedLog {
     }
 
     @Override
-    public Trimmed deleteRecords(String topic, int partition, long offset) {
+    public DeleteRecordsOutcome deleteRecords(String topic, int partition, long offset) {
         Optional<Long> before = offset == -1 ? Optional.empty() : Optional.of(offset);
         return answered(
                 tidemark.deleteRecords(new DeleteRecordsRequest(
                                 new TopicName(topic),
                                 List.of(new DeleteRecordsRequest.PartitionDeletion(partition, before))))
                         .get(0),
-                low -> new Trimmed(Errors.NONE, low),
-                refusal -> new Trimmed(errorOf(refusal), -1));
+                low -> new DeleteRecordsOutcome(Errors.NONE, low),
+                refusal -> new DeleteRecordsOutcome(errorOf(refusal), -1));
     }
 
     static TopicPartition partition(String topic, int partition) {
         return new TopicPartition(new TopicName(topic), partition);
     }
 
-    static Appended answered(ResultOrError<BatchAppendResult> answer) {
+    static ProduceOutcome answered(ResultOrError<BatchAppendResult> answer) {
         return answered(answer, TidemarkLog::appended, TidemarkLog::refused);
     }
 
-    private static Appended appended(BatchAppendResult produced) {
-        return new Appended(
+    private static ProduceOutcome appended(BatchAppendResult produced) {
+        return new ProduceOutcome(
                 Errors.NONE,
                 produced.baseOffset(),
                 produced.logAppendTimeMs().orElse(-1L),
@@ -138,8 +139,8 @@ final class TidemarkLog implements ComparedLog {
                 List.of());
     }
 
-    private static Appended refused(KafkaErrorDetails refusal) {
-        return new Appended(
+    private static ProduceOutcome refused(KafkaErrorDetails refusal) {
+        return new ProduceOutcome(
                 errorOf(refusal),
                 -1,
                 -1,
@@ -147,8 +148,8 @@ final class TidemarkLog implements ComparedLog {
                 refusal.recordErrors().stream().map(RecordError::batchIndex).toList());
     }
 
-    private static Listed listed(OffsetLookupResult listed) {
-        return new Listed(
+    private static ListOffsetsOutcome listed(OffsetLookupResult listed) {
+        return new ListOffsetsOutcome(
                 Errors.NONE,
                 listed.offset().orElse(-1L),
                 listed.timestampMs().orElse(-1L),

@@ -4,8 +4,8 @@ import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.log.ListOffsetsRequest;
-import io.tidemark.oracle.ComparedLog.Appended;
-import io.tidemark.oracle.ComparedLog.Listed;
+import io.tidemark.oracle.ComparedLog.ListOffsetsOutcome;
+import io.tidemark.oracle.ComparedLog.ProduceOutcome;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.TailWriter;
 import io.tidemark.partition.TopicCache;
@@ -53,7 +53,7 @@ final class TidemarkTransactions {
         this.markers = new TransactionMarkerWriter(topics, tails, environment);
     }
 
-    Appended produce(String topic, String transactionalId, Bytes batch) {
+    ProduceOutcome produce(String topic, String transactionalId, Bytes batch) {
         PartitionBatch sent = new PartitionBatch(TidemarkLog.partition(topic, 0), batch);
         return TidemarkLog.answered(append.produce(new ProduceRequest(Optional.of(transactionalId), List.of(sent)))
                 .get(0));
@@ -69,7 +69,7 @@ final class TidemarkTransactions {
                 true);
     }
 
-    Listed listCommitted(String topic, long timestamp) {
+    ListOffsetsOutcome listCommitted(String topic, long timestamp) {
         if (overNetwork.isPresent()) {
             return overNetwork.get().listCommitted(topic, timestamp);
         }

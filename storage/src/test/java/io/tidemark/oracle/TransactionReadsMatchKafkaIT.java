@@ -2,10 +2,10 @@ package io.tidemark.oracle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.oracle.ComparedLog.Appended;
-import io.tidemark.oracle.ComparedLog.Listed;
-import io.tidemark.oracle.ComparedLog.Read;
-import io.tidemark.oracle.ComparedLog.Trimmed;
+import io.tidemark.oracle.ComparedLog.DeleteRecordsOutcome;
+import io.tidemark.oracle.ComparedLog.FetchOutcome;
+import io.tidemark.oracle.ComparedLog.ListOffsetsOutcome;
+import io.tidemark.oracle.ComparedLog.ProduceOutcome;
 import io.tidemark.oracle.ReadCommittedResult.Aborted;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.record.Bytes;
@@ -45,10 +45,10 @@ class TransactionReadsMatchKafkaIT {
     @Test
     void readCommittedListOffsetsStopsAtTheLastStableOffset() {
         String topic = openTransactionBetweenPlainBatches();
-        assertThat(both.listCommitted(topic, 100)).isEqualTo(Listed.of(0, 100));
-        assertThat(both.listCommitted(topic, 150)).isEqualTo(Listed.NO_MATCH);
-        assertThat(both.listCommitted(topic, 250)).isEqualTo(Listed.NO_MATCH);
-        assertThat(both.listCommitted(topic, -3)).isEqualTo(Listed.NO_MATCH);
+        assertThat(both.listCommitted(topic, 100)).isEqualTo(ListOffsetsOutcome.of(0, 100));
+        assertThat(both.listCommitted(topic, 150)).isEqualTo(ListOffsetsOutcome.NO_MATCH);
+        assertThat(both.listCommitted(topic, 250)).isEqualTo(ListOffsetsOutcome.NO_MATCH);
+        assertThat(both.listCommitted(topic, -3)).isEqualTo(ListOffsetsOutcome.NO_MATCH);
         assertThat(both.listCommitted(topic, -2)).isEqualTo(latest(0));
     }
 
@@ -62,7 +62,7 @@ class TransactionReadsMatchKafkaIT {
         assertThat(read.aborted()).isEmpty();
         for (long offset = 1; offset <= 3; offset++) {
             assertThat(both.fetchCommitted(topic, offset, MANY_BYTES).read())
-                    .isEqualTo(new Read(Errors.NONE, 3, 1, 0, List.of()));
+                    .isEqualTo(new FetchOutcome(Errors.NONE, 3, 1, 0, List.of()));
         }
         assertThat(both.fetchCommitted(topic, 4, MANY_BYTES).read().error()).isEqualTo(Errors.OFFSET_OUT_OF_RANGE);
     }
@@ -72,9 +72,9 @@ class TransactionReadsMatchKafkaIT {
     void readCommittedListOffsetsFindsAbortedRecordsAndMarkers() {
         String topic = openTransactionBetweenPlainBatches();
         long markerMs = both.end(topic, false);
-        assertThat(both.listCommitted(topic, 150)).isEqualTo(Listed.of(1, 200));
-        assertThat(both.listCommitted(topic, 301)).isEqualTo(Listed.of(3, markerMs));
-        assertThat(both.listCommitted(topic, -3)).isEqualTo(Listed.of(3, markerMs));
+        assertThat(both.listCommitted(topic, 150)).isEqualTo(ListOffsetsOutcome.of(1, 200));
+        assertThat(both.listCommitted(topic, 301)).isEqualTo(ListOffsetsOutcome.of(3, markerMs));
+        assertThat(both.listCommitted(topic, -3)).isEqualTo(ListOffsetsOutcome.of(3, markerMs));
     }
 
     @Tag("D36")
@@ -94,11 +94,11 @@ class TransactionReadsMatchKafkaIT {
     @Test
     void deletingUncommittedRecordsAdvancesTheLastStableOffset() {
         String topic = openTransactionBetweenPlainBatches();
-        assertThat(both.logs().deleteRecords(topic, 0, -1)).isEqualTo(new Trimmed(Errors.NONE, 3));
+        assertThat(both.logs().deleteRecords(topic, 0, -1)).isEqualTo(new DeleteRecordsOutcome(Errors.NONE, 3));
         both.append(topic, RawBatch.of(400));
         assertThat(both.listCommitted(topic, -1)).isEqualTo(latest(3));
         assertThat(both.fetchCommitted(topic, 3, MANY_BYTES).read())
-                .isEqualTo(new Read(Errors.NONE, 4, 3, 3, List.of()));
+                .isEqualTo(new FetchOutcome(Errors.NONE, 4, 3, 3, List.of()));
 
         ProducerEpoch aborted = both.current();
         both.end(topic, false);
@@ -129,7 +129,7 @@ class TransactionReadsMatchKafkaIT {
         assertThat(both.logs().broker().produce(topic, transactional).error())
                 .isEqualTo(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
         assertThat(both.logs().tidemark().produce(topic, transactional))
-                .isEqualTo(Appended.refused(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED));
+                .isEqualTo(ProduceOutcome.refused(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED));
     }
 
     @Tag("D74")
@@ -215,7 +215,7 @@ class TransactionReadsMatchKafkaIT {
         return topic;
     }
 
-    private static Listed latest(long offset) {
-        return new Listed(Errors.NONE, offset, -1, 0);
+    private static ListOffsetsOutcome latest(long offset) {
+        return new ListOffsetsOutcome(Errors.NONE, offset, -1, 0);
     }
 }

@@ -71,8 +71,8 @@ class BatchValidatorAgainstKafkaTest {
 
     private void compare(long seed) {
         RandomBatch batch = RandomBatch.of(new SplittableRandom(seed));
-        KafkaValidator.Result kafka = KafkaValidator.validate(batch.raw(), batch.rules(), RandomBatch.NOW_MS);
-        KafkaValidator.Result tidemark = validate(batch);
+        KafkaValidator.ValidationResult kafka = KafkaValidator.validate(batch.raw(), batch.rules(), RandomBatch.NOW_MS);
+        KafkaValidator.ValidationResult tidemark = validate(batch);
         Errors error = tidemark.error();
         if (tidemark.equals(kafka)) {
             countEqual(error);
@@ -94,17 +94,18 @@ class BatchValidatorAgainstKafkaTest {
         reasons.forEach(reason -> differences.merge(reason, 1, Integer::sum));
     }
 
-    private KafkaValidator.Result validate(RandomBatch batch) {
+    private KafkaValidator.ValidationResult validate(RandomBatch batch) {
         ResultOrError<ValidatedBatch> answer =
                 validator.prepare(batch.raw(), batch.rules(), Instant.ofEpochMilli(RandomBatch.NOW_MS));
         if (answer instanceof ResultOrError.Success<ValidatedBatch> success) {
-            return KafkaValidator.Result.accepted(
+            return KafkaValidator.ValidationResult.accepted(
                     success.value().bytes(), success.value().maxTimestampMs());
         }
         KafkaErrorDetails refusal = ((ResultOrError.Failure<ValidatedBatch>) answer).details();
         List<Integer> invalidRecords =
                 refusal.recordErrors().stream().map(RecordError::batchIndex).toList();
-        return KafkaValidator.Result.rejected(Errors.forCode(refusal.error().code()), invalidRecords);
+        return KafkaValidator.ValidationResult.rejected(
+                Errors.forCode(refusal.error().code()), invalidRecords);
     }
 
     private void countEqual(Errors error) {

@@ -37,17 +37,17 @@ final class KafkaValidator {
      * @param invalidRecords indexes of the invalid records in the batch
      * @param stored the batch as Kafka stores it; empty for a rejected batch
      */
-    record Result(Errors error, List<Integer> invalidRecords, Bytes stored, long maxTimestampMs) {
-        static Result accepted(Bytes stored, long maxTimestampMs) {
-            return new Result(Errors.NONE, List.of(), stored, maxTimestampMs);
+    record ValidationResult(Errors error, List<Integer> invalidRecords, Bytes stored, long maxTimestampMs) {
+        static ValidationResult accepted(Bytes stored, long maxTimestampMs) {
+            return new ValidationResult(Errors.NONE, List.of(), stored, maxTimestampMs);
         }
 
-        static Result rejected(Errors error, List<Integer> invalidRecords) {
-            return new Result(error, invalidRecords, Bytes.EMPTY, -1);
+        static ValidationResult rejected(Errors error, List<Integer> invalidRecords) {
+            return new ValidationResult(error, invalidRecords, Bytes.EMPTY, -1);
         }
     }
 
-    static Result validate(Bytes raw, BatchValidationSettings rules, long nowMs) {
+    static ValidationResult validate(Bytes raw, BatchValidationSettings rules, long nowMs) {
         try {
             return check(
                     MemoryRecords.readableRecords(
@@ -55,17 +55,17 @@ final class KafkaValidator {
                     rules,
                     nowMs);
         } catch (RecordValidationException e) {
-            return Result.rejected(
+            return ValidationResult.rejected(
                     Errors.forException(e.invalidException()),
                     e.recordErrors().stream().map(error -> error.batchIndex).toList());
         } catch (ApiException e) {
-            return Result.rejected(Errors.forException(e), List.of());
+            return ValidationResult.rejected(Errors.forException(e), List.of());
         } catch (RuntimeException | Error e) {
-            return Result.rejected(Errors.UNKNOWN_SERVER_ERROR, List.of());
+            return ValidationResult.rejected(Errors.UNKNOWN_SERVER_ERROR, List.of());
         }
     }
 
-    private static Result check(MemoryRecords records, BatchValidationSettings rules, long nowMs) {
+    private static ValidationResult check(MemoryRecords records, BatchValidationSettings rules, long nowMs) {
         ProduceRequest.validateRecords((short) 13, records);
         MutableRecordBatch batch = records.batches().iterator().next();
         if (batch.baseOffset() != 0) {
@@ -89,7 +89,7 @@ final class KafkaValidator {
         if (size > rules.segmentSizeBytes()) {
             throw new RecordBatchTooLargeException("segment " + size);
         }
-        return Result.accepted(Bytes.copyOf(result.validatedRecords().buffer()), result.maxTimestampMs());
+        return ValidationResult.accepted(Bytes.copyOf(result.validatedRecords().buffer()), result.maxTimestampMs());
     }
 
     private static LogValidator validator(

@@ -19,9 +19,9 @@ import java.util.function.Consumer;
  */
 public final class IndexEntryRecorder extends ForwardingItemStore {
     private final ItemStore items;
-    private final List<Written> written = new CopyOnWriteArrayList<>();
+    private final List<WrittenIndexEntry> written = new CopyOnWriteArrayList<>();
 
-    private record Written(String partition, TimeIndexEntry entry) {}
+    private record WrittenIndexEntry(String partition, TimeIndexEntry entry) {}
 
     public IndexEntryRecorder(ItemStore items) {
         super(items);
@@ -35,7 +35,7 @@ public final class IndexEntryRecorder extends ForwardingItemStore {
     public int assertAllTrue(PartitionId partition) {
         StoredPartition log = StoredPartition.read(items, partition);
         String key = PartitionHead.key(partition).partitionKey();
-        List<Written> own =
+        List<WrittenIndexEntry> own =
                 written.stream().filter(entry -> entry.partition().equals(key)).toList();
         own.forEach(entry -> log.assertTrue(entry.entry()));
         log.assertMaximumCovers();
@@ -49,7 +49,8 @@ public final class IndexEntryRecorder extends ForwardingItemStore {
 
     @Override
     public ConditionalWriteResult<Item> put(ItemKey key, Item item, List<ItemCondition> conditions) {
-        StoredPartition.entryIn(key, item).ifPresent(entry -> written.add(new Written(key.partitionKey(), entry)));
+        StoredPartition.entryIn(key, item)
+                .ifPresent(entry -> written.add(new WrittenIndexEntry(key.partitionKey(), entry)));
         return super.put(key, item, conditions);
     }
 }

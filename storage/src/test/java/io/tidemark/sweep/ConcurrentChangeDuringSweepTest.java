@@ -27,7 +27,7 @@ final class ConcurrentChangeDuringSweepTest {
 
     /** What another process does while the sweep is running. */
     @SuppressWarnings("ImmutableEnumChecker") // the lambdas have no state
-    enum ConcurrentChange {
+    enum ChangeDuringSweep {
         APPEND((env, topic) -> env.append(topic, 0, 1_000)),
         APPEND_TO_ANOTHER((env, topic) -> env.append(topic, 1, 2_000)),
         /** Appends so many batches that the tail is sealed into a page. */
@@ -52,14 +52,14 @@ final class ConcurrentChangeDuringSweepTest {
 
         private final BiConsumer<SweepEnvironment, Topic> action;
 
-        ConcurrentChange(BiConsumer<SweepEnvironment, Topic> action) {
+        ChangeDuringSweep(BiConsumer<SweepEnvironment, Topic> action) {
             this.action = action;
         }
     }
 
     @ParameterizedTest
-    @EnumSource(ConcurrentChange.class)
-    void orphanSweepKeepsReferencedObjectsDespiteConcurrentChanges(ConcurrentChange other) {
+    @EnumSource(ChangeDuringSweep.class)
+    void orphanSweepKeepsReferencedObjectsDespiteConcurrentChanges(ChangeDuringSweep other) {
         int calls = callsOfASweep();
         for (int at = 1; at <= calls; at++) {
             String where = other + " before call " + at;

@@ -26,7 +26,7 @@ import io.tidemark.functions.route.HttpLambdaFunction;
 import io.tidemark.functions.route.PathTemplate;
 import io.tidemark.functions.route.Route;
 import io.tidemark.functions.route.RouteTable;
-import io.tidemark.functions.shipped.IamActionInterceptor.Action;
+import io.tidemark.functions.shipped.IamActionInterceptor.IamAction;
 import io.tidemark.maintenance.MaintenanceStepName;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
@@ -71,7 +71,7 @@ final class IamActionCollector {
             new ObjectMapper().configure(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES, false);
 
     private final AwsStores stores;
-    private final Map<String, Set<Action>> actions = new HashMap<>();
+    private final Map<String, Set<IamAction>> actions = new HashMap<>();
     private final Set<String> operations = new HashSet<>();
     private final Set<String> steps = new HashSet<>();
     private final List<SubscribedPartition> started = new ArrayList<>();
@@ -84,7 +84,7 @@ final class IamActionCollector {
     }
 
     /** Exercises all Lambda functions, and returns the IAM actions that each one needed. */
-    Map<String, Set<Action>> run() {
+    Map<String, Set<IamAction>> run() {
         IamActionInterceptor.take();
         topics();
         records();

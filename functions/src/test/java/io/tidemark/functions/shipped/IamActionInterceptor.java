@@ -31,7 +31,7 @@ public final class IamActionInterceptor implements ExecutionInterceptor {
             "CompleteMultipartUpload", "PutObject",
             "ListObjectsV2", "ListBucket");
 
-    private static final Set<Action> ACTIONS = new HashSet<>();
+    private static final Set<IamAction> ACTIONS = new HashSet<>();
 
     /**
      * An IAM action on a resource.
@@ -39,7 +39,7 @@ public final class IamActionInterceptor implements ExecutionInterceptor {
      * @param name such as {@code s3:GetObject}
      * @param resource the last part of the ARN, such as {@code table/tidemark-log}, or bucket and key
      */
-    record Action(String name, String resource) {
+    record IamAction(String name, String resource) {
         @Override
         public String toString() {
             return name + " on " + resource;
@@ -47,9 +47,9 @@ public final class IamActionInterceptor implements ExecutionInterceptor {
     }
 
     /** Returns the actions that were recorded since this method was last called. */
-    static Set<Action> take() {
+    static Set<IamAction> take() {
         synchronized (ACTIONS) {
-            Set<Action> taken = Set.copyOf(ACTIONS);
+            Set<IamAction> taken = Set.copyOf(ACTIONS);
             ACTIONS.clear();
             return taken;
         }
@@ -99,7 +99,7 @@ public final class IamActionInterceptor implements ExecutionInterceptor {
 
     private static void add(String name, String resource) {
         synchronized (ACTIONS) {
-            ACTIONS.add(new Action(name, resource));
+            ACTIONS.add(new IamAction(name, resource));
         }
     }
 }

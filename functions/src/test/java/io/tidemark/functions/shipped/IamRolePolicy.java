@@ -1,7 +1,7 @@
 package io.tidemark.functions.shipped;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tidemark.functions.shipped.IamActionInterceptor.Action;
+import io.tidemark.functions.shipped.IamActionInterceptor.IamAction;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  *
  * @param allowed an element for each pair of action and resource; the resource can contain the wildcard {@code *}
  */
-record IamRolePolicy(Set<Action> allowed) {
+record IamRolePolicy(Set<IamAction> allowed) {
     IamRolePolicy {
         allowed = Set.copyOf(allowed);
     }
@@ -22,11 +22,11 @@ record IamRolePolicy(Set<Action> allowed) {
      * as allowed.
      */
     static IamRolePolicy read(JsonNode policy) {
-        Set<Action> allowed = new HashSet<>();
+        Set<IamAction> allowed = new HashSet<>();
         for (JsonNode statement : policy.path("Statement")) {
             for (JsonNode action : statement.path("Action")) {
                 for (JsonNode resource : statement.path("Resource")) {
-                    allowed.add(new Action(action.asText(), lastPart(resource.asText())));
+                    allowed.add(new IamAction(action.asText(), lastPart(resource.asText())));
                 }
             }
         }
@@ -34,20 +34,20 @@ record IamRolePolicy(Set<Action> allowed) {
     }
 
     /** Returns the IAM actions that the function used without permission. */
-    List<Action> denied(Set<Action> called) {
+    List<IamAction> denied(Set<IamAction> called) {
         return called.stream()
                 .filter(action -> allowed.stream().noneMatch(each -> covers(each, action)))
                 .toList();
     }
 
     /** Returns the allowed actions that the function did not call. */
-    List<Action> unused(Set<Action> called) {
+    List<IamAction> unused(Set<IamAction> called) {
         return allowed.stream()
                 .filter(each -> called.stream().noneMatch(action -> covers(each, action)))
                 .toList();
     }
 
-    private static boolean covers(Action allowed, Action called) {
+    private static boolean covers(IamAction allowed, IamAction called) {
         String resource = Pattern.quote(allowed.resource()).replace("*", "\\E.*\\Q");
         return allowed.name().equals(called.name()) && called.resource().matches(resource);
     }

@@ -3,13 +3,13 @@ package io.tidemark.functions.shipped;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.functions.http.StrictJsonMapper;
-import io.tidemark.functions.shipped.IamActionInterceptor.Action;
+import io.tidemark.functions.shipped.IamActionInterceptor.IamAction;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class IamRolePolicyTest {
-    private static final Action GET_ITEM = new Action("dynamodb:GetItem", "table/log");
-    private static final Action GET_OBJECT = new Action("s3:GetObject", "log/data/1/a");
+    private static final IamAction GET_ITEM = new IamAction("dynamodb:GetItem", "table/log");
+    private static final IamAction GET_OBJECT = new IamAction("s3:GetObject", "log/data/1/a");
 
     private final IamRolePolicy policy = IamRolePolicy.read(StrictJsonMapper.read("""
         {"Statement":[
@@ -25,15 +25,15 @@ class IamRolePolicyTest {
 
     @Test
     void awsCallWithoutMatchingIamPermissionIsReported() {
-        Action otherAction = new Action("dynamodb:PutItem", "table/log");
-        Action otherTable = new Action("dynamodb:GetItem", "table/log2");
-        Action otherPrefix = new Action("s3:GetObject", "log/segments/a");
+        IamAction otherAction = new IamAction("dynamodb:PutItem", "table/log");
+        IamAction otherTable = new IamAction("dynamodb:GetItem", "table/log2");
+        IamAction otherPrefix = new IamAction("s3:GetObject", "log/segments/a");
         assertThat(policy.denied(Set.of(GET_ITEM, otherAction, otherTable, otherPrefix)))
                 .containsExactlyInAnyOrder(otherAction, otherTable, otherPrefix);
     }
 
     @Test
     void unusedIamPermissionIsReported() {
-        assertThat(policy.unused(Set.of(GET_ITEM))).containsExactly(new Action("s3:GetObject", "log/data/*"));
+        assertThat(policy.unused(Set.of(GET_ITEM))).containsExactly(new IamAction("s3:GetObject", "log/data/*"));
     }
 }

@@ -2,7 +2,7 @@ package io.tidemark.functions.shipped;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tidemark.functions.SnapStartWarmup;
-import io.tidemark.functions.shipped.IamActionInterceptor.Action;
+import io.tidemark.functions.shipped.IamActionInterceptor.IamAction;
 import io.tidemark.store.aws.AwsSettings;
 import io.tidemark.store.aws.AwsStores;
 import java.io.IOException;
@@ -58,10 +58,10 @@ public final class TerraformRolesCheck {
                 new ObjectMapper().readTree(Path.of(arguments[0]).toFile()));
         TerraformRolesCheck roles = new TerraformRolesCheck();
         try (AwsStores stores = open(stack, URI.create(arguments[1]))) {
-            Map<String, Set<Action>> called = new IamActionCollector(stores).run();
+            Map<String, Set<IamAction>> called = new IamActionCollector(stores).run();
             for (TerraformResources.Function function : stack.functions().values()) {
                 String handler = text(function, "QUARKUS_LAMBDA_HANDLER");
-                Set<Action> actions = called.getOrDefault(handler, Set.of());
+                Set<IamAction> actions = called.getOrDefault(handler, Set.of());
                 roles.checkCalled(handler, function.role(), actions);
                 roles.checkAllowed(handler, function.role(), actions);
                 // The SnapStart warm-up must work with the permissions that the function already needs.
@@ -75,8 +75,8 @@ public final class TerraformRolesCheck {
     }
 
     /** Reports permissions that a Lambda function has but never uses. {@link #NOT_CALLED} lists the exceptions. */
-    private void checkCalled(String handler, IamRolePolicy role, Set<Action> called) {
-        for (Action action : role.unused(called)) {
+    private void checkCalled(String handler, IamRolePolicy role, Set<IamAction> called) {
+        for (IamAction action : role.unused(called)) {
             String onlyHere = handler + " " + action.name();
             String exception = NOT_CALLED.containsKey(onlyHere) ? onlyHere : action.name();
             if (NOT_CALLED.containsKey(exception)) {
@@ -87,7 +87,7 @@ public final class TerraformRolesCheck {
         }
     }
 
-    private void checkAllowed(String handler, IamRolePolicy role, Set<Action> called) {
+    private void checkAllowed(String handler, IamRolePolicy role, Set<IamAction> called) {
         role.denied(called)
                 .forEach(action -> problems.add(handler + " calls " + action + ", but its role does not allow it."));
     }

@@ -35,7 +35,7 @@ final class MirrorMakerIT {
      * A cluster that MirrorMaker knows as {@code alias}. The test creates one topic and one consumer group in each
      * cluster.
      */
-    private record Cluster(String alias, String bootstrapServers) {
+    private record MirroredCluster(String alias, String bootstrapServers) {
         String topic() {
             return "orders-of-" + alias;
         }
@@ -122,9 +122,10 @@ final class MirrorMakerIT {
     @Test
     void consumerGroupsResumeOnMirroredTopicsInBothDirections() throws Exception {
         try (TestServer server = new TestServer()) {
-            Cluster kafka = new Cluster("kafka", KafkaBroker.running().bootstrapServers());
-            Cluster tidemark = new Cluster("tidemark", server.bootstrapServers());
-            for (Cluster cluster : List.of(kafka, tidemark)) {
+            MirroredCluster kafka =
+                    new MirroredCluster("kafka", KafkaBroker.running().bootstrapServers());
+            MirroredCluster tidemark = new MirroredCluster("tidemark", server.bootstrapServers());
+            for (MirroredCluster cluster : List.of(kafka, tidemark)) {
                 cluster.create();
                 cluster.write(0, BEFORE);
                 assertThat(cluster.read(cluster.group(), cluster.topic(), BEFORE))
@@ -143,7 +144,7 @@ final class MirrorMakerIT {
     }
 
     /** Checks that the mirrored topic has all records, and that the group resumes where it stopped in the source. */
-    private static void checkCopy(Cluster source, Cluster target) throws Exception {
+    private static void checkCopy(MirroredCluster source, MirroredCluster target) throws Exception {
         target.awaitCommitted(source.group(), source.copy(), BEFORE);
         source.write(BEFORE, AFTER);
 
@@ -151,7 +152,7 @@ final class MirrorMakerIT {
         assertThat(target.read("another", source.copy(), BEFORE + AFTER)).isEqualTo(values(0, BEFORE + AFTER));
     }
 
-    private static Map<String, String> configs(Cluster kafka, Cluster tidemark) {
+    private static Map<String, String> configs(MirroredCluster kafka, MirroredCluster tidemark) {
         return Map.ofEntries(
                 Map.entry("clusters", "kafka,tidemark"),
                 Map.entry("kafka.bootstrap.servers", kafka.bootstrapServers()),

@@ -45,7 +45,7 @@ class WebPageIT {
         assumeTrue(program.isPresent(), "there is no Chromium");
         server = ServerProcess.start("--port", "0", "--kafka-port", "0", "--in-memory");
         url = server.url();
-        DocumentationCommands.Result tour = DocumentationCommands.run("docs/tour.md", url);
+        DocumentationCommands.SessionResult tour = DocumentationCommands.run("docs/tour.md", url);
         assertThat(tour.status()).as(tour.output()).isZero();
         browser = HeadlessBrowser.start(program.get(), profile);
     }

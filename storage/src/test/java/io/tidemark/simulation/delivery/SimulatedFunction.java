@@ -26,16 +26,16 @@ final class SimulatedFunction {
     private static final String POISON = "poison";
 
     private final Random random;
-    private final List<Event> history = new ArrayList<>();
+    private final List<DeliveryOrSeek> history = new ArrayList<>();
     private boolean isBroken;
 
     /** A delivery of records to the subscriber, or a seek of the subscription to another offset. */
-    private sealed interface Event {
+    private sealed interface DeliveryOrSeek {
         int partition();
 
-        record Called(int partition, long first, Set<Long> handled) implements Event {}
+        record Called(int partition, long first, Set<Long> handled) implements DeliveryOrSeek {}
 
-        record Moved(int partition, long offset) implements Event {}
+        record Moved(int partition, long offset) implements DeliveryOrSeek {}
     }
 
     SimulatedFunction(Random random) {
@@ -59,7 +59,7 @@ final class SimulatedFunction {
      * reports the records that the seek skips as an error.
      */
     void moved(int partition, long offset) {
-        history.add(new Event.Moved(partition, offset));
+        history.add(new DeliveryOrSeek.Moved(partition, offset));
     }
 
     /**
@@ -84,7 +84,7 @@ final class SimulatedFunction {
         while (!isBroken && bad < records.size() && !isPoison(records.get(bad))) {
             bad++;
         }
-        history.add(new Event.Called(partition, offsets.get(0), Set.copyOf(offsets.subList(0, bad))));
+        history.add(new DeliveryOrSeek.Called(partition, offsets.get(0), Set.copyOf(offsets.subList(0, bad))));
         if (bad == records.size()) {
             return new SubscriberInvoker.Answer.Handled();
         }
@@ -108,14 +108,14 @@ final class SimulatedFunction {
             Set<Long> done = new HashSet<>(dead.getOrDefault(partition, Set.of()));
             Set<Long> sinceMove = new HashSet<>(done);
             long start = 0;
-            for (Event event : history) {
-                if (event.partition() == partition && event instanceof Event.Called called) {
+            for (DeliveryOrSeek event : history) {
+                if (event.partition() == partition && event instanceof DeliveryOrSeek.Called called) {
                     assertThat(offsets.stream().filter(offset -> offset < called.first()))
                             .as("handled before offset %d of partition %d", called.first(), partition)
                             .allMatch(done::contains);
                     done.addAll(called.handled());
                     sinceMove.addAll(called.handled());
-                } else if (event.partition() == partition && event instanceof Event.Moved moved) {
+                } else if (event.partition() == partition && event instanceof DeliveryOrSeek.Moved moved) {
                     start = moved.offset();
                     done.addAll(offsets.stream()
                             .filter(offset -> offset < moved.offset())
@@ -135,6 +135,7 @@ final class SimulatedFunction {
      * simulations.
      */
     Map<Integer, Long> calls() {
-        return history.stream().collect(Collectors.groupingBy(Event::partition, TreeMap::new, Collectors.counting()));
+        return history.stream()
+                .collect(Collectors.groupingBy(DeliveryOrSeek::partition, TreeMap::new, Collectors.counting()));
     }
 }

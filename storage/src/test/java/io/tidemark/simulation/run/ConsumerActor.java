@@ -38,7 +38,7 @@ final class ConsumerActor implements Runnable {
 
     private void read(FetchedBatches fetched, int mark) {
         assertThat(model.during(mark))
-                .contains(new PartitionSimulationModel.LogState(fetched.logStartOffset(), fetched.highWatermark()));
+                .contains(new PartitionSimulationModel.LogBounds(fetched.logStartOffset(), fetched.highWatermark()));
         long next = reading.next();
         if (fetched.batches().isEmpty()) {
             assertThat(next).isEqualTo(fetched.highWatermark());

@@ -47,7 +47,7 @@ record LookupClientActor(
     }
 
     private static OffsetLookupResult scan(
-            PartitionSimulationModel model, PartitionSimulationModel.LogState state, long timestamp) {
+            PartitionSimulationModel model, PartitionSimulationModel.LogBounds state, long timestamp) {
         if (timestamp == LATEST) {
             return at(state.high(), Optional.empty());
         }

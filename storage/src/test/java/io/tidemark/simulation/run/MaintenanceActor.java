@@ -54,7 +54,7 @@ record MaintenanceActor(
     }
 
     private void deleteRecords() {
-        PartitionSimulationModel.LogState now = model.now();
+        PartitionSimulationModel.LogBounds now = model.now();
         long before = now.low() + random.nextLong(now.high() - now.low() + 1);
         Optional<ResultOrError<Long>> answer = process.ask(log -> log.deleteRecords(new DeleteRecordsRequest(
                         TopicEnvironment.TOPIC,

@@ -85,7 +85,7 @@ final class PartitionSimulation {
      * results must match the records that the simulation has appended.
      */
     private void checkAtRest() {
-        PartitionSimulationModel.LogState now = model.now();
+        PartitionSimulationModel.LogBounds now = model.now();
         List<StoredRecord> records = TopicEnvironment.readFrom(env.process(), 0, now.low());
         assertThat(records).hasSize((int) (now.high() - now.low()));
         records.forEach(found -> assertThat(found).isEqualTo(model.recordAt(found.offset())));

@@ -23,13 +23,13 @@ import java.util.function.Function;
  */
 final class PartitionSimulationModel {
     private final TopicEnvironment env;
-    private final ModelHistory<LogState> states = new ModelHistory<>(new LogState(0, 0));
+    private final ModelHistory<LogBounds> states = new ModelHistory<>(new LogBounds(0, 0));
     private final List<BatchReferenceWithOffset> batches = new ArrayList<>();
     private final Map<Long, StoredRecord> records = new HashMap<>();
     private final List<Runnable> claims = new ArrayList<>();
 
     /** State of the log at one moment: its log start ({@code low}) and its high watermark ({@code high}). */
-    record LogState(long low, long high) {}
+    record LogBounds(long low, long high) {}
 
     PartitionSimulationModel(TopicEnvironment env) {
         this.env = env;
@@ -41,8 +41,8 @@ final class PartitionSimulationModel {
      */
     void observe() {
         PartitionHead head = env.head(0);
-        LogState last = now();
-        LogState next = new LogState(head.offsets().low(), head.offsets().high());
+        LogBounds last = now();
+        LogBounds next = new LogBounds(head.offsets().low(), head.offsets().high());
         assertThat(next.low()).as("log start").isBetween(last.low(), next.high());
         assertThat(next.high()).as("high watermark").isGreaterThanOrEqualTo(last.high());
         assertThat(head.offsets().sealed())
@@ -54,7 +54,7 @@ final class PartitionSimulationModel {
         states.add(next);
     }
 
-    LogState now() {
+    LogBounds now() {
         return states.now();
     }
 
@@ -62,7 +62,7 @@ final class PartitionSimulationModel {
         return states.mark();
     }
 
-    List<LogState> during(int mark) {
+    List<LogBounds> during(int mark) {
         return states.during(mark);
     }
 
@@ -96,15 +96,15 @@ final class PartitionSimulationModel {
      * @param answer the actual result
      * @param scan computes the expected result for a given log state
      */
-    void claimScan(String question, int startMark, Object answer, Function<LogState, Object> scan) {
-        List<LogState> during = during(startMark);
+    void claimScan(String question, int startMark, Object answer, Function<LogBounds, Object> scan) {
+        List<LogBounds> during = during(startMark);
         claim(() -> assertThat(during.stream().map(scan))
                 .as("%s at %s", question, during)
                 .contains(answer));
     }
 
     /** Returns the first record in the given log state whose timestamp is at least {@code timestampMs}. */
-    Optional<StoredRecord> scan(LogState state, long timestampMs) {
+    Optional<StoredRecord> scan(LogBounds state, long timestampMs) {
         for (long offset = state.low(); offset < state.high(); offset++) {
             if (recordAt(offset).timestampMs() >= timestampMs) {
                 return Optional.of(recordAt(offset));
@@ -114,7 +114,7 @@ final class PartitionSimulationModel {
     }
 
     /** Returns the first record with the largest timestamp in the given log state. */
-    Optional<StoredRecord> scanMaximum(LogState state) {
+    Optional<StoredRecord> scanMaximum(LogBounds state) {
         Optional<StoredRecord> best = Optional.empty();
         for (long offset = state.low(); offset < state.high(); offset++) {
             StoredRecord found = recordAt(offset);

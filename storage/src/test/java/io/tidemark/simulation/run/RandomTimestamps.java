@@ -8,10 +8,10 @@ import java.util.Random;
  */
 final class RandomTimestamps {
     private final Random random;
-    private final Kind kind;
+    private final TimestampPattern kind;
     private long latestMs;
 
-    private enum Kind {
+    private enum TimestampPattern {
         SCATTERED,
         RISING,
         EQUAL,
@@ -20,7 +20,7 @@ final class RandomTimestamps {
 
     RandomTimestamps(Random random) {
         this.random = random;
-        this.kind = Kind.values()[random.nextInt(Kind.values().length)];
+        this.kind = TimestampPattern.values()[random.nextInt(TimestampPattern.values().length)];
     }
 
     long[] next(int count) {

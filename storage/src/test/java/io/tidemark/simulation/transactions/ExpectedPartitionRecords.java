@@ -26,8 +26,8 @@ final class ExpectedPartitionRecords {
     private final TopicEnvironment env;
     private final PartitionId partition;
     private final CoordinatorItemCheck coordinator;
-    private final ModelHistory<LogState> states = new ModelHistory<>(new LogState(0, 0, 0));
-    private final List<Entry> entries = new ArrayList<>();
+    private final ModelHistory<TransactionalLogBounds> states = new ModelHistory<>(new TransactionalLogBounds(0, 0, 0));
+    private final List<BatchOrMarker> entries = new ArrayList<>();
     private final Map<String, Long> offsets = new HashMap<>();
     private final Map<String, Integer> newestOfSender = new HashMap<>();
     private final Map<ProducerTransaction, Long> open = new HashMap<>();
@@ -37,7 +37,7 @@ final class ExpectedPartitionRecords {
      * State of the log at one moment: log start ({@code low}), high watermark ({@code high}) and last stable offset
      * ({@code stable}).
      */
-    record LogState(long low, long high, long stable) {}
+    record TransactionalLogBounds(long low, long high, long stable) {}
 
     /**
      * One batch or marker of the partition.
@@ -45,7 +45,7 @@ final class ExpectedPartitionRecords {
      * @param transaction the transaction of the batch, or the transaction that the marker ends; empty for other batches
      * @param records records of the batch; empty for a marker
      */
-    record Entry(
+    record BatchOrMarker(
             long baseOffset, long lastOffset, Optional<ProducerTransaction> transaction, List<StoredRecord> records) {}
 
     ExpectedPartitionRecords(TopicEnvironment env, PartitionId partition, CoordinatorItemCheck coordinator) {
@@ -60,8 +60,9 @@ final class ExpectedPartitionRecords {
      * @return whether READ_COMMITTED consumers may now get more records
      */
     boolean observe(PartitionHead head) {
-        LogState last = now();
-        LogState next = new LogState(head.offsets().low(), head.offsets().high(), head.lastStableOffset());
+        TransactionalLogBounds last = now();
+        TransactionalLogBounds next =
+                new TransactionalLogBounds(head.offsets().low(), head.offsets().high(), head.lastStableOffset());
         assertThat(next.low()).as("log start").isBetween(last.low(), next.high());
         assertThat(next.high()).as("high watermark").isGreaterThanOrEqualTo(last.high());
         assertThat(next.stable()).as("last stable offset").isBetween(Math.max(last.stable(), next.low()), next.high());
@@ -102,7 +103,7 @@ final class ExpectedPartitionRecords {
         transaction.ifPresent(k -> takeInTransaction(k, batch.baseOffset()));
         List<StoredRecord> records = stored.records();
         records.forEach(found -> addRecord(found, stored.producer().isPresent()));
-        entries.add(new Entry(batch.baseOffset(), batch.lastOffset(), transaction, records));
+        entries.add(new BatchOrMarker(batch.baseOffset(), batch.lastOffset(), transaction, records));
     }
 
     private static ProducerTransaction openOf(ProducerIdAndSequence idAndSequence, PartitionHead head) {
@@ -152,7 +153,7 @@ final class ExpectedPartitionRecords {
         assertThat(coordinator.decision(transaction))
                 .as("result of %s", transaction)
                 .hasValue(marker.result() == TransactionResult.COMMIT);
-        entries.add(new Entry(offset, offset, Optional.of(transaction), List.of()));
+        entries.add(new BatchOrMarker(offset, offset, Optional.of(transaction), List.of()));
     }
 
     /** Checks that an ended transaction has its marker and, if aborted, its {@link AbortedTransaction} item. */
@@ -169,7 +170,7 @@ final class ExpectedPartitionRecords {
         }
     }
 
-    LogState now() {
+    TransactionalLogBounds now() {
         return states.now();
     }
 
@@ -177,7 +178,7 @@ final class ExpectedPartitionRecords {
         return states.mark();
     }
 
-    List<LogState> during(int mark) {
+    List<TransactionalLogBounds> during(int mark) {
         return states.during(mark);
     }
 
@@ -193,7 +194,7 @@ final class ExpectedPartitionRecords {
         if (from == end) {
             return records;
         }
-        for (Entry entry : entries) {
+        for (BatchOrMarker entry : entries) {
             if (entry.lastOffset() >= from && entry.baseOffset() < end && (!committed || isCommitted(entry))) {
                 entry.records().stream()
                         .filter(found -> found.offset() >= from && found.offset() < end)
@@ -203,7 +204,7 @@ final class ExpectedPartitionRecords {
         return records;
     }
 
-    private boolean isCommitted(Entry entry) {
+    private boolean isCommitted(BatchOrMarker entry) {
         return entry.transaction()
                 .map(k -> coordinator
                         .decision(k)
@@ -216,7 +217,7 @@ final class ExpectedPartitionRecords {
      */
     void acknowledged(String value, long offset, Optional<ProducerTransaction> transaction) {
         assertThat(offsets).as("acknowledged").containsEntry(value, offset);
-        Entry entry = entries.stream()
+        BatchOrMarker entry = entries.stream()
                 .filter(each -> each.baseOffset() <= offset && each.lastOffset() >= offset)
                 .findFirst()
                 .orElseThrow();

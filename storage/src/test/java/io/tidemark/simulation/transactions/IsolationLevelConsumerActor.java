@@ -71,7 +71,7 @@ final class IsolationLevelConsumerActor implements Runnable {
 
     private void read(FetchedBatches fetched, int mark) {
         assertThat(partition.during(mark))
-                .contains(new ExpectedPartitionRecords.LogState(
+                .contains(new ExpectedPartitionRecords.TransactionalLogBounds(
                         fetched.logStartOffset(), fetched.highWatermark(), fetched.lastStableOffset()));
         long end = committed() ? fetched.lastStableOffset() : fetched.highWatermark();
         long next = reading.next();

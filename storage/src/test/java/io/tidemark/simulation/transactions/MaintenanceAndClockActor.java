@@ -112,7 +112,8 @@ final class MaintenanceAndClockActor implements Runnable {
 
     private void deleteRecords() {
         int partition = random.nextInt(model.partitionCount());
-        ExpectedPartitionRecords.LogState now = model.partition(partition).now();
+        ExpectedPartitionRecords.TransactionalLogBounds now =
+                model.partition(partition).now();
         long before = now.low() + random.nextLong((now.high() - now.low()) / 2 + 1);
         Optional<ResultOrError<Long>> answer = process.ask(log -> log.deleteRecords(new DeleteRecordsRequest(
                         TopicEnvironment.TOPIC,

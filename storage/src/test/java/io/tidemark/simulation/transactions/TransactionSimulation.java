@@ -209,7 +209,8 @@ final class TransactionSimulation {
         assertThat(model.coordinator().unended()).isEmpty();
         for (int i = 0; i < model.partitionCount(); i++) {
             assertThat(env.head(i).transactions()).isEqualTo(OpenTransactions.NONE);
-            ExpectedPartitionRecords.LogState now = model.partition(i).now();
+            ExpectedPartitionRecords.TransactionalLogBounds now =
+                    model.partition(i).now();
             assertThat(now.stable()).isEqualTo(now.high());
             model.readCommitted(i);
         }

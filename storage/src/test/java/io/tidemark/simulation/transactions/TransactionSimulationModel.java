@@ -97,7 +97,8 @@ final class TransactionSimulationModel {
      * exactly the records that the model expects.
      */
     void readCommitted(int partition) {
-        ExpectedPartitionRecords.LogState now = partitions.get(partition).now();
+        ExpectedPartitionRecords.TransactionalLogBounds now =
+                partitions.get(partition).now();
         long from = now.low() + random.nextLong(now.stable() - now.low() + 1);
         assertThat(readCommitted(partition, from, now.stable()))
                 .as("committed records of %d from %d at %s", partition, from, now)

@@ -19,8 +19,8 @@ final class InProcessS3 {
      */
     static AwsSettings newBucket() {
         String bucket = "tidemark-test-" + UUID.randomUUID();
-        AwsTestEndpoint.createBucket(Holder.ENDPOINT, bucket);
-        return AwsTestEndpoint.settings("none", bucket, Holder.ENDPOINT);
+        AwsTestEndpoint.createBucket(SharedS3Endpoint.ENDPOINT, bucket);
+        return AwsTestEndpoint.settings("none", bucket, SharedS3Endpoint.ENDPOINT);
     }
 
     private static URI start() {
@@ -37,7 +37,7 @@ final class InProcessS3 {
         }
     }
 
-    private static final class Holder {
+    private static final class SharedS3Endpoint {
         private static final URI ENDPOINT = start();
     }
 }

@@ -25,7 +25,7 @@ final class LocalStack {
 
     /** Returns the URL of LocalStack, or an empty result if Docker does not run. */
     static Optional<URI> endpoint() {
-        return Holder.ENDPOINT;
+        return SharedEmulatorEndpoint.ENDPOINT;
     }
 
     /**
@@ -55,7 +55,7 @@ final class LocalStack {
         }
     }
 
-    private static final class Holder {
+    private static final class SharedEmulatorEndpoint {
         private static final Optional<URI> ENDPOINT = start();
     }
 }

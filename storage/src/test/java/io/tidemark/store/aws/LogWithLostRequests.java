@@ -51,7 +51,7 @@ final class LogWithLostRequests {
                 .isInstanceOf(ResultOrError.Success.class);
     }
 
-    record Entry(long offset, long timestampMs, String value) {}
+    record FetchedValue(long offset, long timestampMs, String value) {}
 
     /**
      * Appends one record, while requests to S3 and DynamoDB may get lost. If {@code idAndSequence} is present, the
@@ -74,8 +74,8 @@ final class LogWithLostRequests {
     }
 
     /** Reads all records of the topic without injected failures, to show what is really stored. */
-    List<Entry> all() {
-        List<Entry> entries = new ArrayList<>();
+    List<FetchedValue> all() {
+        List<FetchedValue> entries = new ArrayList<>();
         long offset = 0;
         long end = 1;
         while (offset < end) {
@@ -90,7 +90,7 @@ final class LogWithLostRequests {
             FetchedBatches fetched = (FetchedBatches) answer;
             fetched.batches().stream()
                     .flatMap(batch -> batch.records().stream())
-                    .map(record -> new Entry(
+                    .map(record -> new FetchedValue(
                             record.offset(),
                             record.timestampMs(),
                             record.value().orElseThrow().utf8()))

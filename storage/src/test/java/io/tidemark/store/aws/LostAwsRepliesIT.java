@@ -7,7 +7,7 @@ import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ProducerIdAndSequence;
 import io.tidemark.record.ResultOrError;
-import io.tidemark.store.aws.LogWithLostRequests.Entry;
+import io.tidemark.store.aws.LogWithLostRequests.FetchedValue;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -59,11 +59,11 @@ class LostAwsRepliesIT {
         LogWithLostRequests log = logWithOneBatch("plain-" + fault, WIRE.stores(fault));
         PROXY.injectOnce("UpdateItem", fault);
         assertThat(baseOffset(log.produce("second", 20, Optional.empty()))).isEqualTo(1);
-        assertThat(log.all()).extracting(Entry::value).containsExactly("first", "second");
+        assertThat(log.all()).extracting(FetchedValue::value).containsExactly("first", "second");
         assertSent("UpdateItem", headUpdates(fault), fault);
         assertSent("PutItem", 1, fault);
         PROXY.releaseLate();
-        assertThat(log.all()).extracting(Entry::value).containsExactly("first", "second");
+        assertThat(log.all()).extracting(FetchedValue::value).containsExactly("first", "second");
     }
 
     @WithEachTemporaryFault
@@ -75,7 +75,7 @@ class LostAwsRepliesIT {
         assertSent("UpdateItem", headUpdates(fault), fault);
         PROXY.releaseLate();
         assertThat(baseOffset(log.produce("second", 20, idAndSequence))).isEqualTo(1);
-        assertThat(log.all()).extracting(Entry::value).containsExactly("first", "second");
+        assertThat(log.all()).extracting(FetchedValue::value).containsExactly("first", "second");
     }
 
     @WithEachTemporaryFault
@@ -86,7 +86,7 @@ class LostAwsRepliesIT {
         assertSent("PutItem", fault == AwsConnectionFault.NONE ? 1 : 2, fault);
         assertSent("UpdateItem", 1, fault);
         PROXY.releaseLate();
-        assertThat(log.all()).extracting(Entry::value).containsExactly("first", "second");
+        assertThat(log.all()).extracting(FetchedValue::value).containsExactly("first", "second");
     }
 
     /**
@@ -111,7 +111,7 @@ class LostAwsRepliesIT {
         assertThat(PROXY.reached("UpdateItem"))
                 .as("the late first attempt, the update that rejects it, and the second attempt")
                 .isGreaterThanOrEqualTo(3);
-        assertThat(log.all()).extracting(Entry::value).containsExactly("first", "second");
+        assertThat(log.all()).extracting(FetchedValue::value).containsExactly("first", "second");
     }
 
     @ParameterizedTest
@@ -171,7 +171,7 @@ class LostAwsRepliesIT {
         Optional<Long> expected = log.all().stream()
                 .filter(entry -> entry.timestampMs() >= timestampMs)
                 .findFirst()
-                .map(Entry::offset);
+                .map(FetchedValue::offset);
         ResultOrError<Optional<Long>> answer = log.lookUp(timestampMs);
         if (answer instanceof ResultOrError.Success<Optional<Long>> success) {
             assertThat(success.value())
@@ -182,10 +182,10 @@ class LostAwsRepliesIT {
         }
     }
 
-    private static void check(List<Entry> log, Map<String, Long> acknowledged, Set<String> unknown, long seed) {
+    private static void check(List<FetchedValue> log, Map<String, Long> acknowledged, Set<String> unknown, long seed) {
         Map<String, Long> found = new HashMap<>();
         for (int i = 0; i < log.size(); i++) {
-            Entry entry = log.get(i);
+            FetchedValue entry = log.get(i);
             assertThat(entry.offset()).as("seed %d, offsets have no gaps", seed).isEqualTo(i);
             assertThat(found.put(entry.value(), entry.offset()))
                     .as("seed %d, %s is stored once", seed, entry.value())

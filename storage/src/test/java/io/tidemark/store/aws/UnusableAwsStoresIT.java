@@ -43,7 +43,9 @@ class UnusableAwsStoresIT {
         PROXY.reset();
         assertThat(log.lookUp(10)).isEqualTo(ResultOrError.of(Optional.of(0L)));
         assertThat(log.produce("second", 20, Optional.empty())).isInstanceOf(ResultOrError.Success.class);
-        assertThat(log.all()).extracting(LogWithLostRequests.Entry::value).containsExactly("first", "second");
+        assertThat(log.all())
+                .extracting(LogWithLostRequests.FetchedValue::value)
+                .containsExactly("first", "second");
     }
 
     private static void assertRejected(ResultOrError<?> answer, Kind kind) {

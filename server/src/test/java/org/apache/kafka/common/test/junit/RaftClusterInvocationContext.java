@@ -47,12 +47,12 @@ public final class RaftClusterInvocationContext implements TestTemplateInvocatio
     private static final Duration MAX_THREAD_END = Duration.ofSeconds(10);
 
     private final String name;
-    private final Cluster cluster;
+    private final SingleServerCluster cluster;
 
     /** Called by Kafka's test extension. */
     public RaftClusterInvocationContext(String name, ClusterConfig config, boolean isCombined) {
         this.name = name;
-        this.cluster = new Cluster(config);
+        this.cluster = new SingleServerCluster(config);
     }
 
     @Override
@@ -69,7 +69,7 @@ public final class RaftClusterInvocationContext implements TestTemplateInvocatio
     }
 
     /** One Tidemark server. It has no broker objects, so tests that look into brokers do not work. */
-    private static final class Cluster implements ClusterInstance {
+    private static final class SingleServerCluster implements ClusterInstance {
         private final ClusterConfig config;
 
         /** All threads of the server. A new thread belongs to the group of the thread that creates it. */
@@ -78,7 +78,7 @@ public final class RaftClusterInvocationContext implements TestTemplateInvocatio
         private Optional<TestServer> server = Optional.empty();
         private boolean isStopped;
 
-        Cluster(ClusterConfig config) {
+        SingleServerCluster(ClusterConfig config) {
             this.config = config;
         }
 

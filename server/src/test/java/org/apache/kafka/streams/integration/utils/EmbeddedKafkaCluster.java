@@ -113,11 +113,11 @@ public final class EmbeddedKafkaCluster {
     }
 
     @FunctionalInterface
-    private interface Action {
+    private interface AdminCall {
         void run(Admin admin) throws ExecutionException, InterruptedException;
     }
 
-    private void administrate(Action action) {
+    private void administrate(AdminCall action) {
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrapServers()))) {
             action.run(admin);
         } catch (ExecutionException | InterruptedException e) {
