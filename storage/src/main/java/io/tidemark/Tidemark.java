@@ -47,12 +47,14 @@ import io.tidemark.transaction.InitProducerIdParameters;
 import io.tidemark.transaction.TransactionCoordinator;
 import io.tidemark.transaction.TransactionDescription;
 import io.tidemark.transaction.TransactionMarkerWriter;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
 /**
@@ -226,13 +228,15 @@ public final class Tidemark {
      *
      * @param maxSizeBytes maximum size of all batches together. Only the first partition that has records may exceed
      *     this size.
+     * @param buffers allocates a buffer of the given size, for example {@code ByteBuffer::allocate}. Several threads
+     *     may call it. The returned batches are valid until the caller reuses these buffers.
      * @return one result for each request, in the order of the requests
      */
-    public List<FetchResult> fetch(List<FetchRequest> requests, int maxSizeBytes) {
-        return multiPartitionFetch.fetch(requests, maxSizeBytes);
+    public List<FetchResult> fetch(List<FetchRequest> requests, int maxSizeBytes, IntFunction<ByteBuffer> buffers) {
+        return multiPartitionFetch.fetch(requests, maxSizeBytes, buffers);
     }
 
-    /** Returns the object that reads batches in the background, for later calls of {@link #fetch(List, int)}. */
+    /** Returns the object that reads batches in the background, for {@link #fetch(List, int, IntFunction)}. */
     public FetchPrefetcher prefetcher() {
         return prefetcher;
     }

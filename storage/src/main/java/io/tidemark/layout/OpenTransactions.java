@@ -3,6 +3,7 @@ package io.tidemark.layout;
 import io.tidemark.producer.ProducerTransaction;
 import io.tidemark.store.AttributePath;
 import io.tidemark.store.ItemValue;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -47,7 +48,7 @@ public record OpenTransactions(Map<ProducerTransaction, Long> open, Map<Producer
 
     /** Returns the first offset of the oldest open transaction. */
     public Optional<Long> lowestFirstOffset() {
-        return open.values().stream().min(Long::compare);
+        return open.isEmpty() ? Optional.empty() : Optional.of(Collections.min(open.values()));
     }
 
     /** Returns a copy with one more open transaction. */

@@ -3,29 +3,42 @@ package io.tidemark.log;
 import io.tidemark.layout.AbortedTransaction;
 import io.tidemark.partition.AbortedTransactionList;
 import io.tidemark.partition.BatchByteRange;
+import io.tidemark.partition.BatchLoader;
 import io.tidemark.partition.PartitionSnapshot;
 import io.tidemark.record.StoredBatch;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 
-/** Reads whole batches for one fetch request, up to its size limit. The first batch may exceed the limit. */
-record FetchBatchCollector(FetchRequest request, PartitionSnapshot snapshot) {
+/**
+ * Reads whole batches for one fetch request, up to its size limit. The first batch may exceed the limit.
+ *
+ * @param buffers allocates a buffer of the given size for the batches
+ */
+record FetchBatchCollector(FetchRequest request, PartitionSnapshot snapshot, IntFunction<ByteBuffer> buffers) {
+
+    /** Consecutive batches, and the part of a buffer that contains them. */
+    private record SelectedBatches(List<StoredBatch> batches, ByteBuffer bytes) {
+        static final SelectedBatches NONE = new SelectedBatches(List.of(), ByteBuffer.allocate(0));
+    }
 
     FetchedBatches read() {
         if (request.isolation() == IsolationLevel.READ_UNCOMMITTED) {
             return answer(batchesBefore(snapshot.highWatermark()), snapshot.highWatermark(), List.of());
         }
         if (request.offset() >= snapshot.lastStableOffset()) {
-            return answer(List.of(), request.offset(), List.of());
+            return answer(SelectedBatches.NONE, request.offset(), List.of());
         }
         AbortedTransactionList aborted = snapshot.abortedFrom(request.offset());
         return answer(batchesBefore(aborted.end()), aborted.end(), aborted.transactions());
     }
 
-    private FetchedBatches answer(List<StoredBatch> batches, long nextIfEmpty, List<AbortedTransaction> aborted) {
+    private FetchedBatches answer(SelectedBatches selected, long nextIfEmpty, List<AbortedTransaction> aborted) {
+        List<StoredBatch> batches = selected.batches();
         long next = batches.isEmpty()
                 ? nextIfEmpty
                 : batches.get(batches.size() - 1).lastOffset() + 1;
@@ -35,6 +48,7 @@ record FetchBatchCollector(FetchRequest request, PartitionSnapshot snapshot) {
                 snapshot.logStartOffset(),
                 next,
                 batches,
+                selected.bytes(),
                 abortedWithin(batches, next, aborted));
     }
 
@@ -63,24 +77,25 @@ record FetchBatchCollector(FetchRequest request, PartitionSnapshot snapshot) {
     }
 
     /**
-     * Reads batches from the requested offset to {@code end}, up to the size limit. Returns an empty list only if the
-     * range has no batches.
+     * Reads batches from the requested offset to {@code end}, up to the size limit. Returns no batches only if the
+     * range has none.
      */
-    private List<StoredBatch> batchesBefore(long end) {
+    private SelectedBatches batchesBefore(long end) {
         long from = request.offset();
         while (from < end) {
             List<BatchByteRange> ranges = rangesToRead(from, end);
             if (ranges.isEmpty()) {
-                return List.of();
+                return SelectedBatches.NONE;
             }
-            List<StoredBatch> batches = select(snapshot.loadAll(ranges), end);
-            if (!batches.isEmpty()) {
-                return batches;
+            ByteBuffer buffer = buffers.apply(BatchLoader.sizeBytes(ranges));
+            SelectedBatches selected = select(snapshot.loadAll(ranges, buffer), buffer, end);
+            if (!selected.batches().isEmpty()) {
+                return selected;
             }
             // Compaction may have removed the records at this offset. Try the next batch or segment block.
             from = ranges.get(0).lastOffset() + 1;
         }
-        return List.of();
+        return SelectedBatches.NONE;
     }
 
     private long maxSizeBytes() {
@@ -117,19 +132,22 @@ record FetchBatchCollector(FetchRequest request, PartitionSnapshot snapshot) {
     }
 
     /** Drops the batches that are outside the requested offsets or size limit. The first batch may have any size. */
-    private List<StoredBatch> select(List<StoredBatch> loaded, long end) {
+    private SelectedBatches select(List<StoredBatch> loaded, ByteBuffer buffer, long end) {
         List<StoredBatch> batches = new ArrayList<>();
-        long left = maxSizeBytes();
+        int skippedBytes = 0;
+        int sizeBytes = 0;
         for (StoredBatch batch : loaded) {
-            if (batch.lastOffset() < request.offset()) {
+            if (batches.isEmpty() && batch.lastOffset() < request.offset()) {
+                skippedBytes += batch.sizeBytes();
                 continue;
             }
-            left -= batch.sizeBytes();
-            if (batch.baseOffset() >= end || (left < 0 && !batches.isEmpty())) {
-                return batches;
+            boolean fits = batches.isEmpty() || sizeBytes + batch.sizeBytes() <= maxSizeBytes();
+            if (batch.baseOffset() >= end || !fits) {
+                break;
             }
             batches.add(batch);
+            sizeBytes += batch.sizeBytes();
         }
-        return batches;
+        return new SelectedBatches(batches, buffer.slice(skippedBytes, sizeBytes));
     }
 }

@@ -7,6 +7,7 @@ import io.tidemark.partition.TopicPartitionLookup;
 import io.tidemark.partition.TopicPartitionLookup.ResolvedPartition;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.store.RuntimeEnvironment;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -16,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,7 +34,7 @@ public final class FetchPrefetcher {
     static final int MAX_ANSWERS = 32;
 
     /** Maximum size of a prefetched response. It is Kafka's default for {@code max.partition.fetch.bytes}. */
-    static final int MAX_ANSWER_BYTES = 1 << 20;
+    public static final int MAX_ANSWER_BYTES = 1 << 20;
 
     /** A prefetched response expires after this time. */
     static final Duration MAX_AGE = Duration.ofSeconds(30);
@@ -69,7 +71,7 @@ public final class FetchPrefetcher {
         this.environment = environment;
     }
 
-    /** Returns whether the stores are on this machine. If so, serving prefetched batches needs no network call. */
+    /** Returns whether the stores are on this machine. If so, a fetch needs no network call. */
     public boolean hasLocalStores() {
         return hasLocalStores;
     }
@@ -87,17 +89,6 @@ public final class FetchPrefetcher {
             // the server is stopping, or cannot start a thread
             remove(request, prefetch);
         }
-    }
-
-    /** Returns whether the batches for this request are already in memory. */
-    public synchronized boolean isReady(FetchRequest request) {
-        Prefetch prefetch = prefetches.get(request);
-        return prefetch != null && prefetch.result().getNow(Optional.empty()).isPresent();
-    }
-
-    /** Returns true if no prefetch is running and no prefetched response is in memory. */
-    public synchronized boolean isEmpty() {
-        return prefetches.isEmpty();
     }
 
     private void run(FetchRequest request, Prefetch prefetch) {
@@ -128,15 +119,15 @@ public final class FetchPrefetcher {
     }
 
     /**
-     * Answers a request like {@link PartitionFetcher#fetch(FetchRequest)}. Uses the prefetched batches if they are
+     * Answers a request like {@link PartitionFetcher#fetch(FetchRequest, IntFunction)}. Uses the prefetched batches if they are
      * still valid.
      */
-    FetchResult fetch(FetchRequest request) {
+    FetchResult fetch(FetchRequest request, IntFunction<ByteBuffer> buffers) {
         return PartitionErrorConverter.guard(
                 request.partition(),
                 () -> take(request)
                         .flatMap(prefetch -> answer(request, prefetch))
-                        .orElseGet(() -> fetch.fetch(request)),
+                        .orElseGet(() -> fetch.fetch(request, buffers)),
                 FetchResult.FailedFetch::new);
     }
 
@@ -182,7 +173,7 @@ public final class FetchPrefetcher {
     }
 
     private synchronized Optional<Prefetch> take(FetchRequest request) {
-        return Optional.ofNullable(prefetches.remove(request));
+        return prefetches.isEmpty() ? Optional.empty() : Optional.ofNullable(prefetches.remove(request));
     }
 
     private synchronized void remove(FetchRequest request, Prefetch prefetch) {

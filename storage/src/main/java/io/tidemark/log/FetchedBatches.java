@@ -2,6 +2,7 @@ package io.tidemark.log;
 
 import io.tidemark.record.StoredBatch;
 import io.tidemark.record.TransactionResult;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -15,6 +16,7 @@ import java.util.Set;
  *
  * @param nextOffset where the next fetch must start. It can advance even if {@code batches} is empty.
  * @param batches complete batches in offset order. The first batch may begin before the requested offset, as in Kafka.
+ * @param bytes the same batches, one after the other, as a Kafka client gets them
  * @param abortedTransactions the aborted transactions with records in these batches, as in Kafka's Fetch response;
  *     empty for READ_UNCOMMITTED. {@link #visibleBatches} filters out their batches.
  */
@@ -24,6 +26,7 @@ public record FetchedBatches(
         long logStartOffset,
         long nextOffset,
         List<StoredBatch> batches,
+        ByteBuffer bytes,
         List<AbortedRecords> abortedTransactions)
         implements FetchResult {
 
@@ -74,6 +77,7 @@ public record FetchedBatches(
                 offsets.logStartOffset(),
                 offset,
                 List.of(),
+                ByteBuffer.allocate(0),
                 List.of());
     }
 
@@ -84,11 +88,7 @@ public record FetchedBatches(
 
     /** Returns the total size of the batches. */
     public int sizeBytes() {
-        int sizeBytes = 0;
-        for (StoredBatch batch : batches) {
-            sizeBytes += batch.sizeBytes();
-        }
-        return sizeBytes;
+        return bytes.remaining();
     }
 
     FetchedBatches withOffsets(PartitionOffsets offsets) {
@@ -98,6 +98,7 @@ public record FetchedBatches(
                 offsets.logStartOffset(),
                 nextOffset,
                 batches,
+                bytes,
                 abortedTransactions);
     }
 
@@ -107,6 +108,6 @@ public record FetchedBatches(
      * @param offset where this fetch started; the next fetch must start there again
      */
     FetchedBatches withoutBatches(long offset) {
-        return new FetchedBatches(highWatermark, lastStableOffset, logStartOffset, offset, List.of(), List.of());
+        return none(offsets(), offset);
     }
 }

@@ -2,10 +2,12 @@ package io.tidemark.log;
 
 import io.tidemark.partition.ParallelCalls;
 import io.tidemark.record.ResultOrError;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.IntFunction;
 
 /**
  * Reads several partitions with one size limit for all of them, like Kafka's Fetch. Does not wait for new records.
@@ -27,8 +29,9 @@ public final class MultiPartitionFetcher {
      *
      * @param maxSizeBytes maximum size of all batches together. As in Kafka, the first batch is returned even if it is
      *     too large. If no space is left for a partition, its result has watermarks but no batches.
+     * @param buffers allocates the buffers that batches are read into
      */
-    public List<FetchResult> fetch(List<FetchRequest> requests, int maxSizeBytes) {
+    public List<FetchResult> fetch(List<FetchRequest> requests, int maxSizeBytes, IntFunction<ByteBuffer> buffers) {
         List<FetchResult> answers = new ArrayList<>(requests.size());
         long left = Math.min(maxSizeBytes, PartitionFetcher.MAX_SIZE_BYTES);
         boolean isFirst = true;
@@ -41,7 +44,7 @@ public final class MultiPartitionFetcher {
             List<FetchRequest> group = rest.subList(0, countFitting(rest, left));
             int limit = (int) Math.max(left, 0);
             List<FetchResult> read =
-                    ParallelCalls.map(executor, group, request -> prefetcher.fetch(limited(request, limit)));
+                    ParallelCalls.map(executor, group, request -> prefetcher.fetch(limited(request, limit), buffers));
             for (int i = 0; i < group.size(); i++) {
                 long allowed = Math.min(left, group.get(i).maxSizeBytes());
                 FetchResult answer = isFirst ? read.get(i) : withoutLargeBatch(group.get(i), read.get(i), allowed);

@@ -9,7 +9,9 @@ import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.store.RuntimeEnvironment;
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.function.IntFunction;
 
 /**
  * Reads complete batches of one partition, like Kafka's Fetch. The first batch contains the requested offset, so it can
@@ -43,28 +45,34 @@ public final class PartitionFetcher {
      * maximum wait of the request.
      */
     public FetchResult fetch(FetchRequest request) {
-        return PartitionErrorConverter.guard(request.partition(), () -> answer(request), FetchResult.FailedFetch::new);
+        return fetch(request, ByteBuffer::allocate);
+    }
+
+    /** Works like {@link #fetch(FetchRequest)}, but reads the batches into a buffer from {@code buffers}. */
+    FetchResult fetch(FetchRequest request, IntFunction<ByteBuffer> buffers) {
+        return PartitionErrorConverter.guard(
+                request.partition(), () -> answer(request, buffers), FetchResult.FailedFetch::new);
     }
 
     /** Reads batches from a partition that the caller has already looked up. Does not wait for new records. */
     public FetchResult fetch(FetchRequest request, ResolvedPartition found) {
         return PartitionErrorConverter.guard(
-                request.partition(), () -> read(request, found), FetchResult.FailedFetch::new);
+                request.partition(), () -> read(request, found, ByteBuffer::allocate), FetchResult.FailedFetch::new);
     }
 
-    private FetchResult answer(FetchRequest request) {
+    private FetchResult answer(FetchRequest request, IntFunction<ByteBuffer> buffers) {
         ResultOrError<ResolvedPartition> found = LeaderEpochValidator.check(request.currentLeaderEpoch())
                 .then(current -> partitions.find(request.partition()));
         return found instanceof ResultOrError.Success<ResolvedPartition> success
-                ? poll(request, success.value())
+                ? poll(request, success.value(), buffers)
                 : new FetchResult.FailedFetch(((ResultOrError.Failure<ResolvedPartition>) found).details());
     }
 
-    private FetchResult poll(FetchRequest request, ResolvedPartition found) {
+    private FetchResult poll(FetchRequest request, ResolvedPartition found, IntFunction<ByteBuffer> buffers) {
         long waitMs = Math.min(request.maxWait().toMillis(), MAX_WAIT.toMillis());
         long attempts = 1 + waitMs / POLL_INTERVAL.toMillis();
         for (long attempt = 1; ; attempt++) {
-            FetchResult answer = read(request, found);
+            FetchResult answer = read(request, found, buffers);
             boolean isEmpty = answer instanceof FetchedBatches fetched && fetched.nextOffset() == request.offset();
             if (!isEmpty || attempt >= attempts) {
                 return answer;
@@ -76,16 +84,16 @@ public final class PartitionFetcher {
         }
     }
 
-    private FetchResult read(FetchRequest request, ResolvedPartition found) {
-        return reader.read(found.id(), snapshot -> read(request, snapshot))
+    private FetchResult read(FetchRequest request, ResolvedPartition found, IntFunction<ByteBuffer> buffers) {
+        return reader.read(found.id(), snapshot -> read(request, snapshot, buffers))
                 .orElseGet(() -> new FetchResult.FailedFetch(partitions.missingHead(found.topic())));
     }
 
-    private static FetchResult read(FetchRequest request, PartitionSnapshot snapshot) {
+    private static FetchResult read(FetchRequest request, PartitionSnapshot snapshot, IntFunction<ByteBuffer> buffers) {
         long low = snapshot.logStartOffset();
         long high = snapshot.highWatermark();
         if (request.offset() >= low && request.offset() <= high) {
-            return new FetchBatchCollector(request, snapshot).read();
+            return new FetchBatchCollector(request, snapshot, buffers).read();
         }
         KafkaErrorDetails refusal = new KafkaErrorDetails(
                 KafkaError.OFFSET_OUT_OF_RANGE,

@@ -9,6 +9,7 @@ import io.tidemark.record.StoredBatch;
 import io.tidemark.store.ObjectRange;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.topic.PartitionId;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -66,25 +67,54 @@ public final class BatchLoader {
      *     deleted it
      */
     public List<StoredBatch> load(List<BatchByteRange> ranges) {
+        return load(ranges, ByteBuffer.allocate(sizeBytes(ranges)));
+    }
+
+    /**
+     * Works like {@link #load(List)}, but reads into the given buffer. The batches then follow each other from its
+     * start, and contain their real offsets.
+     *
+     * @param target must have the {@link #sizeBytes size} of the ranges
+     */
+    public List<StoredBatch> load(List<BatchByteRange> ranges, ByteBuffer target) {
         List<List<BatchByteRange>> groups = adjacent(ranges);
+        // Local objects are read one by one, straight into the buffer. Others are first downloaded in parallel.
+        Optional<Iterator<Optional<Bytes>>> downloads =
+                objects.isLocal() ? Optional.empty() : Optional.of(download(groups));
+        List<StoredBatch> batches = new ArrayList<>();
+        int position = 0;
+        for (List<BatchByteRange> group : groups) {
+            ByteBuffer part = target.slice(position, sizeBytes(group));
+            position += part.capacity();
+            read(group.get(0).source(), downloads, part);
+            addBatches(batches, group, part.flip());
+        }
+        return batches;
+    }
+
+    private Iterator<Optional<Bytes>> download(List<List<BatchByteRange>> groups) {
         List<ObjectRange> objectRanges = new ArrayList<>(groups.size());
         for (List<BatchByteRange> group : groups) {
             if (group.get(0).source() instanceof BatchSource.Stored source) {
                 objectRanges.add(new ObjectRange(source.objectKey(), source.position(), sizeBytes(group)));
             }
         }
-        Iterator<Optional<Bytes>> contents = objects.getAll(objectRanges).iterator();
-        List<StoredBatch> batches = new ArrayList<>();
-        for (List<BatchByteRange> group : groups) {
-            BatchByteRange first = group.get(0);
-            if (first.source() instanceof BatchSource.GeneratedMarker source) {
-                Bytes marker = source.marker().bytes();
-                batches.add(checked(first, StoredBatch.at(first.baseOffset(), marker)));
-            } else {
-                addBatches(batches, group, contents.next());
-            }
+        return objects.getAll(objectRanges).iterator();
+    }
+
+    private void read(BatchSource source, Optional<Iterator<Optional<Bytes>>> downloads, ByteBuffer target) {
+        if (!(source instanceof BatchSource.Stored stored)) {
+            target.put(((BatchSource.GeneratedMarker) source).marker().bytes().asByteBuffer());
+        } else if (downloads.isPresent()) {
+            Bytes content = downloads.get().next().orElseThrow(() -> gone(stored));
+            target.put(content.asByteBuffer());
+        } else if (!objects.readInto(stored.objectKey(), stored.position(), target)) {
+            throw gone(stored);
         }
-        return batches;
+    }
+
+    private static StalePartitionHeadException gone(BatchSource.Stored source) {
+        return new StalePartitionHeadException("object " + source.objectKey() + " is gone");
     }
 
     /**
@@ -108,7 +138,8 @@ public final class BatchLoader {
         return groups;
     }
 
-    private static int sizeBytes(List<BatchByteRange> ranges) {
+    /** Returns the total size of the ranges. */
+    public static int sizeBytes(List<BatchByteRange> ranges) {
         int sizeBytes = 0;
         for (BatchByteRange range : ranges) {
             sizeBytes += range.sizeBytes();
@@ -117,19 +148,17 @@ public final class BatchLoader {
     }
 
     /** Splits the result of one ranged GET into batches, and adds them to {@code batches}. */
-    private static void addBatches(List<StoredBatch> batches, List<BatchByteRange> adjacent, Optional<Bytes> content) {
-        String key = ((BatchSource.Stored) adjacent.get(0).source()).objectKey();
-        Bytes bytes = content.orElseThrow(() -> new StalePartitionHeadException("object " + key + " is gone"));
+    private static void addBatches(List<StoredBatch> batches, List<BatchByteRange> adjacent, ByteBuffer bytes) {
         int position = 0;
         for (BatchByteRange range : adjacent) {
-            if (bytes.size() < position + range.sizeBytes()) {
+            if (bytes.limit() < position + range.sizeBytes()) {
                 throw damaged(range, "its object ends early");
             }
-            Bytes own = bytes.slice(position, range.sizeBytes());
+            ByteBuffer own = bytes.slice(position, range.sizeBytes());
             if (range.isBlock()) {
                 addBatches(batches, range, own);
             } else {
-                batches.add(checked(range, StoredBatch.at(range.baseOffset(), own)));
+                batches.add(checked(range, StoredBatch.withOffsetInPlace(range.baseOffset(), own)));
             }
             position += range.sizeBytes();
         }
@@ -139,19 +168,19 @@ public final class BatchLoader {
      * Parses one block of a segment, and adds its batches to {@code batches}. If only a part of the block was
      * requested, the bytes may end inside a batch. That incomplete batch is ignored.
      */
-    private static void addBatches(List<StoredBatch> batches, BatchByteRange range, Bytes block) {
+    private static void addBatches(List<StoredBatch> batches, BatchByteRange range, ByteBuffer block) {
         boolean isCut = ((BatchSource.Stored) range.source()).content() == BatchByteRange.ContentKind.CUT_BLOCK;
         int position = 0;
-        while (position < block.size()) {
-            Bytes rest = block.slice(position, block.size() - position);
+        while (position < block.limit()) {
+            ByteBuffer rest = block.slice(position, block.limit() - position);
             if (isCut && !StoredBatch.isComplete(rest)) {
                 return;
             }
-            if (rest.size() < BASE_OFFSET_SIZE_BYTES) {
+            if (rest.limit() < BASE_OFFSET_SIZE_BYTES) {
                 throw damaged(range, "its block ends early");
             }
             StoredBatch batch =
-                    StoredBatch.at(rest.asByteBuffer().getLong(0), rest).verified();
+                    StoredBatch.withOffsetInPlace(rest.getLong(0), rest).verified();
             if (batch.baseOffset() < range.baseOffset() || batch.lastOffset() > range.lastOffset()) {
                 throw damaged(range, "it contains the offsets " + batch.baseOffset() + " to " + batch.lastOffset());
             }

@@ -7,6 +7,7 @@ import io.tidemark.record.StoredBatch;
 import io.tidemark.store.ItemQueryResult;
 import io.tidemark.store.ItemStore;
 import io.tidemark.topic.PartitionId;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.List;
@@ -131,15 +132,15 @@ public final class PartitionSnapshot {
 
     /** Reads all batches of one {@link BatchByteRange}, and checks their checksums and offsets. */
     public List<StoredBatch> load(BatchByteRange range) {
-        return loadAll(List.of(range));
+        return loader.load(List.of(range));
     }
 
     /**
-     * Works like {@link #load} for several {@link BatchByteRange}s. Adjacent byte ranges of an object share one
-     * request.
+     * Works like {@link #load} for several {@link BatchByteRange}s. Reads them into a buffer, one after the other.
+     * Adjacent byte ranges of an object share one request.
      */
-    public List<StoredBatch> loadAll(List<BatchByteRange> ranges) {
-        return loader.load(ranges);
+    public List<StoredBatch> loadAll(List<BatchByteRange> ranges, ByteBuffer target) {
+        return loader.load(ranges, target);
     }
 
     /**

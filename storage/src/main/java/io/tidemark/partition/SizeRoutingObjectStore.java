@@ -17,6 +17,7 @@ import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoreUnavailableException.Effect;
 import io.tidemark.store.StoreUnavailableException.Kind;
 import io.tidemark.store.StoredObject;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -113,20 +114,23 @@ public final class SizeRoutingObjectStore implements ObjectStore {
         return items.get(small.get()).map(item -> part(small.get(), item, position, length));
     }
 
+    @Override
+    public boolean readInto(String key, long position, ByteBuffer target) {
+        return SmallObjectItem.key(key).isPresent()
+                ? ObjectStore.super.readInto(key, position, target)
+                : objects.readInto(key, position, target);
+    }
+
     private static Bytes part(ItemKey key, Item item, long position, int length) {
         return SmallObjectItem.decode(key, item).part(position, length);
     }
 
     /**
-     * Reads byte ranges of several objects. On AWS, the requests run in parallel, and one DynamoDB request reads up to
-     * {@link ItemStore#MAX_KEYS} small objects. A local store has no network latency, so it reads the ranges one by
-     * one.
+     * Reads byte ranges of several objects. The requests run in parallel, and one DynamoDB request reads up to
+     * {@link ItemStore#MAX_KEYS} small objects.
      */
     @Override
     public List<Optional<Bytes>> getAll(List<ObjectRange> ranges) {
-        if (isLocal()) {
-            return ObjectStore.super.getAll(ranges);
-        }
         List<List<ObjectRange>> requests = new ArrayList<>();
         List<ObjectRange> small = new ArrayList<>();
         for (ObjectRange range : ranges) {

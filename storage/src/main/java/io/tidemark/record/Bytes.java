@@ -45,6 +45,13 @@ public final class Bytes implements Comparable<Bytes> {
         return wrap(copy);
     }
 
+    /** Returns the buffer's remaining bytes. Copies them only if the buffer has no array. */
+    static Bytes shareOrCopy(ByteBuffer buffer) {
+        return buffer.hasArray()
+                ? new Bytes(buffer.array(), buffer.arrayOffset() + buffer.position(), buffer.remaining())
+                : copyOf(buffer);
+    }
+
     public static Bytes utf8(String text) {
         return wrap(text.getBytes(StandardCharsets.UTF_8));
     }

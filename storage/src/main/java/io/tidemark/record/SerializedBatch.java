@@ -12,10 +12,10 @@ import org.apache.kafka.common.record.internal.MutableRecordBatch;
  * The bytes of one record batch (format 2), wrapped in Kafka's {@link DefaultRecordBatch}. Other objects may share
  * these bytes. So make a {@link #copy} before you call a setter of Kafka's class.
  *
- * @param bytes the bytes of exactly one batch
- * @param kafka reads and changes {@code bytes}. Its getters do not check whether the header is valid.
+ * @param buffer the bytes of exactly one batch; its position is always 0
+ * @param kafka reads and changes {@code buffer}. Its getters do not check whether the header is valid.
  */
-record SerializedBatch(Bytes bytes, DefaultRecordBatch kafka) {
+record SerializedBatch(ByteBuffer buffer, DefaultRecordBatch kafka) {
     static final int HEADER_SIZE_BYTES = DefaultRecordBatch.RECORD_BATCH_OVERHEAD;
     private static final int ATTRIBUTES_POSITION = DefaultRecordBatch.CRC_OFFSET + Integer.BYTES;
     private static final int CODEC_MASK = 0x07;
@@ -29,7 +29,7 @@ record SerializedBatch(Bytes bytes, DefaultRecordBatch kafka) {
      * @throws CorruptBatchException CORRUPT_MESSAGE if a length or the format number (magic) is invalid
      */
     static ResultOrError<SerializedBatch> parseSingle(Bytes raw) {
-        Optional<MutableRecordBatch> first = parse(raw);
+        Optional<MutableRecordBatch> first = parse(raw.unguarded());
         if (first.isEmpty()) {
             return ResultOrError.failure(
                     KafkaError.INVALID_RECORD,
@@ -41,11 +41,11 @@ record SerializedBatch(Bytes bytes, DefaultRecordBatch kafka) {
                     "magic " + first.get().magic() + " is an old message format; send record batch format 2");
         }
         int size = kafka.sizeInBytes();
-        if (parse(raw.slice(size, raw.size() - size)).isPresent()) {
+        if (parse(raw.slice(size, raw.size() - size).unguarded()).isPresent()) {
             return ResultOrError.failure(
                     KafkaError.INVALID_RECORD, "there is a second record batch at byte " + size + "; send exactly one");
         }
-        return ResultOrError.of(new SerializedBatch(raw.slice(0, size), kafka));
+        return ResultOrError.of(new SerializedBatch(raw.slice(0, size).unguarded(), kafka));
     }
 
     /**
@@ -53,22 +53,22 @@ record SerializedBatch(Bytes bytes, DefaultRecordBatch kafka) {
      *
      * @throws CorruptBatchException CORRUPT_MESSAGE if there is no complete batch
      */
-    static SerializedBatch parseFirst(Bytes stored) {
+    static SerializedBatch parseFirst(ByteBuffer stored) {
         Optional<MutableRecordBatch> first = parse(stored);
         if (first.isPresent()
                 && first.get() instanceof DefaultRecordBatch kafka
                 && kafka.sizeInBytes() >= HEADER_SIZE_BYTES) {
-            return new SerializedBatch(stored.slice(0, kafka.sizeInBytes()), kafka);
+            return new SerializedBatch(stored.slice(stored.position(), kafka.sizeInBytes()), kafka);
         }
         throw new CorruptBatchException(
                 KafkaError.CORRUPT_MESSAGE,
-                stored.size() + " stored bytes do not start with a complete record batch of format 2");
+                stored.remaining() + " stored bytes do not start with a complete record batch of format 2");
     }
 
-    private static Optional<MutableRecordBatch> parse(Bytes bytes) {
+    private static Optional<MutableRecordBatch> parse(ByteBuffer bytes) {
         try {
             Iterator<MutableRecordBatch> batches =
-                    MemoryRecords.readableRecords(bytes.unguarded()).batches().iterator();
+                    MemoryRecords.readableRecords(bytes).batches().iterator();
             return batches.hasNext() ? Optional.of(batches.next()) : Optional.empty();
         } catch (CorruptRecordException | IllegalArgumentException e) {
             // Kafka's parser throws IllegalArgumentException if a corrupt length field is close to Integer.MAX_VALUE.
@@ -81,12 +81,16 @@ record SerializedBatch(Bytes bytes, DefaultRecordBatch kafka) {
 
     /** Returns a copy of this batch with its own bytes. Changes of the copy do not change this batch. */
     SerializedBatch copy() {
-        return parseFirst(Bytes.copyOf(bytes.unguarded()));
+        return parseFirst(Bytes.copyOf(buffer).unguarded());
+    }
+
+    Bytes bytes() {
+        return Bytes.shareOrCopy(buffer);
     }
 
     /** Returns all 16 attribute bits. Kafka's class returns only 8 of them. */
     int attributes() {
-        return Short.toUnsignedInt(header().getShort(ATTRIBUTES_POSITION));
+        return Short.toUnsignedInt(buffer.getShort(ATTRIBUTES_POSITION));
     }
 
     /** Returns the codec. Returns empty if the attributes contain an unknown codec number. */
@@ -96,7 +100,7 @@ record SerializedBatch(Bytes bytes, DefaultRecordBatch kafka) {
 
     /** Returns the bytes after the header. They contain the records, which can be compressed. */
     Bytes payload() {
-        return bytes.slice(HEADER_SIZE_BYTES, bytes.size() - HEADER_SIZE_BYTES);
+        return Bytes.shareOrCopy(buffer.slice(HEADER_SIZE_BYTES, buffer.limit() - HEADER_SIZE_BYTES));
     }
 
     int recordCount() {
@@ -116,9 +120,5 @@ record SerializedBatch(Bytes bytes, DefaultRecordBatch kafka) {
             return Optional.empty();
         }
         return Optional.of(new ProducerIdAndSequence(kafka.producerId(), kafka.producerEpoch(), kafka.baseSequence()));
-    }
-
-    private ByteBuffer header() {
-        return bytes.unguarded();
     }
 }

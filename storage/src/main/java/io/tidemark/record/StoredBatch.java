@@ -50,7 +50,21 @@ public final class StoredBatch {
      * @throws CorruptBatchException CORRUPT_MESSAGE if the batch is incomplete or its header is invalid
      */
     public static StoredBatch at(long baseOffset, Bytes bytes) {
-        SerializedBatch batch = SerializedBatch.parseFirst(bytes);
+        return parse(baseOffset, bytes.unguarded());
+    }
+
+    /**
+     * Parses the batch at the position of the buffer, like {@link #at}. Also writes the base offset and the leader
+     * epoch 0 into the buffer, so that it can be sent to a client. The batch is valid until the buffer changes.
+     */
+    public static StoredBatch withOffsetInPlace(long baseOffset, ByteBuffer buffer) {
+        StoredBatch stored = parse(baseOffset, buffer);
+        stored.writeOffset(stored.batch);
+        return stored;
+    }
+
+    private static StoredBatch parse(long baseOffset, ByteBuffer buffer) {
+        SerializedBatch batch = SerializedBatch.parseFirst(buffer);
         if (batch.lastOffsetDelta() < 0
                 || batch.recordCount() < 0
                 || batch.recordCount() - 1 > batch.lastOffsetDelta()) {
@@ -66,11 +80,11 @@ public final class StoredBatch {
      * Returns whether {@code bytes} contain the whole first batch. Only compares the number of bytes with the size
      * field in the header, and does not check the content.
      */
-    public static boolean isComplete(Bytes bytes) {
-        if (bytes.size() < Records.LOG_OVERHEAD) {
+    public static boolean isComplete(ByteBuffer bytes) {
+        if (bytes.remaining() < Records.LOG_OVERHEAD) {
             return false;
         }
-        return bytes.size() - Records.LOG_OVERHEAD >= bytes.asByteBuffer().getInt(Records.SIZE_OFFSET);
+        return bytes.remaining() - Records.LOG_OVERHEAD >= bytes.getInt(bytes.position() + Records.SIZE_OFFSET);
     }
 
     public long baseOffset() {
@@ -139,7 +153,7 @@ public final class StoredBatch {
     }
 
     public int sizeBytes() {
-        return batch.bytes().size();
+        return batch.buffer().limit();
     }
 
     /**
@@ -272,17 +286,13 @@ public final class StoredBatch {
      */
     public Bytes bytesWithOffset() {
         SerializedBatch copy = batch.copy();
-        copy.kafka().setLastOffset(lastOffset());
-        copy.kafka().setPartitionLeaderEpoch(0);
+        writeOffset(copy);
         return copy.bytes();
     }
 
-    /** Writes the same bytes as {@link #bytesWithOffset} into a buffer, without another copy. */
-    public void writeTo(ByteBuffer buffer) {
-        int start = buffer.position();
-        buffer.put(batch.bytes().asByteBuffer());
-        buffer.putLong(start + Records.OFFSET_OFFSET, baseOffset);
-        buffer.putInt(start + Records.LOG_OVERHEAD, 0);
+    private void writeOffset(SerializedBatch target) {
+        target.kafka().setLastOffset(lastOffset());
+        target.kafka().setPartitionLeaderEpoch(0);
     }
 
     /** Returns the batch as a {@link SerializedBatch}, for classes that write a changed copy of it. */

@@ -1,6 +1,7 @@
 package io.tidemark.store;
 
 import io.tidemark.record.Bytes;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -65,6 +66,20 @@ public interface ObjectStore {
      * @return empty if the object does not exist
      */
     Optional<Bytes> get(String key, long position, int length);
+
+    /**
+     * Reads a part of an object into a buffer, until the buffer is full or the object ends. Advances the position of
+     * the buffer. A store that can do this without an extra copy overrides this method.
+     *
+     * @param position the first byte to read; the object begins at 0
+     * @param target must have space for at least 1 byte
+     * @return false if the object does not exist
+     */
+    default boolean readInto(String key, long position, ByteBuffer target) {
+        Optional<Bytes> content = get(key, position, target.remaining());
+        content.ifPresent(bytes -> target.put(bytes.asByteBuffer()));
+        return content.isPresent();
+    }
 
     /**
      * Reads parts of several objects, as {@link #get} does. A store that can read them in parallel or with fewer

@@ -15,6 +15,7 @@ import io.tidemark.store.ConditionWaiter;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -144,7 +145,6 @@ final class FetchPrefetcherTest {
         List<Runnable> queued = new ArrayList<>();
         server.prefetcher().start(oneBatch(0), queued::add);
 
-        assertThat(server.prefetcher().isReady(oneBatch(0))).isFalse();
         assertThat(fetch(oneBatch(0))).isInstanceOf(FetchedBatches.class);
         queued.get(0).run();
         assertThat(calls.count(Kind.GET_OBJECT)).isOne();
@@ -174,9 +174,9 @@ final class FetchPrefetcherTest {
         writer.abort(0, PRODUCER);
         prefetch(oneBatch(0));
 
-        assertThat(server.prefetcher().isReady(oneBatch(0))).isTrue();
         assertThat(((FetchedBatches) fetch(oneBatch(0))).abortedTransactions())
                 .containsExactly(new FetchedBatches.AbortedRecords(PRODUCER.producerId(), 0));
+        assertThat(calls.count(Kind.GET_OBJECT)).isOne();
     }
 
     @Test
@@ -205,7 +205,8 @@ final class FetchPrefetcherTest {
     }
 
     private FetchResult fetch(FetchRequest request) {
-        return server.fetch(List.of(request), PartitionFetcher.MAX_SIZE_BYTES).get(0);
+        return server.fetch(List.of(request), PartitionFetcher.MAX_SIZE_BYTES, ByteBuffer::allocate)
+                .get(0);
     }
 
     private static FetchRequest oneBatch(long offset) {

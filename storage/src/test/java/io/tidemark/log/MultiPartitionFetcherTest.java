@@ -10,10 +10,12 @@ import io.tidemark.Tidemark;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.simulation.TopicEnvironment;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.junit.jupiter.api.Test;
 
 final class MultiPartitionFetcherTest {
@@ -53,22 +55,38 @@ final class MultiPartitionFetcherTest {
 
         List<FetchRequest> fromEnd = new ArrayList<>(requests(1));
         fromEnd.set(0, request(0, 6, 1));
-        assertThat(process.fetch(fromEnd, PLENTY))
+        assertThat(process.fetch(fromEnd, PLENTY, ByteBuffer::allocate))
                 .extracting(MultiPartitionFetcherTest::batchCount)
                 .containsExactly(0, 1, 0, 0, 0);
     }
 
     @Test
     void fetchReturnsWatermarksEvenIfNoBatchFits() {
-        FetchResult last = process.fetch(requests(PLENTY), 1).get(PARTITIONS - 1);
+        FetchResult last =
+                process.fetch(requests(PLENTY), 1, ByteBuffer::allocate).get(PARTITIONS - 1);
 
-        assertThat(last).isEqualTo(new FetchedBatches(6, 6, 0, 0, List.of(), List.of()));
+        assertThat(last).isEqualTo(FetchedBatches.none(new PartitionOffsets(0, 6, 6), 0));
+    }
+
+    @Test
+    void batchesAreReadIntoTheCallersBuffer() {
+        ByteBuffer buffer = ByteBuffer.allocateDirect(2 * size);
+
+        FetchResult answer = process.fetch(List.of(request(0, 2, PLENTY)), PLENTY, sizeBytes -> buffer)
+                .get(0);
+
+        assertThat(((FetchedBatches) answer).bytes()).isEqualTo(buffer);
+        assertThat(MemoryRecords.readableRecords(buffer).records())
+                .extracting(record -> record.offset())
+                .containsExactly(2L, 3L, 4L, 5L);
     }
 
     @Test
     void errorOfOnePartitionDoesNotAffectTheOthers() {
         List<FetchResult> answers = process.fetch(
-                List.of(request(0, 7, PLENTY), request(PARTITIONS, 0, PLENTY), request(1, 0, PLENTY)), PLENTY);
+                List.of(request(0, 7, PLENTY), request(PARTITIONS, 0, PLENTY), request(1, 0, PLENTY)),
+                PLENTY,
+                ByteBuffer::allocate);
 
         assertThat(answers.get(0)).isInstanceOf(FetchResult.OutOfRange.class);
         assertThat(((FetchResult.FailedFetch) answers.get(1)).details().error())
@@ -77,7 +95,7 @@ final class MultiPartitionFetcherTest {
     }
 
     private List<Integer> batchCounts(int maxSizeOfPartition, int maxSizeBytes) {
-        return process.fetch(requests(maxSizeOfPartition), maxSizeBytes).stream()
+        return process.fetch(requests(maxSizeOfPartition), maxSizeBytes, ByteBuffer::allocate).stream()
                 .map(MultiPartitionFetcherTest::batchCount)
                 .toList();
     }

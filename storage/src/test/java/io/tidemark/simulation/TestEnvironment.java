@@ -26,6 +26,7 @@ import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.record.StoredBatch;
 import io.tidemark.store.ForwardingItemStore;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemQueryResult;
@@ -180,8 +181,16 @@ public class TestEnvironment {
 
     public static FetchResult fetch(
             Tidemark process, TopicPartition partition, long offset, int sizeBytes, IsolationLevel isolation) {
-        return process.fetch(
+        FetchResult result = process.fetch(
                 new FetchRequest(partition, offset, sizeBytes, isolation, Duration.ZERO, Optional.empty()));
+        if (result instanceof FetchedBatches fetched) {
+            List<Bytes> batches =
+                    fetched.batches().stream().map(StoredBatch::bytesWithOffset).toList();
+            assertThat(Bytes.copyOf(fetched.bytes()))
+                    .as("the bytes for Kafka clients")
+                    .isEqualTo(Bytes.concat(batches));
+        }
+        return result;
     }
 
     /** Fetches through a new simulated process. Its caches are empty, so the response shows what is really stored. */

@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.record.Bytes;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * All tests that an implementation of {@link ObjectStore} must pass. Each implementation has a test class that extends
@@ -24,6 +27,9 @@ public abstract class ObjectStoreContract {
 
     /** Returns the store under test. */
     protected abstract ObjectStore objects();
+
+    /** Writes new objects to the disk, if the store keeps them in memory at first. */
+    protected void sync() {}
 
     @Test
     void storedObjectIsReadUnchanged() {
@@ -65,6 +71,21 @@ public abstract class ObjectStoreContract {
         assertThat(range("o", 10, 1)).contains("");
         assertThat(range("o", 11, 5)).contains("");
         assertThat(range("o", 1L << 40, 5)).contains("");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void readIntoBufferStopsAtTheEndOfTheBufferOrObject(boolean isOffHeap) {
+        ByteBuffer buffer = isOffHeap ? ByteBuffer.allocateDirect(6) : ByteBuffer.allocate(6);
+        objects().putIfAbsent(key("o"), Bytes.utf8("0123456789"));
+        sync();
+
+        assertThat(objects().readInto(key("none"), 0, buffer)).isFalse();
+        assertThat(objects().readInto(key("o"), 11, buffer)).isTrue();
+        assertThat(objects().readInto(key("o"), 8, buffer)).isTrue();
+        assertThat(objects().readInto(key("o"), 1, buffer)).isTrue();
+
+        assertThat(Bytes.copyOf(buffer.flip()).utf8()).isEqualTo("891234");
     }
 
     @Test

@@ -78,7 +78,9 @@ class FetchedRecordsJsonTest {
             IsolationLevel isolation, List<StoredBatch> batches, List<AbortedRecords> aborted) {
         FetchRequest request = new FetchRequest(
                 new TopicPartition(new TopicName("t"), 0), 0, 1_000, isolation, Duration.ZERO, Optional.empty());
-        FetchedBatches fetched = new FetchedBatches(9, 9, 0, 9, batches, aborted);
+        Bytes bytes =
+                Bytes.concat(batches.stream().map(StoredBatch::bytesWithOffset).toList());
+        FetchedBatches fetched = new FetchedBatches(9, 9, 0, 9, batches, bytes.asByteBuffer(), aborted);
         List<Long> offsets = new ArrayList<>();
         StrictJsonMapper.read(FetchedRecordsJson.encode(request, fetched, BINARY, Long.MAX_VALUE)
                         .utf8())

@@ -29,7 +29,6 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.requests.ApiVersionsRequest;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.junit.jupiter.api.Test;
@@ -124,7 +123,7 @@ final class StoreCallsIT {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void serverPrefetchesEachObjectOnceForALaggingConsumer(boolean hasLocalStores) throws Exception {
+    void serverReadsEachObjectOnceForALaggingConsumer(boolean hasLocalStores) throws Exception {
         CallCounter calls = new CallCounter();
         calls.isLocal = hasLocalStores;
         TopicPartition partition = new TopicPartition("behind", 0);
@@ -140,7 +139,9 @@ final class StoreCallsIT {
             }
 
             consumer.call(fetchOfOneBatch(partition, 0));
-            ConditionWaiter.holds("the second batch is read", () -> calls.count(Kind.GET_OBJECT) >= 2);
+            if (!hasLocalStores) {
+                ConditionWaiter.holds("the second batch is prefetched", () -> calls.count(Kind.GET_OBJECT) >= 2);
+            }
             for (int offset = 1; offset < 4; offset++) {
                 FetchResponse answer = (FetchResponse) consumer.call(fetchOfOneBatch(partition, offset));
                 assertThat(FetchResponse.recordsOrFail(answer.data()
@@ -162,10 +163,11 @@ final class StoreCallsIT {
 
     @ParameterizedTest
     @CsvSource({"1, 128, false, true", "1, 129, false, false", "2, 1, false, false", "1, 1, true, false"})
-    void networkThreadPrefetchesOnlyIfFetchIsSmallAndConsumerIsAlone(
+    void networkThreadReadsOnlyIfFetchIsSmallAndConsumerIsAlone(
             int partitions, int batches, boolean hasOtherConsumer, boolean usesNetworkThread) throws Exception {
         CallCounter calls = new CallCounter();
         calls.isLocal = true;
+        int bytesPerBatch = 1_073;
         TopicPartition first = new TopicPartition("first", 0);
         TopicPartition second = new TopicPartition("second", 0);
         try (TestServer server = new TestServer(NetworkLimits.DEFAULT, calls);
@@ -179,22 +181,17 @@ final class StoreCallsIT {
                             .get();
                 }
             }
+            List<TopicPartition> fetched = List.of(first, second).subList(0, partitions);
+            consumer.call(fetch(fetched, 0, batches * bytesPerBatch));
             if (hasOtherConsumer) {
-                fetchAndAwaitNetworkThread(consumer, List.of(second), 1);
+                consumer.call(fetch(List.of(second), 0, bytesPerBatch));
             }
             calls.callsOfNetworkThread.clear();
 
-            fetchAndAwaitNetworkThread(consumer, List.of(first, second).subList(0, partitions), batches);
+            consumer.call(fetch(fetched, batches, batches * bytesPerBatch));
 
             assertThat(calls.callsOfNetworkThread.contains(Kind.GET)).isEqualTo(usesNetworkThread);
         }
-    }
-
-    private static void fetchAndAwaitNetworkThread(RawClient consumer, List<TopicPartition> partitions, int batches)
-            throws Exception {
-        int bytesPerBatch = 1_073;
-        consumer.call(fetch(partitions, 0, batches * bytesPerBatch));
-        consumer.call(new ApiVersionsRequest.Builder().build());
     }
 
     private static FetchRequest fetchOfOneBatch(TopicPartition partition, long offset) {

@@ -3,6 +3,7 @@ package io.tidemark.server.kafka.records;
 import io.tidemark.Tidemark;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.server.kafka.network.KafkaReply;
+import io.tidemark.server.kafka.records.PendingFetch.FetchServices;
 import java.time.Clock;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -36,8 +37,9 @@ public final class FetchApi {
     private final Tidemark tidemark;
     private final Executor workers;
     private final TopicNameResolver topics;
-    private final FetchMemoryLimiter memory = new FetchMemoryLimiter(MAX_UNSENT_BYTES);
     private final NewRecordsWatcher watcher;
+    private final NextFetchPlanner planner;
+    private final FetchServices services;
 
     /**
      * Creates the handler of Fetch requests.
@@ -49,6 +51,9 @@ public final class FetchApi {
         this.workers = workers;
         this.topics = new TopicNameResolver(tidemark.topics());
         this.watcher = new NewRecordsWatcher(tidemark::status, clock);
+        this.planner = new NextFetchPlanner(tidemark.prefetcher(), workers);
+        this.services =
+                new FetchServices(tidemark, watcher, new FetchMemoryLimiter(MAX_UNSENT_BYTES), planner, workers);
         tidemark.onAppend(watcher::changed);
         long intervalMs = NewRecordsWatcher.CHECK_INTERVAL.toMillis();
         ScheduledFuture<?> unused = timer.scheduleWithFixedDelay(
@@ -82,8 +87,8 @@ public final class FetchApi {
         }
         if (tidemark.prefetcher().hasLocalStores() && hasOnePartition(request)) {
             FetchRequestConverter converted = new FetchRequestConverter(request, topics);
-            // If the records are already in memory, answer on this thread. A worker thread would only add latency.
-            if (converted.reads().stream().anyMatch(tidemark.prefetcher()::isReady)) {
+            // Do a cheap read on the network thread. Switching to a worker thread and back would only add latency.
+            if (converted.reads().stream().anyMatch(planner::isCheap)) {
                 return start(converted).reply();
             }
         }
@@ -99,7 +104,7 @@ public final class FetchApi {
     }
 
     private PendingFetch start(FetchRequestConverter request) {
-        PendingFetch fetch = new PendingFetch(tidemark, watcher, memory, workers, request);
+        PendingFetch fetch = new PendingFetch(services, request);
         fetch.run();
         return fetch;
     }

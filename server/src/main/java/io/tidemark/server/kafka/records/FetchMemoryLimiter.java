@@ -55,20 +55,31 @@ final class FetchMemoryLimiter {
 
     /** Memory that one response has reserved. */
     final class Reservation {
-        private final AtomicLong bytes;
         private final List<Runnable> releaseActions = new ArrayList<>();
+        private long reservedBytes;
+        private long allocatedBytes;
 
         private Reservation(long bytes) {
-            this.bytes = new AtomicLong(bytes);
+            this.reservedBytes = bytes;
         }
 
-        /** Releases the part of the memory that the response does not need. */
-        void shrinkTo(long needed) {
-            freeBytes.addAndGet(bytes.getAndSet(needed) - needed);
+        /** Changes the reservation to the size of the buffers that were allocated. */
+        synchronized void fitToBuffers() {
+            freeBytes.addAndGet(reservedBytes - allocatedBytes);
+            reservedBytes = allocatedBytes;
+        }
+
+        /**
+         * Returns a buffer to read batches into. It is a pooled buffer until the reserved memory is used up, and then
+         * a heap buffer. A fetch can read far more than it returns, and heap buffers are freed without a release.
+         */
+        synchronized ByteBuffer allocateForRead(int sizeBytes) {
+            return allocatedBytes < reservedBytes ? allocate(sizeBytes) : ByteBuffer.allocate(sizeBytes);
         }
 
         /** Returns a pooled buffer for records. Do not use the buffer after {@link #release}. */
         synchronized ByteBuffer allocate(int sizeBytes) {
+            allocatedBytes += sizeBytes;
             ByteBuffer spare = sizeBytes <= SPARE_BYTES ? SPARE.poll() : null;
             if (spare != null) {
                 releaseActions.add(() -> SPARE.add(spare));
@@ -82,7 +93,8 @@ final class FetchMemoryLimiter {
         synchronized void release() {
             releaseActions.forEach(Runnable::run);
             releaseActions.clear();
-            shrinkTo(0);
+            allocatedBytes = 0;
+            fitToBuffers();
         }
     }
 }

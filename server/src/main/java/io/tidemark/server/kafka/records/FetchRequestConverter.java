@@ -6,7 +6,6 @@ import io.tidemark.log.FetchResult.OutOfRange;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.record.ResultOrError;
-import io.tidemark.record.StoredBatch;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import java.nio.ByteBuffer;
@@ -83,7 +82,7 @@ final class FetchRequestConverter {
      * Builds the Fetch response.
      *
      * @param answers one result for each request in {@link #reads()}, in the same order
-     * @param buffers allocates a buffer of the given size
+     * @param buffers allocates an off-heap buffer of the given size
      */
     FetchResponse response(List<FetchResult> answers, IntFunction<ByteBuffer> buffers) {
         Iterator<FetchResult> answered = answers.iterator();
@@ -128,16 +127,16 @@ final class FetchRequestConverter {
     }
 
     private static MemoryRecords records(FetchedBatches fetched, long offset, IntFunction<ByteBuffer> buffers) {
-        List<StoredBatch> batches = fetched.batches();
-        if (batches.isEmpty() && fetched.nextOffset() > offset) {
-            return emptyBatch(offset, fetched.nextOffset() - 1);
+        if (fetched.batches().isEmpty()) {
+            return fetched.nextOffset() > offset ? emptyBatch(offset, fetched.nextOffset() - 1) : MemoryRecords.EMPTY;
         }
-        if (batches.isEmpty()) {
-            return MemoryRecords.EMPTY;
+        if (fetched.bytes().isDirect()) {
+            return MemoryRecords.readableRecords(fetched.bytes());
         }
-        ByteBuffer buffer = buffers.apply(fetched.sizeBytes());
-        batches.forEach(batch -> batch.writeTo(buffer));
-        return MemoryRecords.readableRecords(buffer.flip());
+        // A socket needs off-heap memory. Without this copy, Java would copy the bytes again for each partial write.
+        ByteBuffer copy = buffers.apply(fetched.sizeBytes());
+        return MemoryRecords.readableRecords(
+                copy.put(fetched.bytes().duplicate()).flip());
     }
 
     /**

@@ -1,7 +1,6 @@
 package io.tidemark.server.kafka.records;
 
 import io.tidemark.Tidemark;
-import io.tidemark.log.FetchPrefetcher;
 import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchResult;
 import io.tidemark.log.FetchedBatches;
@@ -19,6 +18,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.requests.FetchResponse;
 
 /**
  * A Fetch request that is not answered yet. Reads the requested records. If there are fewer than the client wants,
@@ -34,32 +34,30 @@ final class PendingFetch {
     /** If there is no free memory for the records, a fetch tries again after this time. */
     private static final Duration MEMORY_PAUSE = Duration.ofMillis(20);
 
-    /**
-     * Decides which thread may prefetch a consumer's next records. If the last fetch returned at most this many
-     * batches, the network thread may do it. Otherwise a worker thread does it, so that the network thread stays
-     * responsive.
-     */
-    private static final int MAX_BATCHES_OF_CHEAP_READ = 128;
-
     private final Tidemark tidemark;
     private final NewRecordsWatcher watcher;
     private final FetchMemoryLimiter memory;
+    private final NextFetchPlanner planner;
     private final Executor workers;
     private final FetchRequestConverter topics;
     private final List<FetchRequest> reads;
     private final CompletableFuture<KafkaReply> reply = new CompletableFuture<>();
     private final long endNanos;
 
-    PendingFetch(
+    /** The objects that all fetches share. */
+    record FetchServices(
             Tidemark tidemark,
             NewRecordsWatcher watcher,
             FetchMemoryLimiter memory,
-            Executor workers,
-            FetchRequestConverter topics) {
-        this.tidemark = tidemark;
-        this.watcher = watcher;
-        this.memory = memory;
-        this.workers = workers;
+            NextFetchPlanner planner,
+            Executor workers) {}
+
+    PendingFetch(FetchServices services, FetchRequestConverter topics) {
+        this.tidemark = services.tidemark();
+        this.watcher = services.watcher();
+        this.memory = services.memory();
+        this.planner = services.planner();
+        this.workers = services.workers();
         this.topics = topics;
         this.reads = topics.reads();
         Duration wait = topics.maxWait().compareTo(MAX_WAIT) < 0 ? topics.maxWait() : MAX_WAIT;
@@ -93,9 +91,8 @@ final class PendingFetch {
             return;
         }
         try {
-            List<FetchResult> answers = merge(tidemark.fetch(busy, topics.maxBytes()), idle);
-            reserved.get().shrinkTo(sizeBytes(answers));
-            answerOrWait(answers, changes, reserved.get());
+            List<FetchResult> fetched = tidemark.fetch(busy, topics.maxBytes(), reserved.get()::allocateForRead);
+            answerOrWait(merge(fetched, idle), changes, reserved.get());
         } catch (RuntimeException | Error e) {
             reserved.get().release();
             throw e;
@@ -150,57 +147,18 @@ final class PendingFetch {
 
     private void answer(List<FetchResult> answers, FetchMemoryLimiter.Reservation reserved) {
         try {
-            List<FetchRequest> next = readsToPrefetch(answers);
-            boolean isCheap = isCheapToRead(answers);
+            FetchResponse response = topics.response(answers, reserved::allocate);
+            reserved.fitToBuffers();
+            Runnable prepareNext = planner.plan(reads, answers, topics.maxBytes());
             // Prefetch only after the response is sent. Otherwise the prefetch would slow the response down.
-            reply.complete(new KafkaReply(Optional.of(topics.response(answers, reserved::allocate)), () -> {
+            reply.complete(new KafkaReply(Optional.of(response), () -> {
                 reserved.release();
-                next.forEach(read -> prefetch(read, isCheap));
+                prepareNext.run();
             }));
         } catch (RuntimeException | Error e) {
             reserved.release();
             reply.completeExceptionally(e);
         }
-    }
-
-    private boolean isCheapToRead(List<FetchResult> answers) {
-        return tidemark.prefetcher().hasLocalStores()
-                && answers.size() == 1
-                && answers.get(0) instanceof FetchedBatches fetched
-                && fetched.batches().size() <= MAX_BATCHES_OF_CHEAP_READ;
-    }
-
-    /**
-     * Starts to read the records that the consumer will probably fetch next. If the read is cheap and no other prefetch
-     * exists, it runs on the calling network thread. This saves a thread switch. Otherwise a worker thread runs it.
-     *
-     * @param isCheap whether the read uses only storage on this machine, and will probably return few batches
-     */
-    private void prefetch(FetchRequest read, boolean isCheap) {
-        FetchPrefetcher prefetcher = tidemark.prefetcher();
-        Executor executor = isCheap && prefetcher.isEmpty() ? Runnable::run : workers;
-        prefetcher.start(read, executor);
-    }
-
-    /** Predicts the consumer's next reads. Includes only partitions where the consumer lags by more than one fetch. */
-    private List<FetchRequest> readsToPrefetch(List<FetchResult> answers) {
-        List<FetchRequest> next = new ArrayList<>();
-        // Do not prefetch if the per-partition size limits add up to more than fetch.max.bytes. It is then unknown how
-        // much the next fetch will read from each partition.
-        if (reads.stream().mapToLong(FetchRequest::maxSizeBytes).sum() > topics.maxBytes()) {
-            return next;
-        }
-        for (int i = 0; i < reads.size(); i++) {
-            FetchRequest read = reads.get(i);
-            if (answers.get(i) instanceof FetchedBatches fetched && fetched.sizeBytes() <= read.maxSizeBytes()) {
-                long answered = fetched.nextOffset() - read.offset();
-                long behind = fetched.offsets().end(read.isolation()) - fetched.nextOffset();
-                if (answered > 0 && behind > answered) {
-                    next.add(read.withOffset(fetched.nextOffset()));
-                }
-            }
-        }
-        return next;
     }
 
     private boolean isEnough(List<FetchResult> answers) {

@@ -28,6 +28,27 @@ final class FetchMemoryLimiterTest {
     }
 
     @Test
+    void readsBeyondTheReservationGetHeapBuffers() {
+        FetchMemoryLimiter.Reservation reserved = memory.reserve(100).orElseThrow();
+
+        assertThat(reserved.allocateForRead(150).isDirect()).isTrue();
+        assertThat(reserved.allocateForRead(1).isDirect()).isFalse();
+        reserved.release();
+    }
+
+    @Test
+    void buffersBeyondTheReservationCountUntilTheyAreReleased() {
+        FetchMemoryLimiter small = new FetchMemoryLimiter(100);
+        FetchMemoryLimiter.Reservation reserved = small.reserve(1).orElseThrow();
+        ByteBuffer unused = reserved.allocateForRead(100);
+        reserved.fitToBuffers();
+        assertThat(small.reserve(1)).isEmpty();
+
+        reserved.release();
+        assertThat(small.reserve(1)).isPresent();
+    }
+
+    @Test
     void bufferIsNotReusedBeforeItIsReleased() {
         FetchMemoryLimiter.Reservation unsent = memory.reserve(ANSWER_BYTES).orElseThrow();
         ByteBuffer records = unsent.allocate(ANSWER_BYTES / 4).putInt(0, -1);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Tidemark;
 import io.tidemark.log.FetchedBatches;
+import io.tidemark.log.PartitionOffsets;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.embedded.EmbeddedStore;
 import java.nio.ByteBuffer;
@@ -45,7 +46,7 @@ final class FetchRequestConverterTest {
                 .setTopic("t")
                 .setPartitions(List.of(new FetchPartition().setPartition(0).setFetchOffset(offset)));
         FetchRequest request = new FetchRequest(new FetchRequestData().setTopics(List.of(topic)), VERSION);
-        FetchedBatches fetched = new FetchedBatches(9, 9, 0, nextOffset, List.of(), List.of());
+        FetchedBatches fetched = FetchedBatches.none(new PartitionOffsets(0, 9, 9), nextOffset);
         return (MemoryRecords) new FetchRequestConverter(request, topics())
                 .response(List.of(fetched), ByteBuffer::allocate)
                 .data()

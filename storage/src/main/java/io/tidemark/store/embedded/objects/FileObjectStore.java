@@ -9,13 +9,15 @@ import io.tidemark.store.StoreUnavailableException.Effect;
 import io.tidemark.store.StoreUnavailableException.Kind;
 import io.tidemark.store.StoredObject;
 import io.tidemark.store.embedded.files.DirectorySync;
+import io.tidemark.store.embedded.files.UninterruptibleFile;
 import java.io.FileNotFoundException;
 import java.io.FileOutputStream;
 import java.io.IOException;
-import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -94,14 +96,28 @@ final class FileObjectStore implements ObjectStore {
     @Override
     public Optional<Bytes> get(String key, long position, int length) {
         ObjectStore.checkRange(position, length);
-        Path path = path(key);
-        try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "r")) {
+        return read(key, file -> {
             int available = (int) Math.max(0, Math.min(length, file.length() - position));
             byte[] bytes = new byte[available];
-            file.seek(position);
-            file.readFully(bytes);
-            return Optional.of(Bytes.wrap(bytes));
-        } catch (FileNotFoundException e) {
+            return Bytes.wrap(bytes).slice(0, file.read(position, bytes));
+        });
+    }
+
+    @Override
+    public boolean readInto(String key, long position, ByteBuffer target) {
+        ObjectStore.checkRange(position, target.remaining());
+        return read(key, file -> file.read(position, target)).isPresent();
+    }
+
+    private interface FileRead<T> {
+        T from(UninterruptibleFile file) throws IOException;
+    }
+
+    private <T> Optional<T> read(String key, FileRead<T> read) {
+        Path path = path(key);
+        try (UninterruptibleFile file = UninterruptibleFile.forReading(path)) {
+            return Optional.of(read.from(file));
+        } catch (FileNotFoundException | NoSuchFileException e) {
             // Java also throws this exception if the process has too many open files, so check whether the file exists
             if (Files.notExists(path) || Files.isDirectory(path)) {
                 return Optional.empty();

@@ -10,6 +10,7 @@ import io.tidemark.store.StoredObject;
 import io.tidemark.store.embedded.files.UninterruptibleFile;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -158,6 +159,17 @@ public final class LocalObjectStore implements ObjectStore, Closeable {
                 .map(content -> content.part(position, length))
                 .or(() -> packed.get(key, position, length))
                 .or(() -> files.get(key, position, length));
+    }
+
+    @Override
+    public boolean readInto(String key, long position, ByteBuffer target) {
+        ObjectStore.checkRange(position, target.remaining());
+        Bytes unsynced = newObjects.get(key);
+        if (unsynced != null) {
+            target.put(unsynced.part(position, target.remaining()).asByteBuffer());
+            return true;
+        }
+        return packed.readInto(key, position, target) || files.readInto(key, position, target);
     }
 
     @Override

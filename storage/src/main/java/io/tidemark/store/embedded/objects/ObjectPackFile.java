@@ -70,6 +70,11 @@ final class ObjectPackFile implements Closeable {
             return contentPosition() + sizeBytes;
         }
 
+        /** Returns how many bytes the content has from this position on, but at most {@code maxBytes}. */
+        private int bytesFrom(long from, int maxBytes) {
+            return (int) Math.max(0, Math.min(maxBytes, sizeBytes - from));
+        }
+
         private long totalBytes() {
             return end() - position;
         }
@@ -199,16 +204,33 @@ final class ObjectPackFile implements Closeable {
      * @throws IOException if the file cannot be read, or if it was removed
      */
     Bytes read(PackedObject object, long position, int length) throws IOException {
-        int available = (int) Math.max(0, Math.min(length, object.sizeBytes() - position));
-        return Bytes.wrap(read(object.contentPosition() + position, available));
+        return Bytes.wrap(read(object.contentPosition() + position, object.bytesFrom(position, length)));
+    }
+
+    /**
+     * Reads a part of an object into a buffer, and returns the number of bytes.
+     *
+     * @throws IOException if the file cannot be read, or if it was removed. The position of the buffer is then
+     *     unchanged.
+     */
+    int readInto(PackedObject object, long position, ByteBuffer target) throws IOException {
+        int length = object.bytesFrom(position, target.remaining());
+        fill(object.contentPosition() + position, target.slice(target.position(), length));
+        target.position(target.position() + length);
+        return length;
     }
 
     private byte[] read(long position, int length) throws IOException {
         byte[] bytes = new byte[length];
-        if (file.read(position, bytes) < length) {
+        fill(position, ByteBuffer.wrap(bytes));
+        return bytes;
+    }
+
+    private void fill(long position, ByteBuffer target) throws IOException {
+        int length = target.remaining();
+        if (file.read(position, target) < length) {
             throw new EOFException("file " + path + " ends early");
         }
-        return bytes;
     }
 
     /**

@@ -12,6 +12,7 @@ import io.tidemark.store.embedded.files.UninterruptibleFile;
 import io.tidemark.store.embedded.objects.ObjectPackFile.PackedObject;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -244,10 +245,24 @@ final class SmallObjectDiskStore implements Closeable {
 
     /** Reads a part of an object. Returns empty if the object does not exist. */
     Optional<Bytes> get(String key, long position, int length) {
+        return read(key, object -> object.file().read(object, position, length));
+    }
+
+    /** Reads a part of an object into a buffer. Returns false if the object does not exist. */
+    boolean readInto(String key, long position, ByteBuffer target) {
+        return read(key, object -> object.file().readInto(object, position, target))
+                .isPresent();
+    }
+
+    private interface PackedObjectRead<T> {
+        T from(PackedObject object) throws IOException;
+    }
+
+    private <T> Optional<T> read(String key, PackedObjectRead<T> read) {
         Optional<PackedObject> object = index.get(key);
         while (object.isPresent()) {
             try {
-                return Optional.of(object.get().file().read(object.get(), position, length));
+                return Optional.of(read.from(object.get()));
             } catch (IOException e) {
                 Optional<PackedObject> current = index.get(key);
                 if (current.equals(object)) {

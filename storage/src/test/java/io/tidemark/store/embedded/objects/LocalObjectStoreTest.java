@@ -13,6 +13,7 @@ import io.tidemark.store.StoreUnavailableException.Kind;
 import io.tidemark.store.StoredObject;
 import io.tidemark.store.embedded.objects.ObjectStoreDiskRecorder.ObjectDiskEvent;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -42,6 +43,24 @@ class LocalObjectStoreTest extends ObjectStoreContract {
     @Override
     protected ObjectStore objects() {
         return store;
+    }
+
+    @Override
+    protected void sync() {
+        store.sync();
+    }
+
+    @Test
+    void interruptedReadDoesNotBreakLaterReads() {
+        ByteBuffer buffer = ByteBuffer.allocateDirect(1);
+        store.putIfAbsent("a", Bytes.utf8("1"));
+        store.sync();
+        Thread.currentThread().interrupt();
+        assertThatThrownBy(() -> store.readInto("a", 0, buffer)).isInstanceOf(StoreUnavailableException.class);
+        assertThat(Thread.interrupted()).isTrue();
+
+        assertThat(store.readInto("a", 0, buffer)).isTrue();
+        assertThat(Bytes.copyOf(buffer.flip()).utf8()).isEqualTo("1");
     }
 
     @Test
