@@ -119,8 +119,8 @@ public final class FetchPrefetcher {
     }
 
     /**
-     * Answers a request like {@link PartitionFetcher#fetch(FetchRequest, IntFunction)}. Uses the prefetched batches if they are
-     * still valid.
+     * Answers a request like {@link PartitionFetcher#fetch(FetchRequest, IntFunction)}. Uses the prefetched batches if
+     * they are still valid.
      */
     FetchResult fetch(FetchRequest request, IntFunction<ByteBuffer> buffers) {
         return PartitionErrorConverter.guard(

@@ -193,6 +193,9 @@ public final class BatchLoader {
         if (batch.lastOffset() != range.lastOffset()) {
             throw damaged(range, "its last offset is " + batch.lastOffset());
         }
+        if (batch.sizeBytes() != range.sizeBytes()) {
+            throw damaged(range, "it has " + batch.sizeBytes() + " bytes instead of " + range.sizeBytes());
+        }
         return batch.verified();
     }
 

@@ -15,10 +15,12 @@ import org.apache.kafka.common.record.internal.Records;
 import org.apache.kafka.common.utils.BufferSupplier;
 
 /**
- * A batch that was read from the log. Its records are parsed only on demand. Immutable and thread-safe.
+ * A batch that was read from the log. Its records are parsed only on demand. Thread-safe.
  *
  * <p>A new batch is uploaded before it gets its offsets, so its stored header may have the base offset 0. The caller
  * therefore passes the real base offset to {@link #at}.
+ *
+ * <p>A batch shares the bytes from which it was parsed. It is valid as long as they do not change.
  */
 public final class StoredBatch {
     /**

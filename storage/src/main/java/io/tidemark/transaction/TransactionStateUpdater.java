@@ -95,6 +95,7 @@ final class TransactionStateUpdater {
                 }
                 Optional<TransactionItem> current =
                         ((ConditionalWriteResult.ConditionFailed<TransactionItem>) outcome).current();
+                // A conflict with a stale cache is normal. Decide again, unless that could change a newer transaction.
                 if (hasMovedOn(item, current) && (isFresh || hasNewerTransactionInSameEpoch(item, current))) {
                     return concurrent(id);
                 }

@@ -1,5 +1,12 @@
 package io.tidemark.partition;
 
+import io.tidemark.partition.BatchByteRange.ContentKind;
+import io.tidemark.partition.BatchByteRange.BatchSource;
+import io.tidemark.store.embedded.EmbeddedStore;
+import io.tidemark.simulation.RawBatchBuilder;
+import io.tidemark.record.CorruptBatchException;
+import io.tidemark.record.Bytes;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.layout.BatchReference;
@@ -39,6 +46,20 @@ final class BatchLoaderTest {
     void batchesBelowTheRequestedOffsetAreNotLoaded() {
         assertThat(chunks(2, page(0, 5, 5, 5), page(3, 5))).containsExactly(List.of(2L, 3L));
         assertThat(chunks(4, page(0, 5, 5, 5), page(3, 5))).isEmpty();
+    }
+
+    @Test
+    void batchThatIsShorterThanItsReferenceIsReportedAsDamaged() {
+        Bytes batch = RawBatchBuilder.plain("r", 1);
+        BatchSource source = new BatchSource.Stored("object", 0, ContentKind.BATCH);
+        BatchByteRange tooLong = new BatchByteRange(source, batch.size() + 1, 0, 0, 1);
+        try (EmbeddedStore store = EmbeddedStore.inMemory()) {
+            store.objects().putIfAbsent("object", Bytes.concat(List.of(batch, batch)));
+
+            assertThatThrownBy(() -> new BatchLoader(store.objects()).load(List.of(tooLong)))
+                    .isInstanceOf(CorruptBatchException.class)
+                    .hasMessageContaining("bytes instead of");
+        }
     }
 
     /**

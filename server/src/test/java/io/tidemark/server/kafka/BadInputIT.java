@@ -1,5 +1,12 @@
 package io.tidemark.server.kafka;
 
+import org.apache.kafka.common.requests.OffsetFetchResponse;
+import org.apache.kafka.common.requests.OffsetFetchRequest;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.Uuid;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.server.kafka.network.NetworkLimits;
@@ -221,7 +228,7 @@ final class BadInputIT {
     void fieldsOfAnsweredRequestsDoNotCountTowardTheLimit() throws IOException {
         try (RawClient client = client()) {
             // Together, these requests have more fields than the server accepts at one time.
-            for (int i = 0; i < 15; i++) {
+            for (int i = 0; i < 40; i++) {
                 assertThat(client.call(metadata("a", 40_000))).isNotNull();
             }
         }
@@ -241,6 +248,35 @@ final class BadInputIT {
 
             assertThat(metadata.data().topics()).hasSize(1);
             assertThat(described.data().results()).hasSize(1);
+        }
+    }
+
+    @Test
+    void topicIdWithManyDifferentNamesIsDescribedOnce() throws IOException {
+        MetadataRequestData data = new MetadataRequestData();
+        for (int i = 0; i < 10; i++) {
+            data.topics().add(new MetadataRequestTopic().setTopicId(Uuid.ONE_UUID).setName("name-" + i));
+        }
+        try (RawClient client = client()) {
+            MetadataResponse metadata = (MetadataResponse) client.call(new MetadataRequest(data, (short) 12));
+
+            assertThat(metadata.data().topics()).hasSize(1);
+        }
+    }
+
+    @Test
+    void offsetThatIsNamedManyTimesIsReturnedOnce() throws Exception {
+        OffsetFetchRequestTopics topic =
+                new OffsetFetchRequestTopics().setName("a").setPartitionIndexes(Collections.nCopies(1_000, 0));
+        OffsetFetchRequestData data = new OffsetFetchRequestData().setGroups(List.of(new OffsetFetchRequestGroup().setGroupId("g").setTopics(List.of(topic))));
+        try (Admin admin = server.admin();
+                RawClient client = client()) {
+            // This call waits until the group coordinator is ready.
+            admin.listConsumerGroupOffsets("g").all().get();
+            OffsetFetchResponse offsets = (OffsetFetchResponse)
+                    client.call(OffsetFetchRequest.Builder.forTopicNames(data, false).build((short) 8));
+
+            assertThat(offsets.group("g").topics().get(0).partitions()).hasSize(1);
         }
     }
 

@@ -1,5 +1,7 @@
 package io.tidemark.server.kafka.admin;
 
+import java.util.HashSet;
+import java.util.Set;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.record.KafkaError;
@@ -42,8 +44,13 @@ public final class MetadataApi {
         if (request.isAllTopics()) {
             topics.all().forEach(topic -> response.topics().add(metadata(topic)));
         } else {
-            for (MetadataRequestTopic asked : new LinkedHashSet<>(request.data().topics())) {
-                response.topics().add(answer(request, asked));
+            // Describe each topic only once. Otherwise a small request could ask for a huge response.
+            Set<Object> seen = new HashSet<>();
+            for (MetadataRequestTopic asked : request.data().topics()) {
+                Object nameOrId = asked.topicId().equals(Uuid.ZERO_UUID) ? asked.name() : asked.topicId();
+                if (seen.add(nameOrId)) {
+                    response.topics().add(answer(request, asked));
+                }
             }
         }
         return new MetadataResponse(response, request.version());

@@ -128,12 +128,7 @@ final class CommittedOffsetsApi {
     CompletableFuture<AbstractResponse> fetch(
             RunningCoordinator coordinator, OffsetFetchRequest request, ClientRequestContext source) {
         List<CompletableFuture<OffsetFetchResponseGroup>> answers = new ArrayList<>();
-        Set<String> seen = new HashSet<>();
-        for (OffsetFetchRequestGroup group : request.groups()) {
-            // Return all offsets of a group only once. Otherwise a small request could ask for a huge response.
-            if (group.topics() == null && !seen.add(group.groupId())) {
-                continue;
-            }
+        for (OffsetFetchRequestGroup group : withoutRepeats(request.groups())) {
             answers.add(fetch(coordinator, request, group, source)
                     .exceptionally(failure ->
                             OffsetFetchResponse.groupError(group, Errors.forException(failure), request.version())));
@@ -142,6 +137,24 @@ final class CommittedOffsetsApi {
                 .thenApply(done -> new OffsetFetchResponse.Builder(
                                 answers.stream().map(CompletableFuture::join).toList())
                         .build(request.version()));
+    }
+
+    /** Removes entries that ask for the same offsets again. Otherwise a small request could ask for a huge response. */
+    private static List<OffsetFetchRequestGroup> withoutRepeats(List<OffsetFetchRequestGroup> requested) {
+        List<OffsetFetchRequestGroup> distinct = new ArrayList<>();
+        Set<List<?>> seen = new HashSet<>();
+        for (OffsetFetchRequestGroup group : requested) {
+            if (group.topics() != null) {
+                for (OffsetFetchRequestTopics topic : group.topics()) {
+                    topic.partitionIndexes()
+                            .removeIf(index -> !seen.add(List.of(group.groupId(), topic.name(), topic.topicId(), index)));
+                }
+                distinct.add(group);
+            } else if (seen.add(List.of(group.groupId()))) {
+                distinct.add(group);
+            }
+        }
+        return distinct;
     }
 
     private CompletableFuture<OffsetFetchResponseGroup> fetch(

@@ -32,6 +32,7 @@ final class ConnectionRequestQueue {
     private Optional<Send> sending = Optional.empty();
     private long progressMs;
     private long bytesMoved;
+    private int unansweredFields;
 
     /**
      * Creates an empty request queue for a new connection.
@@ -47,12 +48,13 @@ final class ConnectionRequestQueue {
     /** Enqueues a new request. Must not be called while {@link #isFull} is true. */
     void received(PendingRequest exchange) {
         waiting.add(exchange);
+        unansweredFields += exchange.fieldCount();
         startNext();
     }
 
-    /** Returns whether so many requests are unanswered that the server must not read the next one yet. */
+    /** Returns whether the unanswered requests are so many or so large that the next one must not be read yet. */
     boolean isFull() {
-        return started.size() + waiting.size() >= MAX_UNANSWERED;
+        return started.size() + waiting.size() >= MAX_UNANSWERED || unansweredFields >= RequestParser.MAX_FIELDS;
     }
 
     private void startNext() {
@@ -96,7 +98,9 @@ final class ConnectionRequestQueue {
     }
 
     private void finishFirst() {
-        started.removeFirst().release();
+        PendingRequest finished = started.removeFirst();
+        unansweredFields -= finished.fieldCount();
+        finished.release();
         startNext();
     }
 

@@ -8,7 +8,7 @@ import java.time.Duration;
  * @param maxRequestBytes maximum size of a request. A larger request closes the connection.
  * @param maxReceivedBytes approximate limit for the size of all large requests in memory. When it is reached, further
  *     large requests wait.
- * @param maxConnections above this number of connections, the server closes an unused one
+ * @param maxConnections above this number of connections, the server closes one of them
  * @param maxStall timeout for a connection that makes no progress in the middle of a request or response
  * @param maxIdle timeout for a connection without traffic
  */

@@ -42,7 +42,7 @@ public final class NetworkThread implements Runnable, AutoCloseable {
     private final Set<String> muted = new HashSet<>();
 
     /** The connections that have not sent a whole request yet, oldest first. */
-    private final Set<String> silent = new LinkedHashSet<>();
+    private final Set<String> withoutRequest = new LinkedHashSet<>();
 
     private final Queue<SocketChannel> accepted = new ConcurrentLinkedQueue<>();
     private final Queue<String> done = new ConcurrentLinkedQueue<>();
@@ -115,7 +115,7 @@ public final class NetworkThread implements Runnable, AutoCloseable {
                     selector.wakeup();
                 };
                 connections.put(id, new ConnectionRequestQueue(served, whenDone, time.milliseconds()));
-                silent.add(id);
+                withoutRequest.add(id);
             } catch (IOException | RuntimeException e) {
                 LOG.debug("cannot register a new connection; closing it", e);
                 closeQuietly(next);
@@ -139,7 +139,7 @@ public final class NetworkThread implements Runnable, AutoCloseable {
             return;
         }
         try {
-            silent.remove(id);
+            withoutRequest.remove(id);
             connection.received(parser.parse(receive, channel.get()));
             muteIfFull(id, connection);
         } catch (RuntimeException e) {
@@ -187,8 +187,8 @@ public final class NetworkThread implements Runnable, AutoCloseable {
      */
     private void closeAboveLimit() {
         for (int open = selector.channels().size(); open > limits.maxConnections(); open--) {
-            if (silent.size() > limits.maxConnections() / 10) {
-                close(silent.iterator().next());
+            if (withoutRequest.size() > limits.maxConnections() / 10) {
+                close(withoutRequest.iterator().next());
             } else {
                 close(selector.lowestPriorityChannel().id());
             }
@@ -219,7 +219,7 @@ public final class NetworkThread implements Runnable, AutoCloseable {
 
     private void forget(String id) {
         muted.remove(id);
-        silent.remove(id);
+        withoutRequest.remove(id);
         Optional.ofNullable(connections.remove(id)).ifPresent(ConnectionRequestQueue::closed);
     }
 

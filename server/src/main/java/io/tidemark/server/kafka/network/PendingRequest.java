@@ -20,6 +20,7 @@ final class PendingRequest {
 
     private final RequestContext context;
     private final AbstractRequest request;
+    private final int fieldCount;
     private final Closeable memory;
     private final CompletableFuture<WrittenAnswer> answer = new CompletableFuture<>();
     private volatile boolean isReleased;
@@ -28,10 +29,15 @@ final class PendingRequest {
     private record WrittenAnswer(Optional<Send> bytes, Runnable afterSend) {}
 
     /** @param memory closed when the request is no longer needed */
-    PendingRequest(RequestContext context, AbstractRequest request, Closeable memory) {
+    PendingRequest(RequestContext context, AbstractRequest request, int fieldCount, Closeable memory) {
         this.context = context;
         this.request = request;
+        this.fieldCount = fieldCount;
         this.memory = memory;
+    }
+
+    int fieldCount() {
+        return fieldCount;
     }
 
     boolean isProduce() {

@@ -19,7 +19,7 @@ final class RequestMemoryPool implements MemoryPool {
     private final MemoryPool large;
 
     RequestMemoryPool(NetworkLimits limits) {
-        // Each connection can be in the middle of one request. That must not use more than half of this memory.
+        // Leave room for other requests, even if every connection stops in the middle of a small one.
         this.small = new SimpleMemoryPool(2L * SMALL_BYTES * limits.maxConnections(), SMALL_BYTES, false, null);
         this.large = new SimpleMemoryPool(limits.maxReceivedBytes(), limits.maxRequestBytes(), false, null);
     }

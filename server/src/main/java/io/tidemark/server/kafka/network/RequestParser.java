@@ -26,10 +26,10 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
  */
 final class RequestParser {
     /** Maximum number of fields in one request. It is enough to fetch from 14,000 partitions. */
-    private static final int MAX_FIELDS = 100_000;
+    static final int MAX_FIELDS = 100_000;
 
     /** Maximum number of fields in all unanswered requests together. */
-    private static final int MAX_TOTAL_FIELDS = 1_000_000;
+    private static final int MAX_TOTAL_FIELDS = 3_000_000;
 
     /** A request with at most this many fields is accepted even if {@link #MAX_TOTAL_FIELDS} is reached. */
     private static final int FEW_FIELDS = 100;
@@ -71,7 +71,7 @@ final class RequestParser {
                 false);
         int fields = reader.fields;
         freeFields.addAndGet(-fields);
-        return new PendingRequest(context, request, () -> {
+        return new PendingRequest(context, request, fields, () -> {
             freeFields.addAndGet(fields);
             receive.close();
         });
@@ -96,7 +96,7 @@ final class RequestParser {
         throw new InvalidRequestException(header.apiKey() + " version " + header.apiVersion() + " is unsupported");
     }
 
-    /** Counts the fields that Kafka's parser reads, and throws above a limit. Each field begins with a number. */
+    /** Counts the fields that Kafka's parser reads, and throws above a limit. */
     private static final class FieldCountingReader extends ByteBufferAccessor {
         private final int maxFields;
         private int fields;
@@ -109,7 +109,9 @@ final class RequestParser {
         private void count() {
             if (++fields > maxFields) {
                 throw new InvalidRequestException(
-                        "the request has more than " + maxFields + " fields; send fewer topics or partitions at once");
+                        maxFields == MAX_FIELDS
+                                ? "the request has more than " + MAX_FIELDS + " fields; name fewer partitions at once"
+                                : "other requests use the memory that this request needs; try again later");
             }
         }
 

@@ -88,7 +88,7 @@ public final class FetchApi {
         if (tidemark.prefetcher().hasLocalStores() && hasOnePartition(request)) {
             FetchRequestConverter converted = new FetchRequestConverter(request, topics);
             // Do a cheap read on the network thread. Switching to a worker thread and back would only add latency.
-            if (converted.reads().stream().anyMatch(planner::isCheap)) {
+            if (converted.reads().stream().anyMatch(planner::isNextCheapRead)) {
                 return start(converted).reply();
             }
         }

@@ -26,9 +26,8 @@ final class FetchMemoryLimiter {
     private static final int SPARE_BYTES = 1 << 20;
 
     /**
-     * Holds one buffer that Fetch responses reuse, and that is never returned to {@link #POOL}. The pool frees a 16 MiB
-     * chunk as soon as none of the chunk's buffers is in use. Without this buffer, it would free and allocate that
-     * chunk again and again, which is slow.
+     * One buffer that Fetch responses reuse. It is never returned to {@link #POOL}, so the pool keeps its first 16 MiB.
+     * Otherwise the pool would free and allocate this memory for each response, which is slow.
      */
     private static final Queue<ByteBuffer> SPARE =
             new ConcurrentLinkedQueue<>(List.of(POOL.directBuffer(SPARE_BYTES).nioBuffer(0, SPARE_BYTES)));
@@ -71,7 +70,7 @@ final class FetchMemoryLimiter {
 
         /**
          * Returns a buffer to read batches into. It is a pooled buffer until the reserved memory is used up, and then
-         * a heap buffer. A fetch can read far more than it returns, and heap buffers are freed without a release.
+         * a heap buffer. A fetch can read and discard many large batches, and the garbage collector frees those early.
          */
         synchronized ByteBuffer allocateForRead(int sizeBytes) {
             return allocatedBytes < reservedBytes ? allocate(sizeBytes) : ByteBuffer.allocate(sizeBytes);

@@ -22,7 +22,7 @@ final class NextFetchPlanner {
     private final FetchPrefetcher prefetcher;
     private final Executor workers;
 
-    /** Holds only the newest cheap read. So if many consumers are behind, worker threads serve them in parallel. */
+    /** The next read of the consumer that was answered last. Worker threads serve the other consumers. */
     private volatile Optional<FetchRequest> nextCheapRead = Optional.empty();
 
     NextFetchPlanner(FetchPrefetcher prefetcher, Executor workers) {
@@ -30,8 +30,8 @@ final class NextFetchPlanner {
         this.workers = workers;
     }
 
-    /** Returns whether this read was predicted, and is cheap enough for the network thread. */
-    boolean isCheap(FetchRequest read) {
+    /** Returns whether this is the cheap read that was predicted last. */
+    boolean isNextCheapRead(FetchRequest read) {
         return nextCheapRead.equals(Optional.of(read));
     }
 
@@ -48,7 +48,7 @@ final class NextFetchPlanner {
         for (int i = 0; i < reads.size(); i++) {
             FetchRequest read = reads.get(i);
             totalLimit += read.maxSizeBytes();
-            if (answers.get(i) instanceof FetchedBatches fetched && isBehind(read, fetched)) {
+            if (answers.get(i) instanceof FetchedBatches fetched && isBehind(read, fetched) && isSmall(read, fetched)) {
                 FetchRequest next = read.withOffset(fetched.nextOffset());
                 if (prefetcher.hasLocalStores() && fetched.batches().size() <= MAX_BATCHES_OF_CHEAP_READ) {
                     nextCheapRead = Optional.of(next);
@@ -64,12 +64,14 @@ final class NextFetchPlanner {
         return () -> expensive.forEach(read -> prefetcher.start(read, workers));
     }
 
-    /** Returns whether the consumer lags by more than one response, and its responses are at most 1 MiB. */
+    /** Returns whether the consumer lags by more than one response. */
     private static boolean isBehind(FetchRequest read, FetchedBatches fetched) {
         long answered = fetched.nextOffset() - read.offset();
         long remaining = fetched.offsets().end(read.isolation()) - fetched.nextOffset();
-        boolean isSmall =
-                fetched.sizeBytes() <= read.maxSizeBytes() && read.maxSizeBytes() <= FetchPrefetcher.MAX_ANSWER_BYTES;
-        return isSmall && answered > 0 && remaining > answered;
+        return answered > 0 && remaining > answered;
+    }
+
+    private static boolean isSmall(FetchRequest read, FetchedBatches fetched) {
+        return fetched.sizeBytes() <= read.maxSizeBytes() && read.maxSizeBytes() <= FetchPrefetcher.MAX_ANSWER_BYTES;
     }
 }

@@ -149,11 +149,11 @@ final class PendingFetch {
         try {
             FetchResponse response = topics.response(answers, reserved::allocate);
             reserved.fitToBuffers();
-            Runnable prepareNext = planner.plan(reads, answers, topics.maxBytes());
+            Runnable startPrefetches = planner.plan(reads, answers, topics.maxBytes());
             // Prefetch only after the response is sent. Otherwise the prefetch would slow the response down.
             reply.complete(new KafkaReply(Optional.of(response), () -> {
                 reserved.release();
-                prepareNext.run();
+                startPrefetches.run();
             }));
         } catch (RuntimeException | Error e) {
             reserved.release();

@@ -37,6 +37,7 @@ final class ConnectionRequestQueueTest {
     /** One response future per started request, oldest first. The tests complete the futures. */
     private final List<CompletableFuture<KafkaReply>> started = new ArrayList<>();
 
+    private int fieldsPerRequest = 1;
     private int releasedRequests;
     private final ConnectionRequestQueue connection = new ConnectionRequestQueue(served(), () -> {}, 0);
 
@@ -82,7 +83,7 @@ final class ConnectionRequestQueueTest {
                 releasedRequests++;
             }
         };
-        return new PendingRequest(context, request, receive);
+        return new PendingRequest(context, request, fieldsPerRequest, receive);
     }
 
     private void complete(int request, KafkaReply reply) {
@@ -117,6 +118,20 @@ final class ConnectionRequestQueueTest {
         workers.forEach(Runnable::run);
 
         assertThat(handled).hasSize(1);
+    }
+
+    @Test
+    void connectionIsFullWhileItsRequestsHaveManyFields() throws IOException {
+        fieldsPerRequest = RequestParser.MAX_FIELDS / 2;
+        receiveMetadata();
+        assertThat(connection.isFull()).isFalse();
+        receiveMetadata();
+        assertThat(connection.isFull()).isTrue();
+
+        complete(0, METADATA);
+
+        assertThat(sendsNext()).isTrue();
+        assertThat(connection.isFull()).isFalse();
     }
 
     @Test
