@@ -138,8 +138,8 @@ public record SubscriptionCursor(
     }
 
     /**
-     * Returns the first offset that must not be delivered yet. This is the last stable offset, or {@link #until} if that
-     * is lower. Only a redelivery of dead letters sets {@code until}.
+     * Returns the offset at which delivery stops (exclusive). This is the last stable offset, or {@link #until} if that
+     * is lower. {@code until} is set only while failed records (dead letters) are delivered again.
      */
     public long end(PartitionHead head) {
         return Math.min(head.lastStableOffset(), until.orElse(Long.MAX_VALUE));

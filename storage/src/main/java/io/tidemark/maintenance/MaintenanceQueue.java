@@ -27,9 +27,8 @@ final class MaintenanceQueue {
     private static final int MAX_PARTITIONS = 100;
 
     /**
-     * Maximum number of entries that one maintenance run reads from each shard of its queue. The queue mixes partitions
-     * and transactions. This limit is above {@link #MAX_PARTITIONS}, so that a run also finds transactions behind a
-     * backlog of partitions.
+     * Maximum number of entries that one run reads from each of the 16 parts of the queue. An entry is a partition or a
+     * transaction. A run reads more entries than {@link #MAX_PARTITIONS}, so many partitions cannot hide a transaction.
      */
     private static final int MAX_READ = 1_000;
 

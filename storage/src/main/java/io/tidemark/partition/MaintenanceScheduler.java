@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
  * Adds partitions to the maintenance queue, which tells scheduled maintenance when to work on which partition.
  * Thread-safe.
  *
- * <p>To save requests, skips a queue entry that this process has just written. If a write fails, a daily check adds the
- * missing entry.
+ * <p>To save requests, a process does not write the same queue entry twice in a row. If a write fails, a daily check
+ * adds the missing entry.
  */
 final class MaintenanceScheduler {
     /**

@@ -167,10 +167,10 @@ sealed interface AppendDecision {
     }
 
     /**
-     * Detects a batch that reuses a sequence number of an earlier transaction. Such a batch looks like a duplicate, but
-     * may have new records: KafkaJS reuses numbers after a lost response.
+     * Returns the producer's new state for a batch that reuses a sequence number of an earlier transaction. Returns
+     * empty for any other batch.
      *
-     * @return the producer state to store if the batch is appended as new; empty if the batch reuses no number
+     * <p>Such a batch looks like a duplicate, but may have new records: KafkaJS reuses numbers after a lost response.
      */
     private static Optional<SequenceRules.Verdict.Next> reuse(
             ProducerState known, PendingBatch batch, PartitionHead head) {

@@ -137,10 +137,9 @@ final class AppendPlan {
                 .setFrom(PartitionHead.producerOffset(id), PartitionHead.HIGH, newest.offsetsBefore()));
         long high = seen.head().offsets().high();
         if (mayBeOffloaded) {
-            // One producer was not in the head when we read it: it is new, or its state is in a separate item. Since
-            // then, it may have appended through another process. Maintenance or an append may then have moved its new
-            // state out of the head. We would miss that state, and could append a duplicate. Make the update fail if
-            // that may have happened.
+            // One producer was missing from the head that we read. It may be missing again now, but with a newer state:
+            // it can append through another process, and then be moved out of the head. We could then append a
+            // duplicate. So the update must fail if a producer with a newer batch was moved out.
             update.when(ItemCondition.atMost(PartitionHead.OFFLOADED_BELOW, high));
         }
         if (needsExactOffsets) {

@@ -121,9 +121,8 @@ final class ProducerBatchOrderEnforcer {
             if (isFirst()) {
                 remove(this);
             } else {
-                // This batch has finished before the producer's previous batch. Keep it in the producer's queue until
-                // both have finished. Otherwise a new batch could find the queue empty, and overtake the previous
-                // batch.
+                // An earlier batch of this producer is still running. Keep our entry in the queue until it ends.
+                // Otherwise the queue would look empty, and new batches would not wait for the earlier one.
                 CompletableFuture<?> unused = previous.get().end().whenComplete((error, failure) -> remove(this));
             }
             own.ready().complete(true);

@@ -146,8 +146,8 @@ public final class StoredBatch {
     }
 
     /**
-     * Returns the delete horizon in epoch milliseconds. After this time, compaction may remove this marker, or the
-     * tombstones in this batch. Returns empty until compaction has set the delete horizon.
+     * Returns the delete horizon in epoch milliseconds. After this time, compaction may remove the tombstones and
+     * transaction markers in this batch. Returns empty until compaction has set the delete horizon.
      */
     public Optional<Long> deleteHorizonMs() {
         OptionalLong horizon = batch.kafka().deleteHorizonMs();

@@ -138,9 +138,9 @@ record TransactionEndPlan(ProducerTransaction transaction, BatchReference.Marker
                         + ": its abort marker is at offset " + markerOffset.get());
             }
             // An earlier attempt wrote the abort marker, but did not finish the abort.
-            // Each abort is stored with the last stable offset (LSO) at the time of its marker. Readers use this LSO to
-            // stop their search for aborted transactions early. The LSO of that time is no longer known, so store 0,
-            // which is never too high. The current LSO may be too high, and readers could then miss an abort.
+            // An abort normally stores the last stable offset at the time of its marker. Readers use it to end their
+            // search for aborted transactions early. That offset is now unknown, and a value that is too high could
+            // hide an abort from readers. So store 0.
             return closeAborted(head, markerOffset.get(), 0);
         }
         if (head.transactions().firstOffset(transaction).isEmpty()) {

@@ -287,7 +287,7 @@ final class PartitionDeliveryWorkerTest {
     }
 
     @Test
-    void redriveSendsEachDeadLetterOnceWithItsOriginalOffset() {
+    void deadLettersAreResentOnRequestWithTheirOriginalOffsets() {
         env.subscribe();
         env.failFor("bad");
         env.append(1, "a", "bad");

@@ -101,7 +101,7 @@ final class ReadCommittedDuringMaintenanceTest {
      * not delete this item. Otherwise consumers would see the record.
      */
     @Test
-    void abortedRecordStaysHiddenIfPagesAreMergedDuringDeletion() {
+    void abortedRecordStaysHiddenIfMergeRunsWhileOldItemsAreDeleted() {
         FaultInjector counted = new FaultInjector();
         remove(createLogWithSegmentAndPage(), counted);
         assertThat(counted.calls()).hasSizeGreaterThan(5);

@@ -79,7 +79,7 @@ class TransactionReadsMatchKafkaIT {
 
     @Tag("D36")
     @Test
-    void fetchListsAbortedTransactionUnlessItStartsAfterTheAbortMarker() {
+    void onlyFetchesUpToTheAbortMarkerListTheAbortedTransaction() {
         String topic = openTransactionBetweenPlainBatches();
         ProducerEpoch aborted = both.current();
         both.end(topic, false);
@@ -108,7 +108,7 @@ class TransactionReadsMatchKafkaIT {
     }
 
     @Test
-    void deletingPartOfAnUncommittedBatchAdvancesLastStableOffset_differsFromKafka() {
+    void deleteRecordsInsideOpenTransactionAdvancesLastStableOffset_differsFromKafka() {
         String topic = both.topic();
         both.begin();
         both.append(topic, RawBatch.of(100));

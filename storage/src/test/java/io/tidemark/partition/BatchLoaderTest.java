@@ -1,17 +1,17 @@
 package io.tidemark.partition;
 
-import io.tidemark.partition.BatchByteRange.ContentKind;
-import io.tidemark.partition.BatchByteRange.BatchSource;
-import io.tidemark.store.embedded.EmbeddedStore;
-import io.tidemark.simulation.RawBatchBuilder;
-import io.tidemark.record.CorruptBatchException;
-import io.tidemark.record.Bytes;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.layout.BatchReference;
 import io.tidemark.layout.BatchReferencePage;
 import io.tidemark.layout.ObjectId;
+import io.tidemark.partition.BatchByteRange.BatchSource;
+import io.tidemark.partition.BatchByteRange.ContentKind;
+import io.tidemark.record.Bytes;
+import io.tidemark.record.CorruptBatchException;
+import io.tidemark.simulation.RawBatchBuilder;
+import io.tidemark.store.embedded.EmbeddedStore;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.TopicId;
 import java.time.Instant;

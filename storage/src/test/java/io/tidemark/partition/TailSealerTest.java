@@ -204,7 +204,7 @@ final class TailSealerTest {
     }
 
     @Test
-    void timeIndexStaysCorrectAfterSealerCrashAndDeleteRecords() {
+    void timeIndexStaysCorrectIfRecordsAreDeletedAfterSealingCrashed() {
         append(900);
         seal.seal(partition, env.head(0));
         append(500);

@@ -1,12 +1,5 @@
 package io.tidemark.server.kafka;
 
-import org.apache.kafka.common.requests.OffsetFetchResponse;
-import org.apache.kafka.common.requests.OffsetFetchRequest;
-import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
-import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
-import org.apache.kafka.common.message.OffsetFetchRequestData;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.common.Uuid;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.server.kafka.network.NetworkLimits;
@@ -20,12 +13,17 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
@@ -35,6 +33,8 @@ import org.apache.kafka.common.requests.DescribeConfigsRequest;
 import org.apache.kafka.common.requests.DescribeConfigsResponse;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.MetadataResponse;
+import org.apache.kafka.common.requests.OffsetFetchRequest;
+import org.apache.kafka.common.requests.OffsetFetchResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -255,7 +255,8 @@ final class BadInputIT {
     void topicIdWithManyDifferentNamesIsDescribedOnce() throws IOException {
         MetadataRequestData data = new MetadataRequestData();
         for (int i = 0; i < 10; i++) {
-            data.topics().add(new MetadataRequestTopic().setTopicId(Uuid.ONE_UUID).setName("name-" + i));
+            data.topics()
+                    .add(new MetadataRequestTopic().setTopicId(Uuid.ONE_UUID).setName("name-" + i));
         }
         try (RawClient client = client()) {
             MetadataResponse metadata = (MetadataResponse) client.call(new MetadataRequest(data, (short) 12));
@@ -268,13 +269,14 @@ final class BadInputIT {
     void offsetThatIsNamedManyTimesIsReturnedOnce() throws Exception {
         OffsetFetchRequestTopics topic =
                 new OffsetFetchRequestTopics().setName("a").setPartitionIndexes(Collections.nCopies(1_000, 0));
-        OffsetFetchRequestData data = new OffsetFetchRequestData().setGroups(List.of(new OffsetFetchRequestGroup().setGroupId("g").setTopics(List.of(topic))));
+        OffsetFetchRequestData data = new OffsetFetchRequestData()
+                .setGroups(List.of(new OffsetFetchRequestGroup().setGroupId("g").setTopics(List.of(topic))));
         try (Admin admin = server.admin();
                 RawClient client = client()) {
             // This call waits until the group coordinator is ready.
             admin.listConsumerGroupOffsets("g").all().get();
-            OffsetFetchResponse offsets = (OffsetFetchResponse)
-                    client.call(OffsetFetchRequest.Builder.forTopicNames(data, false).build((short) 8));
+            OffsetFetchResponse offsets = (OffsetFetchResponse) client.call(
+                    OffsetFetchRequest.Builder.forTopicNames(data, false).build((short) 8));
 
             assertThat(offsets.group("g").topics().get(0).partitions()).hasSize(1);
         }

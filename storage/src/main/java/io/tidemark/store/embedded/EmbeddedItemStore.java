@@ -241,7 +241,7 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
         return results;
     }
 
-    /** Adds the write to {@code changes} if its conditions hold. The returned outcome is valid only after commit. */
+    /** Adds the write to {@code changes} if its conditions hold. Get the result only after the changes are stored. */
     private static Supplier<ConditionalWriteResult<Item>> evaluate(PendingItemWrite write, PendingItemChanges changes) {
         ConditionalWriteResult<Item> outcome;
         try {

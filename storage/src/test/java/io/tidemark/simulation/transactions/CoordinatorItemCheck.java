@@ -120,8 +120,8 @@ final class CoordinatorItemCheck {
     }
 
     /**
-     * Returns whether batches with this producer epoch must be rejected. That is so once a newer epoch has fenced it,
-     * and all transactions begun with it have ended.
+     * Returns whether the producer has a newer epoch, and all transactions of the given epoch have ended. Batches with
+     * the given epoch must then be rejected.
      */
     boolean isEnded(ProducerEpoch producer) {
         return isOver(producer)

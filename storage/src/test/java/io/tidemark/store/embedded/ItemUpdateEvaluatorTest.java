@@ -55,7 +55,7 @@ class ItemUpdateEvaluatorTest {
     }
 
     @Test
-    void oneUpdateCanCopyAndRemoveEntriesOfTheSameMap() {
+    void oneUpdateCanChangeSeveralEntriesOfAMapAttribute() {
         Item before =
                 new Item(Map.of("m", new ItemValue.Dictionary(Map.of("a", ItemValue.of(1), "b", ItemValue.of(2)))));
         ItemUpdate update = ItemUpdate.builder()

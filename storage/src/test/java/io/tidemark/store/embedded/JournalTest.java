@@ -58,7 +58,7 @@ class JournalTest {
     }
 
     @Test
-    void unsyncedJournalEntryIsOverwrittenByTheNextEntry() throws IOException {
+    void journalEntryWhoseSyncFailedIsReplacedByTheNextEntry() throws IOException {
         Path file = directory.resolve("journal");
         try (Journal journal = new Journal(new UninterruptibleFile(file), MAX_BYTES)) {
             journal.write(Bytes.utf8("the sync of this entry has failed"));

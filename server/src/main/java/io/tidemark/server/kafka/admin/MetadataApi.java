@@ -1,7 +1,5 @@
 package io.tidemark.server.kafka.admin;
 
-import java.util.HashSet;
-import java.util.Set;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.record.KafkaError;
@@ -10,10 +8,11 @@ import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.records.TopicNameResolver;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
-import java.util.LinkedHashSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;

@@ -147,7 +147,8 @@ final class CommittedOffsetsApi {
             if (group.topics() != null) {
                 for (OffsetFetchRequestTopics topic : group.topics()) {
                     topic.partitionIndexes()
-                            .removeIf(index -> !seen.add(List.of(group.groupId(), topic.name(), topic.topicId(), index)));
+                            .removeIf(
+                                    index -> !seen.add(List.of(group.groupId(), topic.name(), topic.topicId(), index)));
                 }
                 distinct.add(group);
             } else if (seen.add(List.of(group.groupId()))) {

@@ -36,7 +36,7 @@ final class CoordinatorLeaderElection {
     private final Tidemark tidemark;
     private final ClusterMembership servers;
     private final ScheduledExecutorService timer;
-    private final Map<Integer, OffsetsTopicPartitionState> partitions = new ConcurrentHashMap<>();
+    private final Map<Integer, CoordinatorPartitionState> partitions = new ConcurrentHashMap<>();
     private final Map<Integer, Integer> failures = new ConcurrentHashMap<>();
     private final AtomicInteger epochs = new AtomicInteger();
 
@@ -80,19 +80,19 @@ final class CoordinatorLeaderElection {
         topicUpdater = Optional.of(newTopicUpdater);
     }
 
-    OffsetsTopicPartitionState partition(int number) {
-        return partitions.computeIfAbsent(number, OffsetsTopicPartitionState::new);
+    CoordinatorPartitionState partition(int number) {
+        return partitions.computeIfAbsent(number, CoordinatorPartitionState::new);
     }
 
     /** Returns the {@code __consumer_offsets} partitions whose consumer groups this server coordinates now. */
-    List<OffsetsTopicPartitionState> loaded() {
+    List<CoordinatorPartitionState> loaded() {
         return partitions.values().stream()
-                .filter(OffsetsTopicPartitionState::isLoaded)
+                .filter(CoordinatorPartitionState::isLoaded)
                 .toList();
     }
 
     /** Returns whether this server leads this {@code __consumer_offsets} partition, even if it is still loading it. */
-    boolean isElected(OffsetsTopicPartitionState partition) {
+    boolean isElected(CoordinatorPartitionState partition) {
         return elected.contains(partition.number());
     }
 
@@ -154,7 +154,7 @@ final class CoordinatorLeaderElection {
      * Stops leading a {@code __consumer_offsets} partition. Its consumer groups get the error NOT_COORDINATOR from this
      * server from now on.
      */
-    void resign(OffsetsTopicPartitionState partition) {
+    void resign(CoordinatorPartitionState partition) {
         elected.remove(partition.number());
         partition.markUnloaded();
         coordinator.orElseThrow().onResignation(partition.number(), OptionalInt.of(epochs.incrementAndGet()));
@@ -172,7 +172,7 @@ final class CoordinatorLeaderElection {
      * Loads the consumer groups of a {@code __consumer_offsets} partition again. Call this when the group coordinator's
      * copy in memory may be wrong.
      */
-    void reload(OffsetsTopicPartitionState partition, Throwable reason) {
+    void reload(CoordinatorPartitionState partition, Throwable reason) {
         LOG.warn("reloading consumer groups, partition={}", partition.number(), reason);
         resign(partition);
         elect(partition.number());
@@ -207,13 +207,13 @@ final class CoordinatorLeaderElection {
      * Tells the group coordinator which topics exist, after it has loaded a {@code __consumer_offsets} partition. If it
      * did not know a topic, it would briefly take that topic's partitions away from their consumers.
      */
-    void loaded(OffsetsTopicPartitionState partition) {
+    void loaded(CoordinatorPartitionState partition) {
         topicUpdater.ifPresent(CoordinatorMetadataUpdater::refresh);
         failures.remove(partition.number());
     }
 
     /** Schedules a retry of a failed partition load, with exponential backoff from 1 s to about a minute. */
-    void loadFailed(OffsetsTopicPartitionState partition, Throwable reason) {
+    void loadFailed(CoordinatorPartitionState partition, Throwable reason) {
         int before = failures.merge(partition.number(), 1, Integer::sum) - 1;
         long pauseMs = FIRST_RETRY.toMillis() << Math.min(before, MAX_RETRY_DOUBLINGS);
         LOG.warn("cannot load consumer groups, partition={} retryMs={}", partition.number(), pauseMs, reason);

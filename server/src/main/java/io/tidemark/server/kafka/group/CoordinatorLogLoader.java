@@ -36,7 +36,7 @@ final class CoordinatorLogLoader implements CoordinatorLoader<CoordinatorRecord>
     @Override
     public CompletableFuture<LoadSummary> load(TopicPartition tp, CoordinatorPlayback<CoordinatorRecord> coordinator) {
         CompletableFuture<LoadSummary> done = new CompletableFuture<>();
-        OffsetsTopicPartitionState partition = leaderElection.partition(tp.partition());
+        CoordinatorPartitionState partition = leaderElection.partition(tp.partition());
         int number = partition.markUnloaded();
         try {
             workers.execute(() -> load(partition, number, coordinator, done));
@@ -53,7 +53,7 @@ final class CoordinatorLogLoader implements CoordinatorLoader<CoordinatorRecord>
      * coordinator would mistake this stale result for the result of the newer load.
      */
     private void load(
-            OffsetsTopicPartitionState partition,
+            CoordinatorPartitionState partition,
             int number,
             CoordinatorPlayback<CoordinatorRecord> coordinator,
             CompletableFuture<LoadSummary> done) {

@@ -22,14 +22,14 @@ import org.slf4j.LoggerFactory;
 final class CoordinatorLogReplay {
     private static final Logger LOG = LoggerFactory.getLogger(CoordinatorLogReplay.class);
 
-    private final OffsetsTopicPartitionState partition;
+    private final CoordinatorPartitionState partition;
     private final CoordinatorPlayback<CoordinatorRecord> coordinator;
     private final GroupCoordinatorRecordSerde serde = new GroupCoordinatorRecordSerde();
     private long nextOffset;
     private long records;
     private long bytes;
 
-    CoordinatorLogReplay(OffsetsTopicPartitionState partition, CoordinatorPlayback<CoordinatorRecord> coordinator) {
+    CoordinatorLogReplay(CoordinatorPartitionState partition, CoordinatorPlayback<CoordinatorRecord> coordinator) {
         this.partition = partition;
         this.coordinator = coordinator;
     }

@@ -78,7 +78,7 @@ final class CoordinatorLogWriter implements PartitionWriter {
 
     @Override
     public long append(TopicPartition tp, VerificationGuard guard, MemoryRecords records, short transactionVersion) {
-        OffsetsTopicPartitionState partition = leaderElection.partition(tp.partition());
+        CoordinatorPartitionState partition = leaderElection.partition(tp.partition());
         MutableRecordBatch batch = records.batchIterator().next();
         if (batch.isControlBatch()) {
             // Kafka's group coordinator wants to write a commit or abort marker. Skip it: Tidemark already wrote the
@@ -109,7 +109,7 @@ final class CoordinatorLogWriter implements PartitionWriter {
     }
 
     private ResultOrError<BatchAppendResult> append(
-            OffsetsTopicPartitionState partition, Bytes batch, Optional<Transaction> transaction) {
+            CoordinatorPartitionState partition, Bytes batch, Optional<Transaction> transaction) {
         return tidemark.internalTopicWriter()
                 .append(
                         new PartitionBatch(partition.name(), batch),
@@ -118,7 +118,7 @@ final class CoordinatorLogWriter implements PartitionWriter {
                         new ProduceRequest.Leader(partition.leaderToken(), transaction.map(Transaction::transaction)));
     }
 
-    private long refused(OffsetsTopicPartitionState partition, KafkaErrorDetails refusal, int count) {
+    private long refused(CoordinatorPartitionState partition, KafkaErrorDetails refusal, int count) {
         if (refusal.error() == KafkaError.REQUEST_TIMED_OUT) {
             // The append timed out, so the records may or may not be in the log. Return a wrong offset on purpose:
             // Kafka's coordinator notices the mismatch, and reloads its state from the log.

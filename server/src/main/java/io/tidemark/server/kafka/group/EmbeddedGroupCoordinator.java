@@ -125,7 +125,7 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
      */
     private void runElection() {
         if (!hasLooked || servers.hasOthers()) {
-            tidemark.topics().find(OffsetsTopicPartitionState.TOPIC, List.of()).map(this::runElection);
+            tidemark.topics().find(CoordinatorPartitionState.TOPIC, List.of()).map(this::runElection);
             hasLooked = true;
         }
     }
@@ -144,7 +144,7 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
                     "This server has no consumer groups. Start it with --advertise to enable them.");
         }
         if (running.isEmpty()) {
-            ResultOrError<Topic> topic = tidemark.topics().describe(OffsetsTopicPartitionState.TOPIC);
+            ResultOrError<Topic> topic = tidemark.topics().describe(CoordinatorPartitionState.TOPIC);
             int partitions = topic instanceof ResultOrError.Success<Topic> success
                     ? success.value().partitionCount()
                     : config.offsetsTopicPartitions();
@@ -180,19 +180,19 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
             createTopic();
         }
         return new TopicPartition(
-                OffsetsTopicPartitionState.TOPIC, current.service().partitionFor(groupId));
+                CoordinatorPartitionState.TOPIC, current.service().partitionFor(groupId));
     }
 
     private void createTopic() {
         NewTopic wanted = new NewTopic(
-                OffsetsTopicPartitionState.TOPIC.value(),
+                CoordinatorPartitionState.TOPIC.value(),
                 Optional.of(config.offsetsTopicPartitions()),
                 Map.of("cleanup.policy", "compact", "segment.ms", "3600000"));
         ResultOrError<Topic> created = tidemark.topics().createInternal(wanted);
         boolean isTaken = created instanceof ResultOrError.Failure<Topic> refused
                 && refused.details().error() == KafkaError.TOPIC_ALREADY_EXISTS;
         if (isTaken) {
-            created = tidemark.topics().describe(OffsetsTopicPartitionState.TOPIC);
+            created = tidemark.topics().describe(CoordinatorPartitionState.TOPIC);
         }
         if (created instanceof ResultOrError.Failure<Topic> refused) {
             throw new CoordinatorNotAvailableException(refused.details().message());
@@ -219,7 +219,7 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
         return writer;
     }
 
-    OffsetsTopicPartitionState state(TopicPartition partition) {
+    CoordinatorPartitionState state(TopicPartition partition) {
         return leaderElection.partition(partition.partition());
     }
 

@@ -32,7 +32,7 @@ final class TransactionEndNotifier {
      * Passes new transaction markers from the log to the group coordinator. The coordinator applies them before any
      * later request. No-op if the partition has no transactional offset commits.
      */
-    void run(OffsetsTopicPartitionState partition) {
+    void run(CoordinatorPartitionState partition) {
         if (!runIfLoaded(partition)) {
             // This server has not loaded the group's __consumer_offsets partition. If it is the elected coordinator,
             // the client should retry here. Otherwise the client must look up the coordinator again.
@@ -46,7 +46,7 @@ final class TransactionEndNotifier {
      * Passes new transaction markers from a {@code __consumer_offsets} partition to the group coordinator. Does nothing
      * and returns false if the coordinator has not loaded that partition.
      */
-    boolean runIfLoaded(OffsetsTopicPartitionState partition) {
+    boolean runIfLoaded(CoordinatorPartitionState partition) {
         // Without the lock, markers could reach the coordinator out of order, or race with a partition reload.
         synchronized (partition) {
             if (!partition.isLoaded()) {
@@ -65,10 +65,10 @@ final class TransactionEndNotifier {
         }
     }
 
-    private void notifyCoordinator(OffsetsTopicPartitionState partition, StoredBatch marker) {
+    private void notifyCoordinator(CoordinatorPartitionState partition, StoredBatch marker) {
         int loads = partition.loads();
         CompletableFuture<Void> done = coordinator.completeTransaction(
-                new TopicPartition(OffsetsTopicPartitionState.TOPIC.value(), partition.number()),
+                new TopicPartition(CoordinatorPartitionState.TOPIC.value(), partition.number()),
                 marker.producerId().orElseThrow(),
                 ANY_EPOCH,
                 0,

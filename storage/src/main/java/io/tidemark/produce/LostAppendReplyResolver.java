@@ -24,7 +24,7 @@ import java.util.Optional;
  * increments {@link PartitionHead#FENCING_COUNTER}. An append is conditional on that counter, so a delayed one then
  * fails.
  */
-final class UncertainAppendResolver {
+final class LostAppendReplyResolver {
     /**
      * Maximum number of attempts to cancel an append that got no response. Unless it is canceled, the append could
      * still be applied after this class has reported it as failed.
@@ -41,7 +41,7 @@ final class UncertainAppendResolver {
     private final PartitionHeadStore heads;
     private final RuntimeEnvironment environment;
 
-    UncertainAppendResolver(PartitionHeadStore heads, RuntimeEnvironment environment) {
+    LostAppendReplyResolver(PartitionHeadStore heads, RuntimeEnvironment environment) {
         this.heads = heads;
         this.environment = environment;
     }

@@ -14,7 +14,7 @@ import org.apache.kafka.coordinator.common.runtime.PartitionWriter.Listener;
  * Tidemark can append transaction markers at any time. So this class gives the coordinator virtual offsets, which can
  * differ from the log's offsets.
  */
-final class OffsetsTopicPartitionState {
+final class CoordinatorPartitionState {
     static final TopicName TOPIC = new TopicName("__consumer_offsets");
 
     private final TopicPartition name;
@@ -31,7 +31,7 @@ final class OffsetsTopicPartitionState {
     private boolean isLoaded;
     private long markersReadTo;
 
-    OffsetsTopicPartitionState(int number) {
+    CoordinatorPartitionState(int number) {
         this.name = new TopicPartition(TOPIC, number);
     }
 

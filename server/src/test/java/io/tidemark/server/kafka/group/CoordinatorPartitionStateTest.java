@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-final class OffsetsTopicPartitionStateTest {
-    private final OffsetsTopicPartitionState partition = new OffsetsTopicPartitionState(0);
+final class CoordinatorPartitionStateTest {
+    private final CoordinatorPartitionState partition = new CoordinatorPartitionState(0);
     private final List<String> reported = new ArrayList<>();
 
     @Test
