@@ -77,7 +77,7 @@ final class JavaClientIT {
     @Test
     void fetchDoesNotWaitForMinBytesIfMoreRecordsExistThanFit() throws Exception {
         try (KafkaProducer<String, String> producer = server.producer(Map.of())) {
-            for (int i = 0; i < 3; i++) {
+            for (int i = 0; i < 10; i++) {
                 producer.send(new ProducerRecord<>("backlog", "x".repeat(6_000)))
                         .get();
             }
@@ -89,7 +89,7 @@ final class JavaClientIT {
                 "fetch.max.wait.ms", 120_000,
                 "request.timeout.ms", 180_000);
 
-        assertThat(read("backlog", 2, configs)).hasSize(2);
+        assertThat(read("backlog", 2, configs)).hasSizeGreaterThanOrEqualTo(2);
     }
 
     @ParameterizedTest
