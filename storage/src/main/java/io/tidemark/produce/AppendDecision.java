@@ -186,8 +186,8 @@ sealed interface AppendDecision {
     }
 
     /**
-     * Returns whether the producer's previous transaction is still open in this partition, and blocks the batch. The
-     * coordinator must write the marker of that transaction first.
+     * Returns whether the batch must wait because the producer's previous transaction is still open in this partition.
+     * The coordinator must write the marker of that transaction first.
      */
     private static boolean waitsForLastTransaction(
             SequenceRules.Verdict verdict, PendingBatch batch, PartitionHead head) {

@@ -58,8 +58,8 @@ final class ProducerBatchOrderEnforcer {
     /**
      * The progress of one batch. The same producer's next batch for the partition waits for these futures.
      *
-     * @param ready completes when the batch is ready to commit, or has finished
-     * @param end completes when the batch has finished. Holds an error if the next batch must fail too.
+     * @param ready completes when the batch can be committed, or earlier if it already has its result
+     * @param end completes when the batch has its result. Holds an error if the next batch must fail too.
      */
     private record BatchFutures(CompletableFuture<Boolean> ready, CompletableFuture<Optional<KafkaErrorDetails>> end) {}
 

@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param timeout how long a transaction may stay open; ignored without a transactional id
  * @param producerId current id of a producer that continues after an error (KIP-360); empty for a new producer
  * @param producerEpoch current epoch of this producer; empty for a new producer
- * @param deadline after this deadline, the request does not change its transactional id
+ * @param deadline after this deadline, the request does not change the stored transaction state
  */
 public record InitProducerIdParameters(
         Optional<String> transactionalId,

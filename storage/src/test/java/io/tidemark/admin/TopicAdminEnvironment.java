@@ -100,7 +100,7 @@ final class TopicAdminEnvironment extends TestEnvironment {
     /**
      * Checks that a topic is either complete, or can be cleaned up by maintenance. A live topic must have a head for
      * each partition. A half-deleted topic must have a {@link PendingTopicPurge}, the item that tells maintenance to
-     * delete its data. Every head must belong to the stored topic, or to a topic with such an item.
+     * delete its data. Every head must belong to a live topic, or to one that waits for this cleanup.
      */
     void assertConsistent(String name, String description) {
         Optional<Topic> stored = stored(name);

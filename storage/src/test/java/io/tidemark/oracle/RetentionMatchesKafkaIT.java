@@ -145,8 +145,8 @@ class RetentionMatchesKafkaIT {
     }
 
     /**
-     * Returns new stores in memory, in which Tidemark keeps its data. The returned object also decides how the tests
-     * call Tidemark. A subclass overrides this method to call it through its Kafka port.
+     * Returns new in-memory stores, and a way to call Tidemark on them. A subclass overrides this method to call
+     * Tidemark through the Kafka port.
      */
     TestStores stores() {
         return TestStores.inMemory();

@@ -152,7 +152,7 @@ final class LostReplyTest {
         return gate.calls().stream().filter(StoreCall::isHeadUpdate).count();
     }
 
-    /** Setup for one tested append: a partition that already has batches, and a process whose store calls can fail. */
+    /** Appends one batch to a partition that already has some. The test can make each store call fail. */
     private static final class Trial {
         private final TopicEnvironment env = TopicEnvironment.inMemory(1);
         private final Switch gate = new Switch();

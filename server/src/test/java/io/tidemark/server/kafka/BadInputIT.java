@@ -210,7 +210,7 @@ final class BadInputIT {
                 RawClient client = new RawClient(patient.port())) {
             stalled.send(ByteBuffer.allocate(4).putInt(1 << 20).array());
 
-            // The server may read the first request before it reads the size above.
+            // Ask twice: during the first request, the server may not have noticed the stalled client yet.
             assertServed(client);
             assertServed(client);
         }

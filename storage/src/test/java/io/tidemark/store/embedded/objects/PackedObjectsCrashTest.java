@@ -43,8 +43,8 @@ class PackedObjectsCrashTest {
     private final List<Map<String, Bytes>> states = new ArrayList<>(List.of(Map.of()));
 
     /**
-     * For each put or delete, the objects that the store would contain if that call succeeded. Even a failed put may
-     * have reached the disk. So the test uses this list to decide which objects may exist after a crash.
+     * Lists the possible contents of the store after a crash, one entry for each put or delete. Failed calls have an
+     * entry too, because they may have reached the disk.
      */
     private final List<Map<String, Bytes>> attempts = new ArrayList<>();
 
