@@ -25,6 +25,9 @@ final class ConnectionRequestQueue {
      */
     static final int MAX_UNANSWERED = 32;
 
+    /** A connection counts as stalled unless it transfers this many bytes, or a whole message, within the timeout. */
+    static final int MIN_PROGRESS_BYTES = 64 << 10;
+
     private final RequestHandlerRegistry served;
     private final Runnable whenDone;
     private final Deque<PendingRequest> started = new ArrayDeque<>();
@@ -32,6 +35,7 @@ final class ConnectionRequestQueue {
     private Optional<Send> sending = Optional.empty();
     private long progressMs;
     private long bytesMoved;
+    private boolean hasNewRequest;
     private int unansweredFields;
 
     /**
@@ -48,6 +52,7 @@ final class ConnectionRequestQueue {
     /** Enqueues a new request. Must not be called while {@link #isFull} is true. */
     void received(PendingRequest exchange) {
         waiting.add(exchange);
+        hasNewRequest = true;
         unansweredFields += exchange.fieldCount();
         startNext();
     }
@@ -84,6 +89,7 @@ final class ConnectionRequestQueue {
                 sending = bytes;
                 progressMs = nowMs;
                 bytesMoved = -remaining(bytes.get());
+                hasNewRequest = false;
                 return bytes;
             }
             finishFirst();
@@ -118,11 +124,17 @@ final class ConnectionRequestQueue {
                 .orElse(0);
         long unsent = sending.map(ConnectionRequestQueue::remaining).orElse(0L);
         boolean isIdle = received == 0 && sending.isEmpty();
-        if (isIdle || received - unsent != bytesMoved) {
+        if (isIdle || hasNewRequest || Math.abs(received - unsent - bytesMoved) >= MIN_PROGRESS_BYTES) {
+            hasNewRequest = false;
             bytesMoved = received - unsent;
             progressMs = nowMs;
         }
         return nowMs - progressMs > maxMs;
+    }
+
+    /** Returns the size of the response that is being sent, or 0. */
+    long sendingBytes() {
+        return sending.map(Send::size).orElse(0L);
     }
 
     private static long remaining(Send answer) {

@@ -9,7 +9,8 @@ import java.time.Duration;
  * @param maxReceivedBytes approximate limit for the size of all large requests in memory. When it is reached, further
  *     large requests wait.
  * @param maxConnections above this number of connections, the server closes one of them
- * @param maxStall timeout for a connection that makes no progress in the middle of a request or response
+ * @param maxStall timeout for a connection that makes no progress in the middle of a request or response. While
+ *     memory is low, the timeout is a tenth of this.
  * @param maxIdle timeout for a connection without traffic
  */
 public record NetworkLimits(

@@ -36,6 +36,7 @@ public final class NetworkThread implements Runnable, AutoCloseable {
     private final NetworkLimits limits;
     private final Time time = Time.SYSTEM;
     private final Metrics metrics = new Metrics();
+    private final RequestMemoryPool memory;
     private final Selector selector;
     private final RequestParser parser;
     private final Map<String, ConnectionRequestQueue> connections = new HashMap<>();
@@ -55,6 +56,7 @@ public final class NetworkThread implements Runnable, AutoCloseable {
         this.served = served;
         this.limits = limits;
         this.parser = new RequestParser(served, listener);
+        this.memory = new RequestMemoryPool(limits);
         this.selector = new Selector(
                 limits.maxRequestBytes(),
                 limits.maxIdle().toMillis(),
@@ -65,7 +67,7 @@ public final class NetworkThread implements Runnable, AutoCloseable {
                 false,
                 false,
                 channelBuilder,
-                new RequestMemoryPool(limits),
+                memory,
                 new LogContext());
     }
 
@@ -143,7 +145,7 @@ public final class NetworkThread implements Runnable, AutoCloseable {
             connection.received(parser.parse(receive, channel.get()));
             muteIfFull(id, connection);
         } catch (RuntimeException e) {
-            LOG.info(
+            LOG.warn(
                     "closing the connection after an invalid request, client={} reason={}",
                     channel.get().socketDescription(),
                     e.toString());
@@ -201,15 +203,25 @@ public final class NetworkThread implements Runnable, AutoCloseable {
             return;
         }
         lastCheckMs = nowMs;
+        long timeoutMs = limits.maxStall().toMillis() / (isMemoryLow() ? 10 : 1);
         for (KafkaChannel channel : selector.channels()) {
             ConnectionRequestQueue connection = connections.get(channel.id());
             Optional<NetworkReceive> receiving = Optional.ofNullable(channel.currentReceive());
-            if (connection != null
-                    && connection.isStalled(receiving, nowMs, limits.maxStall().toMillis())) {
-                LOG.info("closing a stalled connection, client={}", channel.socketDescription());
+            if (connection != null && connection.isStalled(receiving, nowMs, timeoutMs)) {
+                LOG.warn(
+                        "closing a connection that stopped in the middle of a request or response, client={}",
+                        channel.socketDescription());
                 close(channel.id());
             }
         }
+    }
+
+    /** Returns whether other clients may be waiting for the memory of unfinished requests or unsent responses. */
+    private boolean isMemoryLow() {
+        long sendingBytes = connections.values().stream()
+                .mapToLong(ConnectionRequestQueue::sendingBytes)
+                .sum();
+        return memory.isOutOfMemory() || sendingBytes >= limits.maxReceivedBytes();
     }
 
     private void close(String id) {

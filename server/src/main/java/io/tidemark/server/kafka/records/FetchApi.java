@@ -89,12 +89,12 @@ public final class FetchApi {
             FetchRequestConverter converted = new FetchRequestConverter(request, topics);
             // Do a cheap read on the network thread. Switching to a worker thread and back would only add latency.
             if (converted.reads().stream().anyMatch(planner::isNextCheapRead)) {
-                return start(converted).reply();
+                return start(converted, source).reply();
             }
         }
         // Create the FetchRequestConverter on the worker thread too. It looks up topics by id, which can block on a
         // call to AWS.
-        return CompletableFuture.supplyAsync(() -> start(new FetchRequestConverter(request, topics)), workers)
+        return CompletableFuture.supplyAsync(() -> start(new FetchRequestConverter(request, topics), source), workers)
                 .thenCompose(PendingFetch::reply);
     }
 
@@ -103,8 +103,8 @@ public final class FetchApi {
         return requested.size() == 1 && requested.get(0).partitions().size() == 1;
     }
 
-    private PendingFetch start(FetchRequestConverter request) {
-        PendingFetch fetch = new PendingFetch(services, request);
+    private PendingFetch start(FetchRequestConverter request, ClientRequestContext source) {
+        PendingFetch fetch = new PendingFetch(services, request, source.isOpen());
         fetch.run();
         return fetch;
     }

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.requests.FetchResponse;
@@ -40,6 +41,7 @@ final class PendingFetch {
     private final NextFetchPlanner planner;
     private final Executor workers;
     private final FetchRequestConverter topics;
+    private final BooleanSupplier isConnected;
     private final List<FetchRequest> reads;
     private final CompletableFuture<KafkaReply> reply = new CompletableFuture<>();
     private final long endNanos;
@@ -52,13 +54,14 @@ final class PendingFetch {
             NextFetchPlanner planner,
             Executor workers) {}
 
-    PendingFetch(FetchServices services, FetchRequestConverter topics) {
+    PendingFetch(FetchServices services, FetchRequestConverter topics, BooleanSupplier isConnected) {
         this.tidemark = services.tidemark();
         this.watcher = services.watcher();
         this.memory = services.memory();
         this.planner = services.planner();
         this.workers = services.workers();
         this.topics = topics;
+        this.isConnected = isConnected;
         this.reads = topics.reads();
         Duration wait = topics.maxWait().compareTo(MAX_WAIT) < 0 ? topics.maxWait() : MAX_WAIT;
         this.endNanos = System.nanoTime() + wait.toNanos();
@@ -69,6 +72,10 @@ final class PendingFetch {
     }
 
     void run() {
+        if (!isConnected.getAsBoolean()) {
+            reply.complete(KafkaReply.none());
+            return;
+        }
         try {
             read();
         } catch (RuntimeException | Error e) {

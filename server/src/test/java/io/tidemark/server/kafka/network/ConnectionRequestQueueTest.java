@@ -249,6 +249,28 @@ final class ConnectionRequestQueueTest {
     }
 
     @Test
+    void connectionCountsAsStalledIfRequestArrivesTooSlowly() {
+        ByteBuffer arrived = ByteBuffer.allocate(1 << 20);
+        Optional<NetworkReceive> receiving = Optional.of(new NetworkReceive("1", arrived));
+
+        arrived.position(ConnectionRequestQueue.MIN_PROGRESS_BYTES);
+        assertThat(connection.isStalled(receiving, 5_000, 1_000)).isFalse();
+        arrived.position(ConnectionRequestQueue.MIN_PROGRESS_BYTES + 1);
+        assertThat(connection.isStalled(receiving, 7_000, 1_000)).isTrue();
+    }
+
+    @Test
+    void connectionThatCompletesSmallRequestsIsNotStalled() {
+        Optional<NetworkReceive> receiving =
+                Optional.of(new NetworkReceive("1", ByteBuffer.allocate(100).position(10)));
+
+        receiveMetadata();
+
+        assertThat(connection.isStalled(receiving, 5_000, 1_000)).isFalse();
+        assertThat(connection.isStalled(receiving, 7_000, 1_000)).isTrue();
+    }
+
+    @Test
     void connectionCountsAsStalledIfResponseIsNotReadInTime() throws IOException {
         receiveProduce();
         complete(0, PRODUCED);
