@@ -24,7 +24,8 @@ import java.util.stream.Stream;
  * @param handler the name of the handler that this process runs
  * @param clusterId the id of the cluster in URLs
  * @param commitMargin a write to the log must start at least this long before Lambda's timeout
- * @param maintenanceMargin a maintenance step must start at least this long before Lambda's timeout
+ * @param maintenanceMargin maintenance stops starting steps this long before Lambda's timeout. The margin is limited to
+ *     half of the invocation's time.
  * @param metrics the formatter for metrics; absent if no metrics are sent
  */
 record FunctionSettings(

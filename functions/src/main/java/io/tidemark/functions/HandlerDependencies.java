@@ -26,8 +26,9 @@ import java.util.regex.Pattern;
  *
  * @param clusterId the id of the cluster in URLs: 1 to 64 letters, digits, '-' or '_'
  * @param clock gives the current time, which becomes the timestamp of records without a timestamp
- * @param maintenanceMargin no maintenance step starts if less than this time is left until Lambda's timeout
- * @param delivery how this process calls the Lambda functions of subscriptions
+ * @param maintenanceMargin maintenance stops starting steps this long before Lambda's timeout. The margin is limited to
+ *     half of the invocation's time.
+ * @param delivery which subscriber functions are allowed, and how to invoke them
  */
 public record HandlerDependencies(
         Tidemark tidemark,

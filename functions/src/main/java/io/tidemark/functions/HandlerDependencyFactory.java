@@ -42,8 +42,9 @@ final class HandlerDependencyFactory {
     private Optional<SnapStartHooks> snapStartHooks = Optional.empty();
 
     /**
-     * Registers the SnapStart hooks at startup. The unused parameter {@code service} forces Quarkus to create the
-     * dependencies now. An invalid setting therefore fails at startup, not at the first request.
+     * Registers the SnapStart hooks at startup. Do not remove the unused parameter {@code service}: to pass it, Quarkus
+     * must create the {@link HandlerDependencies} now. An invalid setting therefore fails at startup, not at the first
+     * request.
      */
     void start(@Observes StartupEvent event, HandlerDependencies service) {
         snapStartHooks.ifPresent(Core.getGlobalContext()::register);

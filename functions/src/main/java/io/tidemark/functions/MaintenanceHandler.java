@@ -51,7 +51,10 @@ public final class MaintenanceHandler implements RequestHandler<Map<String, Obje
         return service.invocations().run(NAME, context, call -> maintain(selection, context, call));
     }
 
-    /** Rejects unknown fields. Otherwise a typo such as {@code topcis} would start maintenance for all topics. */
+    /**
+     * Rejects unknown fields. Otherwise a typo such as {@code topcis} would start maintenance for all topics. Events
+     * from EventBridge are not checked, because they have their own fields, such as {@code source}.
+     */
     private static void checkFields(Map<String, Object> event) {
         boolean isFromEventBridge = event.containsKey("source");
         if (!isFromEventBridge && !Set.of("steps", "topics").containsAll(event.keySet())) {

@@ -31,8 +31,8 @@ public final class OffsetLookupHandler implements RequestHandler<APIGatewayV2HTT
     private static final String AT_TIMESTAMP = "timestamp";
 
     /**
-     * Maps the query parameter {@code offset_type} to Kafka's special ListOffsets timestamp, such as -1 for "latest".
-     * The types "earliest_and_latest" and "timestamp" have no such number, so their 0 is only a placeholder.
+     * Allowed values of the query parameter {@code offset_type}, each with its number in Kafka's ListOffsets request.
+     * Kafka has no number for "earliest_and_latest" and "timestamp", so their 0 has no meaning.
      */
     private static final Map<String, Long> TYPES = Map.of(
             BOTH,
@@ -100,8 +100,8 @@ public final class OffsetLookupHandler implements RequestHandler<APIGatewayV2HTT
     }
 
     /**
-     * Returns the timestamp for Kafka's ListOffsets request. For {@code offset_type=timestamp}, this is the client's
-     * timestamp. For any other type, this is one of Kafka's special numbers, such as -1 for the latest offset.
+     * Converts the query to the timestamp field of Kafka's ListOffsets request. For example, {@code offset_type=latest}
+     * gives -1, and {@code offset_type=timestamp} gives the value of the parameter {@code timestamp}.
      */
     private static long target(QueryParameters query) {
         long number = query.requiredChoice("offset_type", TYPES);

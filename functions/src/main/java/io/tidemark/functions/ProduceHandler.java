@@ -93,8 +93,8 @@ public final class ProduceHandler implements RequestHandler<APIGatewayV2HTTPEven
     }
 
     /**
-     * Returns a 503 error if the client should retry the whole request; otherwise empty. The client should retry if a
-     * record failed with a temporary error, and the retry cannot create duplicates.
+     * Returns a 503 error if a record failed with a temporary error, and retrying the whole request is safe; otherwise
+     * empty. A retry is safe if the request is idempotent, or if certainly no record was stored.
      */
     private static Optional<HttpError> errorForRetry(
             List<ResultOrError<RecordAppendResult>> answers, boolean isIdempotent) {

@@ -12,8 +12,8 @@ import org.slf4j.LoggerFactory;
  * <p>Each restored process reserves new producer ids. Otherwise, processes from the same snapshot would assign the same
  * ids.
  *
- * <p>Nothing else needs a reset. Random numbers come from the operating system. Caches, connections and credentials
- * expire.
+ * <p>Other state from the snapshot needs no reset. Random numbers differ between processes, because they come from the
+ * operating system. Old cache entries, connections and credentials expire and are replaced.
  */
 final class SnapStartHooks implements Resource {
     private static final Logger LOG = LoggerFactory.getLogger(SnapStartHooks.class);

@@ -177,7 +177,7 @@ class AdminHandlerTest {
     }
 
     @Test
-    void onlyKnownTopicConfigsCanBeRead() {
+    void topicConfigsAreListedAndUnknownConfigReturns404() {
         assertThat(api.get(ORDERS + "/configs").json().path("data"))
                 .hasSizeGreaterThan(20)
                 .anySatisfy(

@@ -32,8 +32,8 @@ import org.junit.jupiter.api.Test;
 /**
  * Tests that scheduled invocations without work are cheap: no logs, no metrics, and few or no store requests.
  *
- * <p>Maintenance runs every minute, even if the log is idle. Each HTTP function gets an empty event once a day, because
- * Lambda deactivates unused SnapStart versions. See infra/modules/tidemark/schedule.tf.
+ * <p>There are two kinds (see infra/modules/tidemark/schedule.tf). Maintenance runs every minute, even if the log is
+ * idle. Each HTTP function gets an empty event once a day, because Lambda deactivates unused SnapStart versions.
  */
 class DailyEmptyEventTest {
     private static final Logger LOG = Logger.getLogger("io.tidemark");
@@ -49,7 +49,7 @@ class DailyEmptyEventTest {
             new TransactionsHandler(service));
 
     @Test
-    void httpFunctionsSilentlyIgnoreAnEmptyLambdaEvent() {
+    void emptyLambdaEventReturns204WithoutLogsMetricsOrStoreCalls() {
         StoreUsage before = meter.reading();
         List<String> logged = logLinesOf(() -> assertThat(handlers)
                 .allSatisfy(handler -> assertThat(statusOfEmptyEvent(handler)).isEqualTo(204)));
@@ -61,7 +61,7 @@ class DailyEmptyEventTest {
     @Test
     void idleMaintenanceWritesNoLogsOrMetrics() {
         MaintenanceHandler maintenance = new MaintenanceHandler(service);
-        // The first invocation is not idle: it does the daily cleanup.
+        // The first run also deletes unused objects (a daily task), so only the second run is idle.
         maintenance.handleRequest(Map.of(), FixedLambdaContext.with(Duration.ofMinutes(1)));
         List<String> logged =
                 logLinesOf(() -> maintenance.handleRequest(Map.of(), FixedLambdaContext.with(Duration.ofMinutes(1))));

@@ -75,7 +75,7 @@ class FetchHandlerTest {
     }
 
     @Test
-    void fetchFallsBackToBinaryIfValueCannotBeDecoded() {
+    void valueThatIsInvalidInTheRequestedFormatIsReturnedAsBase64() {
         produce("{\"value\":{\"type\":\"JSON\",\"data\":1}}{\"value\":{\"type\":\"BINARY\",\"data\":\"/w==\"}}");
 
         for (String format : List.of("json", "string")) {
@@ -235,8 +235,8 @@ class FetchHandlerTest {
     }
 
     /**
-     * Fetching the raw batch fails with status 413, because the batch is too large. The client must still be able to
-     * fetch its records as JSON.
+     * Both records are stored in one batch, which is too large for a binary response (status 413). The client must
+     * still be able to fetch each record as JSON.
      */
     @Test
     void largestAllowedRecordCanBeFetchedAsJson() {
@@ -291,7 +291,7 @@ class FetchHandlerTest {
     }
 
     @Test
-    void binaryResponseLimitLeavesRoomForBase64Overhead() {
+    void largestBinaryBodyFitsIntoLambdaResponseAfterBase64Encoding() {
         assertThat((HttpLimits.MAX_BINARY_BYTES + 2L) / 3 * 4).isEqualTo(HttpLimits.MAX_CARRIED_BYTES);
     }
 

@@ -85,7 +85,7 @@ class FunctionSettingsTest {
     }
 
     @Test
-    void connectTimeoutIsAtMostTheTimeoutPerAttempt() {
+    void shortTimeoutPerStoreAttemptAlsoLowersTheConnectTimeout() {
         assertThat(((StoreLocation.AwsLocation) FunctionSettings.of(with("TIDEMARK_STORE_ATTEMPT_MS", "100"))
                                 .stores())
                         .settings()
@@ -95,7 +95,7 @@ class FunctionSettingsTest {
     }
 
     @Test
-    void totalTimeoutIsAtLeastTheTimeoutPerAttempt() {
+    void longTimeoutPerStoreAttemptAlsoRaisesTheTimeoutOfTheWholeCall() {
         assertThat(((StoreLocation.AwsLocation) FunctionSettings.of(with("TIDEMARK_STORE_ATTEMPT_MS", "20000"))
                                 .stores())
                         .settings()

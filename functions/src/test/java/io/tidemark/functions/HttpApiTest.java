@@ -102,7 +102,7 @@ class HttpApiTest {
     }
 
     @Test
-    void bodyMustBeValidBase64AndUtf8() {
+    void bodyWithInvalidBase64OrUtf8Returns400() {
         Map<String, String> json = Map.of("content-type", "application/json");
         byte[] body = "{\"topic_name\":\"t\"}".getBytes(StandardCharsets.UTF_8);
         assertThat(api.sendBinary("POST", TOPICS, json, body).status()).isEqualTo(201);
@@ -127,7 +127,7 @@ class HttpApiTest {
     }
 
     @Test
-    void requestIsRejectedIfItsRouteBelongsToAnotherLambdaFunction() {
+    void adminRequestSentToTheFetchFunctionReturns404() {
         APIGatewayV2HTTPResponse response = answer(
                 dispatcher(request -> ApiReply.noContent()),
                 InMemoryApiClient.event("GET", "/v3/clusters", Map.of(), "", false));
@@ -171,7 +171,7 @@ class HttpApiTest {
     }
 
     @Test
-    void corruptBatchIsReportedAsCorruptMessage() {
+    void corruptBatchExceptionReturns503WithKafkaErrorCorruptMessage() {
         APIGatewayV2HTTPResponse response = failing(new CorruptBatchException(KafkaError.CORRUPT_MESSAGE, "CRC at 5"));
         assertThat(response.getStatusCode()).isEqualTo(503);
         assertThat(StrictJsonMapper.read(response.getBody()).path("kafka_error").textValue())
@@ -187,7 +187,7 @@ class HttpApiTest {
     }
 
     @Test
-    void dispatcherRequiresAHandlerForEveryRoute() {
+    void creatingADispatcherFailsIfARouteHasNoHandler() {
         assertThatThrownBy(() -> new HttpEventDispatcher(HttpLambdaFunction.FETCH, "test", INVOCATIONS, Map.of()))
                 .hasMessageContaining("fetchRecords");
     }

@@ -27,7 +27,7 @@ class MetricSettingsTest {
     }
 
     @Test
-    void tenMetricDimensionsAreAccepted() {
+    void maximumOfTenMetricDimensionsIsAccepted() {
         String ten = "A=1,B=2,C=3,D=4,E=5,F=6,G=7,H=8,I=9,J=x y";
         assertThat(metrics(Map.of("TIDEMARK_METRICS_DIMENSIONS", ten))
                         .orElseThrow()

@@ -88,7 +88,7 @@ class OffsetLookupHandlerTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"1779235200", "\"1779235200\""})
-    void recordWithTimestampInSecondsIsRejected(String seconds) {
+    void produceWithTimestampInSecondsReturns400(String seconds) {
         HttpAnswer rejected = api.post(TOPICS + "/orders/records", "{\"timestamp\":" + seconds + "}");
 
         assertThat(rejected.status()).isEqualTo(400);

@@ -81,7 +81,7 @@ class ProduceHandlerTest {
     }
 
     @Test
-    void batchEndpointLabelsResultsWithClientSuppliedIds() {
+    void produceWithEntriesListReturnsEachResultWithTheIdOfItsEntry() {
         HttpAnswer answer = api.post(BATCH, """
             {"entries":[{"id":"a","partition_id":0},{"id":"b","partition_id":9},{"id":"c","partition_id":0}]}\
             """);
@@ -143,7 +143,7 @@ class ProduceHandlerTest {
                         + " entry",
                 "{\"entries\":[{\"id\":\"a\"},{\"id\":\"b\",\"key\":0}]} | entries[1], key is not a JSON object",
             })
-    void batchEndpointRejectsInvalidBody(String body, String message) {
+    void produceWithInvalidEntriesListReturns400AndStoresNothing(String body, String message) {
         HttpAnswer rejected = api.post(BATCH, body);
         assertThat(rejected.status()).isEqualTo(400);
         assertThat(rejected.json().path("message").textValue()).contains(message);
@@ -152,7 +152,7 @@ class ProduceHandlerTest {
 
     @ParameterizedTest
     @CsvSource({"79,207", "80,207", "81,400"})
-    void batchEndpointRejectsEntryIdsLongerThan80Characters(int length, int status) {
+    void produceWithEntryIdLongerThan80CharactersReturns400(int length, int status) {
         assertThat(api.post(BATCH, "{\"entries\":[{\"id\":\"" + "x".repeat(length) + "\"}]}")
                         .status())
                 .isEqualTo(status);
@@ -220,7 +220,7 @@ class ProduceHandlerTest {
     }
 
     @Test
-    void idempotentRecordWithoutPartitionOrKeyIsRejected() {
+    void idempotentProduceIsRejectedIfRecordHasNeitherKeyNorPartition() {
         String producer = "\"producer_id\":5,\"producer_epoch\":0,\"base_sequence\":0";
         JsonNode rejected = api.post(RECORDS, "{" + producer + "}").values().get(0);
         assertThat(rejected.path("kafka_error").textValue()).isEqualTo("INVALID_REQUEST");

@@ -28,8 +28,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that overloaded maintenance triggers the slow-maintenance alarm at its default threshold. When overloaded,
- * maintenance runs until shortly before Lambda's timeout.
+ * Checks that the slow-maintenance alarm fires when maintenance has more work than fits into one run. Such a run stops
+ * shortly before Lambda's timeout. The default threshold of the alarm must be lower than that duration.
  */
 class SlowMaintenanceAlarmTest {
     private static final Path VARIABLES = Path.of("../infra/modules/tidemark/variables.tf");

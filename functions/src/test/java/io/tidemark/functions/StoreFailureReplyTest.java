@@ -44,7 +44,7 @@ class StoreFailureReplyTest {
     }
 
     @Test
-    void produceReturns200WithAnErrorForTheRecordThatWasNotStored() {
+    void produceReturns200WithOneErrorIfOneOfTwoPartitionsFails() {
         failPartition(1);
 
         List<JsonNode> reports = api.post(RECORDS, BOTH).values();
@@ -69,7 +69,7 @@ class StoreFailureReplyTest {
     }
 
     @Test
-    void produceReturns200WithAnErrorIfTheOutcomeIsUnknown() {
+    void produceReturns200WithAnErrorIfItIsUnknownWhetherTheRecordWasStored() {
         loseReplyToTheFirstAppend();
 
         HttpAnswer unknown = api.post(RECORDS, "{\"partition_id\":0}");
@@ -95,8 +95,8 @@ class StoreFailureReplyTest {
     }
 
     /**
-     * Injects a fault: the first append succeeds, but its reply is lost. All later store calls fail, so the process
-     * cannot find out whether the record was stored.
+     * Injects a fault: the store saves the first append, but its confirmation is lost. All later store calls fail, so
+     * Tidemark cannot find out whether the record was stored.
      */
     private void loseReplyToTheFirstAppend() {
         AtomicBoolean isDown = new AtomicBoolean();

@@ -47,7 +47,7 @@ class SubscriptionRoutesTest {
     }
 
     @Test
-    void subscriptionLifecycleWorksOverHttp() {
+    void subscriptionCanBePausedRepositionedResumedAndDeleted() {
         put("");
 
         assertThat(api.post(SUBSCRIPTION + ":pause", "").json().path("state").asText())

@@ -161,7 +161,7 @@ class TransactionsHandlerTest {
     }
 
     @Test
-    void transactionalIdWithUnescapedSlashReturns404() {
+    void transactionalIdWithSlashReturns404IfApiGatewayDecodedThePath() {
         init("a/b");
 
         assertThat(routed("GET", "", "a/b", "").status()).isEqualTo(404);
@@ -285,7 +285,11 @@ class TransactionsHandlerTest {
                 .isZero();
     }
 
-    /** Sends the event that API Gateway creates for a matched route: with a route key and a decoded path. */
+    /**
+     * Sends a request as API Gateway passes it on: the event names the route, and its path is already decoded.
+     *
+     * @param verb the action after the transactional id, such as {@code :end}; can be empty
+     */
     private HttpAnswer routed(String method, String verb, String id, String body) {
         APIGatewayV2HTTPEvent event = InMemoryApiClient.event(
                 method, TRANSACTIONS + "/" + id + verb, Map.of("content-type", "application/json"), body, false);

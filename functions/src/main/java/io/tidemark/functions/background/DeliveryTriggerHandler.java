@@ -19,7 +19,8 @@ import java.util.function.Consumer;
 /**
  * Lambda handler that starts delivery to subscribers when a partition has new records.
  *
- * <p>DynamoDB Streams invokes it when a head changes. It also runs every minute, to restart stalled deliveries.
+ * <p>DynamoDB Streams invokes it when the item with a partition's state (the head) changes. A schedule also invokes it
+ * every minute, to restart deliveries that crashed, never started, or are due for a retry.
  */
 @Named(DeliveryTriggerHandler.NAME)
 public final class DeliveryTriggerHandler implements RequestHandler<Map<String, Object>, Map<String, Object>> {

@@ -3,12 +3,13 @@ package io.tidemark.functions.delivery;
 import java.util.List;
 
 /**
- * Settings for subscriptions on AWS.
+ * Settings for subscriptions on AWS. A subscription sends the records of a topic to a user's Lambda function.
  *
  * @param allowed the ARNs of the functions that subscriptions may call, without a version or an alias
- * @param maxPartitions maximum number of partitions of all subscriptions together
- * @param deliverFunction the name and alias of the function {@code deliver}; empty if the deployment has none
- * @param clusterId the id of the cluster; functions get it in the event field {@code bootstrapServers}
+ * @param maxPartitions limit on the sum of the partition counts of all subscriptions
+ * @param deliverFunction the name and alias of Tidemark's own Lambda function that sends the records; empty if the
+ *     deployment has none
+ * @param clusterId the id of the cluster; the user's function gets it in the event field {@code bootstrapServers}
  */
 public record DeliverySettings(List<String> allowed, int maxPartitions, String deliverFunction, String clusterId) {
     public static final int DEFAULT_MAX_PARTITIONS = 100;

@@ -109,8 +109,8 @@ final class LambdaKafkaEventCodec {
     }
 
     /**
-     * Reads the response of a subscriber function that ended without an error. The field {@code batchItemFailures}
-     * names the records that the function could not handle. If the field names an unknown record, all records count as
+     * Reads the response of a subscriber function that returned normally. Such a function can still list failed records
+     * in the field {@code batchItemFailures}. If it lists a record that it did not receive, all records count as
      * failed, as on AWS.
      */
     static Answer answer(byte[] body, List<DeliveredRecord> records) {

@@ -49,10 +49,9 @@ public final class LambdaSubscriberInvoker implements SubscriberInvoker, AutoClo
     }
 
     /**
-     * Returns the config that tells a Tidemark Lambda handler which subscriber functions are allowed, and how to
-     * invoke them.
+     * Returns a config that allows the subscriber functions in {@code settings}, and invokes them on AWS Lambda.
      *
-     * @param needsLambdaClient true only for the handlers that deliver subscriptions
+     * @param needsLambdaClient false if the process only manages subscriptions; the config then invokes no function
      */
     public static SubscriberInvocationConfig access(DeliverySettings settings, boolean needsLambdaClient) {
         Function<String, Optional<String>> refusal = SubscriberInvocationConfig.onlyListed(settings.allowed());
@@ -86,8 +85,8 @@ public final class LambdaSubscriberInvoker implements SubscriberInvoker, AutoClo
             }
             return LambdaKafkaEventCodec.answer(body, records);
         } catch (LambdaException e) {
-            // If Lambda returns status 500, it is unknown whether the subscriber function has started. After any other
-            // error status it has not started, for example because it is throttled or missing.
+            // After status 500 from Lambda, the subscriber function may be running. Any other error status means that
+            // the function did not start, for example because it is throttled or missing.
             return new Answer.Unavailable(String.valueOf(e.getMessage()), e.statusCode() == 500);
         } catch (SdkClientException e) {
             return isReadTimeout(e)
@@ -99,8 +98,8 @@ public final class LambdaSubscriberInvoker implements SubscriberInvoker, AutoClo
     }
 
     /**
-     * Returns whether a call failed because Tidemark stopped waiting for the subscriber function. This can happen if
-     * the function's timeout on Lambda is longer than Tidemark allows for one call ({@link #CALL_LIMIT}).
+     * Returns whether a call failed because the subscriber function did not respond within {@link #CALL_LIMIT}. This
+     * can happen if the function's own Lambda timeout is longer than that limit.
      */
     private static boolean isReadTimeout(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
@@ -112,8 +111,10 @@ public final class LambdaSubscriberInvoker implements SubscriberInvoker, AutoClo
     }
 
     /**
-     * Asynchronously invokes the Lambda function that delivers a partition's records to a subscriber. If the invocation
-     * fails, this method only logs the error. A retry timer in DynamoDB causes another invocation within two minutes.
+     * Starts the delivery of a partition's records: invokes Tidemark's function {@code deliverFunction} asynchronously.
+     *
+     * <p>If the call fails, this method only logs the error. A scheduled check finds deliveries that never started, and
+     * starts them again within two minutes.
      */
     void start(String deliverFunction, SubscribedPartition partition) {
         try {

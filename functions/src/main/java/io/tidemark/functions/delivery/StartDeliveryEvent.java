@@ -23,8 +23,9 @@ public final class StartDeliveryEvent {
     }
 
     /**
-     * Returns the partition whose records must be delivered. Returns empty for an event without fields. A schedule
-     * sends such an event daily, so that Lambda does not deactivate an idle SnapStart function.
+     * Returns the partition whose records must be delivered; empty if the event names none.
+     *
+     * <p>A schedule sends an empty event once a day, because Lambda deactivates unused SnapStart functions.
      */
     public static Optional<SubscribedPartition> read(Map<String, Object> event) {
         if (!event.containsKey(TOPIC_ID)) {

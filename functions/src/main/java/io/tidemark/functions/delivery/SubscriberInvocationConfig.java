@@ -10,10 +10,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Permissions and callbacks for invoking the functions of subscriptions.
+ * Says which subscriber functions are allowed, and how to invoke them.
  *
  * @param refusal validates a function's ARN or URL, and returns an error message if the function is not allowed
- * @param maxPartitions maximum number of partitions of all subscriptions together
+ * @param maxPartitions limit on the sum of the partition counts of all subscriptions
  * @param start starts the delivery for a partition asynchronously
  */
 public record SubscriberInvocationConfig(
@@ -21,7 +21,7 @@ public record SubscriberInvocationConfig(
         int maxPartitions,
         SubscriberInvoker invoker,
         Consumer<SubscribedPartition> start) {
-    /** Config for a process that manages subscriptions, but never invokes their functions. */
+    /** Config that turns delivery off. Subscriptions can be created for any ARN, but no function is invoked. */
     public static final SubscriberInvocationConfig NONE = new SubscriberInvocationConfig(
             function -> function.startsWith("arn:")
                     ? Optional.empty()
@@ -45,9 +45,9 @@ public record SubscriberInvocationConfig(
     }
 
     /**
-     * Returns a check that rejects every Lambda function that is not in {@code allowed}.
+     * Returns a check for function ARNs. The check returns an error message if the function is not in {@code allowed}.
      *
-     * @param allowed ARNs without a version or an alias
+     * @param allowed ARNs without a version or an alias; all versions and aliases of these functions pass the check
      */
     static Function<String, Optional<String>> onlyListed(List<String> allowed) {
         return function -> allowed.stream().anyMatch(arn -> function.equals(arn) || function.startsWith(arn + ":"))

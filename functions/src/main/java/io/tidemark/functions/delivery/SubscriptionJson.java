@@ -27,9 +27,9 @@ final class SubscriptionJson {
     }
 
     /**
-     * A request to move a subscription to a timestamp, or to an offset of one partition.
+     * A request to change where a subscription continues reading: at a timestamp, or at an offset of one partition.
      *
-     * @param timestampMs empty if partition and offset are given
+     * @param timestampMs if present, {@code partition} and {@code offset} are ignored
      */
     record Seek(Optional<Long> timestampMs, int partition, long offset) {}
 

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * An error that is sent to a client. It describes what failed: the whole request, or one part of it such as a record.
+ * An error that is sent to a client. It is about the whole request, or about one part such as a record.
  *
  * @param errorCode five digits; the first three are the HTTP status, as in Confluent's REST v3
  * @param message what was wrong, what was expected and what to do

@@ -34,11 +34,11 @@ public final class HttpErrorConverter {
     }
 
     /**
-     * Unwraps the result of a produce request.
+     * Returns the value of a successful produce request.
      *
-     * <p>HTTP clients may retry after status 503, so two errors get a different status. CORRUPT_MESSAGE gets 422,
-     * because the client's batch is corrupt and a retry would fail again. An append with an unknown outcome gets 504,
-     * because a retry could write the batch twice.
+     * <p>Errors are converted as in {@link #valueOf}, except for two that must not get status 503 ("retry").
+     * CORRUPT_MESSAGE gets 422, because a retry with the same corrupt batch would fail again. If it is unknown whether
+     * the batch was stored, the status is 504, because a retry could store it twice.
      *
      * @throws HttpErrorException with the HTTP error for Kafka's error, if the request failed
      */
@@ -57,9 +57,11 @@ public final class HttpErrorConverter {
     }
 
     /**
-     * Maps a Kafka error to a five-digit code of Confluent's REST v3. Codes that begin with 503 mean "retry".
+     * Maps a Kafka error to an error code of Confluent's REST v3. The first three of its five digits are the HTTP
+     * status. Status 503 means "retry".
      *
-     * <p>Unlike in Kafka, "unknown topic" is not retriable here: the topic really does not exist.
+     * <p>"Unknown topic" is retriable in Kafka, because brokers learn about new topics with a delay. Tidemark has no
+     * such delay, so this error gets status 404.
      */
     private static int errorCode(KafkaError error) {
         return switch (error) {

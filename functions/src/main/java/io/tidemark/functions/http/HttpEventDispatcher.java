@@ -27,7 +27,10 @@ import java.util.stream.Collectors;
 public final class HttpEventDispatcher {
     private static final System.Logger LOG = System.getLogger(HttpEventDispatcher.class.getName());
 
-    /** The daily keep-alive event. Lambda deactivates a SnapStart function after 14 days without an invocation. */
+    /**
+     * The event that a schedule sends once a day, only to keep the function active. Lambda deactivates a SnapStart
+     * function after 14 days without an invocation.
+     */
     private static final APIGatewayV2HTTPEvent EMPTY_EVENT = new APIGatewayV2HTTPEvent();
 
     private final HttpLambdaFunction function;

@@ -54,7 +54,7 @@ public final class StrictJsonMapper {
         }
     }
 
-    /** A negative zero, such as -0.0. Its text is the same as in the input. */
+    /** A zero that keeps its minus sign, such as -0.0, when it is written as JSON again. */
     private static final class NegativeZero extends BigDecimal {
         private static final long serialVersionUID = 1L;
 

@@ -23,15 +23,18 @@ public enum InvocationMetric {
     OBJECT_WRITES("ObjectWrites"),
     /** Number of writes to DynamoDB that were rejected because their condition was false. */
     CONFLICTS("Conflicts", Unit.COUNT),
-    /** Number of batches in the longest tail. A growing value means that sealing is too slow. */
+    /**
+     * Number of batches in the longest tail (a partition's list of newest batches) that a produce request saw. A
+     * growing value means that tails are not moved into pages ("sealed") fast enough.
+     */
     SEAL_LAG("SealLag", Unit.COUNT),
     MAINTENANCE_SKIPPED("MaintenanceSkipped", Unit.COUNT),
     MAINTENANCE_FAILED("MaintenanceFailed", Unit.COUNT),
     /** Number of partitions that still needed maintenance when a maintenance run had no time left. */
     MAINTENANCE_LEFT_DUE("MaintenanceLeftDue", Unit.COUNT),
     /**
-     * Age of the oldest batch that waits in a page to be merged into a segment. Only includes the partitions that the
-     * maintenance run has visited.
+     * How long the oldest unmerged page has waited to be merged into a segment. Includes only the partitions that this
+     * maintenance run has processed.
      */
     MERGE_LAG("MergeLag", Unit.SECONDS),
     /** Total size in bytes of the unused objects that maintenance has deleted. */

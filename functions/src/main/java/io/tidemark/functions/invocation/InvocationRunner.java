@@ -21,8 +21,8 @@ public final class InvocationRunner {
     /**
      * Creates a runner.
      *
-     * @param commitMargin safety margin before Lambda's timeout. An HTTP operation or an append starts only if at least
-     *     this much time is left.
+     * @param commitMargin time that is reserved before Lambda's timeout, so that a write can finish. With less time
+     *     left, HTTP requests are rejected and no append starts.
      */
     public InvocationRunner(Clock clock, Duration commitMargin, InvocationObserver observer) {
         this.clock = clock;

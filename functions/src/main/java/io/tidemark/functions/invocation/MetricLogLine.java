@@ -13,8 +13,8 @@ import java.util.TreeMap;
 /**
  * Formats the metrics of one invocation as a log line in CloudWatch's embedded metric format.
  *
- * <p>Metrics cost money. So a value becomes a metric only if it is nonzero and the dashboard or operations guide uses
- * it.
+ * <p>Metrics cost money. So a value becomes a metric only if it is not zero and its {@link InvocationMetric} has a
+ * unit.
  *
  * @param functionName the value of the dimension {@code FunctionName}, which every metric has; dashboards and alarms
  *     use it

@@ -75,8 +75,8 @@ public record IdempotenceAndTransactionFields(
     /**
      * Returns the producer id, epoch and base sequence; absent if none is given, or if the producer id is -1.
      *
-     * @throws HttpErrorException 400 if the three values are incomplete. INVALID_RECORD if an idempotent producer sends
-     *     a negative value, as in Kafka.
+     * @throws HttpErrorException 400 if only one or two of the values are given. 422 INVALID_RECORD if a value is
+     *     negative and the producer id is not -1.
      */
     private static Optional<ProducerIdAndSequence> idAndSequence(
             Optional<Long> id, Optional<Long> epoch, Optional<Long> sequence) {
@@ -115,8 +115,8 @@ public record IdempotenceAndTransactionFields(
     /**
      * Reads a number from the request body or from a header. Returns empty if it is in neither.
      *
-     * @param min the lowest allowed value. It also determines the highest: for example, {@code Short.MIN_VALUE} allows
-     *     values up to {@code Short.MAX_VALUE}.
+     * @param min the {@code MIN_VALUE} of the number's type, such as {@code Short.MIN_VALUE}. All values of that type
+     *     are allowed.
      */
     private static Optional<Long> number(
             ApiRequest request, JsonFieldReader body, String field, String header, long min) {

@@ -32,8 +32,9 @@ public final class ListOffsetsJson {
     private final List<ParsedOffsetQuery> entries;
 
     /**
-     * One partition in the request body. If the topic name is invalid, {@code request} contains the error for the
-     * client.
+     * One partition in the request body.
+     *
+     * @param request the offset lookup to run, or an error if the topic name is invalid
      */
     private record ParsedOffsetQuery(
             String topicName, int partition, ResultOrError<ListOffsetsRequest.OffsetQuery> request) {}
@@ -74,8 +75,8 @@ public final class ListOffsetsJson {
     }
 
     /**
-     * Converts the body to a {@link ListOffsetsRequest}. Skips invalid topic names, which {@link #toJson} reports as
-     * errors.
+     * Converts the body to a {@link ListOffsetsRequest}, without the partitions that have an invalid topic name.
+     * {@link #toJson} later adds an error for each of them to the response.
      */
     public ListOffsetsRequest toRequest() {
         List<ListOffsetsRequest.OffsetQuery> requests = new ArrayList<>();

@@ -103,8 +103,8 @@ public final class TransactionJson {
     }
 
     /**
-     * Returns the REST resource of a transaction. The id goes in the URL path, or in the query string if it is unsafe
-     * in a path (such as {@code a/b}).
+     * Returns the URL and resource name of a transaction. The id is normally in the URL path. It is in the query string
+     * if it needs percent-encoding (such as {@code a/b}), or is one of {@link #DOT_SEGMENTS}.
      */
     private static ApiResource address(String clusterId, String id) {
         ApiResource inPath = ApiResource.cluster(clusterId).child(TRANSACTIONS, "transaction", id);

@@ -36,8 +36,8 @@ public record PathTemplate(String text, List<String> parts) {
     }
 
     /**
-     * Splits a decoded path at its slashes. If the path has far more segments than any route, the last element holds
-     * the rest of the path.
+     * Splits a decoded path at its slashes. To limit the work for a very long path, it stops after
+     * {@link #MAX_SEGMENTS} slashes. No route has that many.
      */
     public static List<String> split(String path) {
         return List.of(path.split("/", MAX_SEGMENTS + 1));
@@ -48,7 +48,7 @@ public record PathTemplate(String text, List<String> parts) {
         if (parts.size() != segments.size()) {
             return false;
         }
-        // Start at the end, because all routes have the same beginning.
+        // All routes begin with the same segments, so comparing from the end finds a mismatch sooner.
         for (int i = parts.size() - 1; i >= 0; i--) {
             if (!matches(parts.get(i), segments.get(i))) {
                 return false;

@@ -22,8 +22,9 @@ public final class RouteTable {
     private static final String TRANSACTION = CLUSTER + "/transactions/{transactional_id}";
 
     /**
-     * Path placeholder that means "the transactional id is in the query string". Needed for ids with a slash: API
-     * Gateway decodes {@code %2F} in a path, and then finds no route.
+     * Replaces the transactional id in a path if the id is in the query string:
+     * {@code transactions/-?transactional_id=a%2Fb}. An id with a slash needs this form. API Gateway decodes
+     * {@code %2F} in a path, and then finds no route.
      */
     public static final String IN_THE_QUERY = "-";
 
@@ -161,7 +162,7 @@ public final class RouteTable {
         return new Route("DELETE", new PathTemplate(path), ADMIN, operationId, List.of(), List.of(), List.of(JSON));
     }
 
-    /** Returns a route for a request without a body. */
+    /** Returns a POST route of the admin function that takes no body, such as "pause a subscription". */
     private static Route command(String path, String operationId) {
         return new Route("POST", new PathTemplate(path), ADMIN, operationId, List.of(), List.of(), List.of(JSON));
     }

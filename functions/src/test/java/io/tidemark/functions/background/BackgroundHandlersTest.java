@@ -110,7 +110,7 @@ class BackgroundHandlersTest {
     }
 
     @Test
-    void scheduledInvocationRetriesADeliveryThatNeverRan() throws IOException {
+    void scheduledCheckRestartsALostDeliveryAfterTwoMinutes() throws IOException {
         wake.handleRequest(event(STREAM_EVENT.formatted(topic.id())), left(60));
         started.clear();
 
@@ -129,7 +129,7 @@ class BackgroundHandlersTest {
     }
 
     @Test
-    void invocationWithEmptyInputDeliversNoRecords() {
+    void deliveryHandlerDoesNothingForAnEmptyEvent() {
         assertThat(deliver.handleRequest(Map.of(), left(900))).isEmpty();
     }
 

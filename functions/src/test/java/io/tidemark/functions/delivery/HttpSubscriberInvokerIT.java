@@ -81,7 +81,7 @@ class HttpSubscriberInvokerIT {
                 "429 | too many                                    | Unavailable",
                 "503 | later                                       | Unavailable",
             })
-    void httpStatusAndBodyDetermineTheDeliveryResult(int status, String body, String expected) {
+    void httpResponseIsClassifiedAsHandledFailedOrUnavailable(int status, String body, String expected) {
         assertThat(answer(status, body).getClass().getSimpleName()).isEqualTo(expected);
     }
 

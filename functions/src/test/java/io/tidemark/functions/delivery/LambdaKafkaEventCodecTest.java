@@ -101,12 +101,12 @@ class LambdaKafkaEventCodecTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "null", "{}", "\"done\"", "{\"batchItemFailures\":[]}", "{\"batchItemFailures\":null}"})
-    void allRecordsSucceedIfResponseListsNoFailures(String answer) {
+    void allRecordsSucceedIfSubscriberResponseListsNoFailures(String answer) {
         assertThat(answer(answer)).isEqualTo(new Answer.Handled());
     }
 
     @Test
-    void lowestOffsetIsReportedIfResponseListsSeveralFailures() {
+    void subscriberResponseWithSeveralFailuresGivesTheEarliestFailedRecord() {
         assertThat(answer("{\"batchItemFailures\":["
                         + "{\"itemIdentifier\":{\"partition\":\"orders-0\",\"offset\":18}},"
                         + "{\"itemIdentifier\":{\"partition\":\"orders-0\",\"offset\":16}}]}"))
@@ -125,7 +125,7 @@ class LambdaKafkaEventCodecTest {
                 "{\"batchItemFailures\":[{\"itemIdentifier\":{\"partition\":\"orders-0\",\"offset\":17}}]}",
                 "{\"batchItemFailures\":[{\"itemIdentifier\":{\"partition\":\"orders-0\",\"offset\":\"16\"}}]}"
             })
-    void allRecordsFailIfResponseIsInvalid(String answer) {
+    void allRecordsFailIfSubscriberResponseIsInvalid(String answer) {
         assertThat(answer(answer))
                 .isInstanceOfSatisfying(
                         Answer.Failed.class,

@@ -17,8 +17,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class HttpErrorConverterTest {
     /**
-     * Errors that are retriable in Kafka, but not over HTTP. A Kafka broker may not know a new topic yet, but in
-     * Tidemark an unknown topic really does not exist.
+     * Errors that are retriable in Kafka, but not over HTTP. In Kafka, a retry after "unknown topic" can succeed,
+     * because brokers learn about new topics with a delay. Tidemark has no such delay.
      */
     private static final Set<KafkaError> RETRIABLE_ONLY_IN_KAFKA = EnumSet.of(KafkaError.UNKNOWN_TOPIC_OR_PARTITION);
 

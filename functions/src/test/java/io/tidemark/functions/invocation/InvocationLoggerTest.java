@@ -77,7 +77,7 @@ class InvocationLoggerTest {
     }
 
     @Test
-    void namesOfBuiltInLogFieldsAreReserved() {
+    void builtInFieldsOfTheMetricLineAreNotAvailableAsDimensionNames() {
         run(call -> {
             call.setSubject(new FunctionInvocation.Subject("fetchRecords", Optional.of("orders"), Optional.of("0")));
             call.addError("INVALID_RECORD");
@@ -146,7 +146,7 @@ class InvocationLoggerTest {
     }
 
     @Test
-    void commitDeadlineIsSixSecondsBeforeLambdaTimeout() {
+    void deadlineForStartingAWriteIsSixSecondsBeforeLambdaTimeout() {
         run(Duration.ofSeconds(6), call -> assertThat(call.isLate()).isFalse());
         run(Duration.ofMillis(5_999), call -> assertThat(call.isLate()).isTrue());
         run(Duration.ofSeconds(8), call -> {

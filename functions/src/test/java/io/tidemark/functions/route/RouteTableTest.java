@@ -29,7 +29,7 @@ class RouteTableTest {
         "GET, /nowhere, ADMIN",
         "GET, /v3/clusters/%zz, ADMIN",
     })
-    void requestIsRoutedToTheCorrectLambdaFunction(String method, String path, HttpLambdaFunction function) {
+    void methodAndPathSelectTheLambdaFunction(String method, String path, HttpLambdaFunction function) {
         assertThat(RouteTable.functionFor(method, path)).isEqualTo(function);
     }
 
@@ -66,7 +66,7 @@ class RouteTableTest {
 
     @ParameterizedTest
     @CsvSource({"/t/a:end,a", "/t/a%3Aend,a", "/t/a:end:end,a:end", "/t/%2F:end,/"})
-    void pathVariableExcludesTheFixedSuffixOfTheTemplate(String path, String value) {
+    void suffixAfterAPathVariableIsNotPartOfItsValue(String path, String value) {
         PathTemplate template = new PathTemplate("/t/{id}:end");
         assertThat(PathTemplate.segmentsOf(path).flatMap(template::match)).contains(Map.of("id", value));
         assertThat(template.deployed()).isEqualTo("/t/{id}");
@@ -74,7 +74,7 @@ class RouteTableTest {
 
     @ParameterizedTest
     @CsvSource({"/t/a", "/t/:end", "/t/a:ends", "/t/aend", "/t/a/:end"})
-    void pathDoesNotMatchWithoutTheFixedSuffixOfTheTemplate(String path) {
+    void pathDoesNotMatchIfTheSuffixAfterTheVariableIsMissing(String path) {
         PathTemplate template = new PathTemplate("/t/{id}:end");
         assertThat(PathTemplate.segmentsOf(path).flatMap(template::match)).isEmpty();
     }

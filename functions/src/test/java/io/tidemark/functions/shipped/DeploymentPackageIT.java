@@ -212,7 +212,7 @@ class DeploymentPackageIT {
     }
 
     @Test
-    void snapStartFunctionIsRestoredAfterSuccessfulWarmup() throws InterruptedException {
+    void warmupCallsSucceedAndFunctionIsRestoredFromItsSnapshot() throws InterruptedException {
         PackagedFunction function = function(FROM_SNAPSHOT);
         assertThat(function.restores()).isOne();
         String message = "\"all warm-up calls before the snapshot succeeded\"";

@@ -61,7 +61,10 @@ final class IamActionCollector {
     private static final String JSON = "application/json";
     private static final String MAINTENANCE = "maintenance";
 
-    /** Number of appends per topic. High enough that a produce request must seal the tail into a page. */
+    /**
+     * Number of appends per topic. With this many, the produce function moves a partition's list of newest batches (the
+     * tail) into a page. So the IAM actions of that move are recorded too.
+     */
     private static final int APPENDS = 35;
 
     /** A record value that is too large for the table. A batch with it is stored as an object in the bucket. */
@@ -138,8 +141,8 @@ final class IamActionCollector {
     }
 
     private void records() {
-        // Write the record with the largest timestamp. Deleting it later makes maintenance rebuild the time index, so
-        // that the IAM actions of a rebuild are recorded too.
+        // This record has the largest timestamp, and the next call of this method deletes it. Maintenance must then
+        // rebuild the index for lookups by time. So the IAM actions of that rebuild are recorded too.
         long start = call("POST", TOPICS + "/kept/records", recordJson(2000, LARGE_VALUE))
                 .path("offset")
                 .asLong();
@@ -212,7 +215,10 @@ final class IamActionCollector {
         }
     }
 
-    /** Exercises subscriptions, including the rare paths: recreating the dead-letter topic, and writing to S3. */
+    /**
+     * Calls the subscription routes and delivers records. Also causes two rare actions that need permissions: creating
+     * a deleted dead-letter topic again, and writing dead letters to S3.
+     */
     private void deliver() {
         call("DELETE", TOPICS + "/kept.roles.dead", "");
         call("POST", SUBSCRIPTION + ":pause", "");
@@ -223,7 +229,7 @@ final class IamActionCollector {
         call("POST", SUBSCRIPTION + ":redrive", "");
     }
 
-    /** Returns the record that DynamoDB Streams sends for a change of the subscribed partition. */
+    /** Returns an entry of a DynamoDB Streams event. It says that partition 0 of the topic "kept" has changed. */
     private Map<String, Object> streamRecord() {
         String topicId = call("GET", TOPICS + "/kept", "").path("topic_id").asText();
         Map<String, Object> keys = Map.of("pk", Map.of("S", "P#" + topicId + "#0"), "sk", Map.of("S", "H"));
@@ -324,8 +330,8 @@ final class IamActionCollector {
     }
 
     /**
-     * Creates handler dependencies whose clock is in the future. Some maintenance steps only handle old data, and this
-     * clock makes the stored data look old.
+     * Creates handler dependencies whose clock is ahead by {@link #age}. This makes the stored data look old, because
+     * some maintenance steps only handle old data.
      */
     private HandlerDependencies service() {
         Clock clock = Clock.offset(Clock.systemUTC(), age);

@@ -85,7 +85,7 @@ final class TerraformApiGateway implements AutoCloseable {
                 .forEach((name, values) -> headers.put(name.toLowerCase(Locale.ROOT), String.join(",", values)));
         String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
         URI uri = exchange.getRequestURI();
-        // API Gateway decodes the path of a URL, but not its query.
+        // Decode the path but not the query, as the real API Gateway does.
         String target = uri.getPath()
                 + Optional.ofNullable(uri.getRawQuery())
                         .map(query -> "?" + query)

@@ -23,8 +23,9 @@ import java.util.TreeSet;
  */
 public final class TerraformRolesCheck {
     /**
-     * Permissions that a role may have without using them, each with the reason. A key is {@code action} (for all
-     * functions) or {@code function action}.
+     * Permissions that a role may have although this check sees no call that needs them. The value is the reason. A key
+     * such as {@code kms:Decrypt} applies to all functions. A key such as {@code produce s3:GetObject} applies only to
+     * the named function.
      */
     private static final Map<String, String> NOT_CALLED = Map.ofEntries(
             Map.entry("logs:CreateLogStream", "Lambda writes the logs with the role of the function"),
@@ -64,7 +65,7 @@ public final class TerraformRolesCheck {
                 Set<IamAction> actions = called.getOrDefault(handler, Set.of());
                 roles.checkCalled(handler, function.role(), actions);
                 roles.checkAllowed(handler, function.role(), actions);
-                // The SnapStart warm-up must work with the permissions that the function already needs.
+                // The SnapStart warm-up also calls AWS. Check that the role allows these calls too.
                 SnapStartWarmup.storeCalls(handler, stores.objects(), stores.items())
                         .forEach(Runnable::run);
                 roles.checkAllowed(handler, function.role(), IamActionInterceptor.take());
