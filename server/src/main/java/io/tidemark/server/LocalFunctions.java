@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 
 /**
  * Tidemark's Lambda handlers, running in one local process with shared stores. The handler that delivers records to
- * subscribers is not among them.
+ * subscribers is missing, because {@link LocalSubscriptionDelivery} does its work.
  */
 record LocalFunctions(
         Map<HttpLambdaFunction, LocalLambdaFunction<APIGatewayV2HTTPEvent, APIGatewayV2HTTPResponse>> byName,

@@ -75,7 +75,7 @@ final class LocalSubscriptionDelivery implements AutoCloseable {
     /**
      * Starts to deliver records.
      *
-     * @param wake the function that retries failed deliveries; invoked every minute
+     * @param wake the Lambda handler that restarts stalled deliveries. This class invokes it every minute.
      */
     void start(SubscriptionService all, LocalLambdaFunction<?, ?> wake, RuntimeEnvironment environment) {
         if (isActive) {

@@ -81,8 +81,10 @@ class KafkaComparisonsOverNetworkIT {
     }
 
     /**
-     * Sends only the reads of these tests over the network. Their writes use producer ids that the Kafka broker
-     * assigned, and Tidemark's server would reject these ids. {@link RandomTransactionsOverNetwork} tests writes over the network.
+     * Runs the inherited tests with only their reads over the network.
+     *
+     * <p>The writes cannot use the network: they have producer ids from the Kafka broker, which Tidemark's server would
+     * reject. {@link RandomTransactionsOverNetwork} tests writes over the network.
      */
     @Nested
     class TransactionReadsOverNetwork extends TransactionReadsMatchKafkaIT {

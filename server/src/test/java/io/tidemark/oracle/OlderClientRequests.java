@@ -24,9 +24,9 @@ import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.requests.TxnOffsetCommitRequest;
 
 /**
- * Builder of the requests that a transactional producer before Kafka 4.0 sends.
+ * Creates the requests of a transactional producer, as clients older than Kafka 4.0 send them.
  *
- * @param name the transactional id, and also the name of the topic and of the consumer group
+ * @param name used as transactional id, as topic name, and as consumer group id
  */
 public record OlderClientRequests(String name, ProducerEpoch producer) {
     private static final int TIMEOUT_MS = 600_000;

@@ -46,7 +46,7 @@ abstract class RawRequestComparisons {
             Errors.NOT_COORDINATOR,
             Errors.CONCURRENT_TRANSACTIONS);
 
-    /** The name of the topic, the transactional id and the consumer group. */
+    /** A unique name. Each test uses it as topic name, as transactional id, and as consumer group id. */
     private final String name = "raw-" + UUID.randomUUID();
 
     private final ComparedConnection kafka =
@@ -66,7 +66,7 @@ abstract class RawRequestComparisons {
 
     @ParameterizedTest
     @CsvSource({"1, INVALID_PRODUCER_EPOCH", "2, PRODUCER_FENCED", "3, PRODUCER_FENCED"})
-    void addingToATransactionChecksTheProducer(int version, Errors fenced) {
+    void fencedOrUnknownProducerCannotAddPartitionsOrOffsetsToATransaction(int version, Errors fenced) {
         expect(NONE, client -> client.current.addPartition(version, 0));
         expect(NONE, client -> client.current.addOffsets(version));
         expect(fenced, client -> client.fenced.addPartition(version, 0));
@@ -79,7 +79,7 @@ abstract class RawRequestComparisons {
 
     @ParameterizedTest
     @CsvSource({"1, INVALID_PRODUCER_EPOCH", "4, PRODUCER_FENCED"})
-    void endTxnChecksTheProducerAndCanBeRepeatedWithTheSameResult(int version, Errors fenced) {
+    void endTxnRejectsFencedOrUnknownProducerAndAcceptsARetry(int version, Errors fenced) {
         expect(INVALID_TXN_STATE, client -> client.current.commit(version));
         expect(INVALID_TXN_STATE, client -> client.current.abort(version));
 
@@ -98,7 +98,7 @@ abstract class RawRequestComparisons {
 
     @ParameterizedTest
     @CsvSource({"9, 3, INVALID_TXN_STATE", "11, 4, TRANSACTION_ABORTABLE"})
-    void writeIsRejectedUntilItsPartitionIsAdded(int produceVersion, int offsetVersion, Errors notAdded) {
+    void writeIsRejectedUntilItsPartitionIsInTheTransaction(int produceVersion, int offsetVersion, Errors notAdded) {
         expect(notAdded, client -> client.current.produce(produceVersion, 0));
         expect(notAdded, client -> client.current.commitOffset(offsetVersion));
 
@@ -116,7 +116,7 @@ abstract class RawRequestComparisons {
     }
 
     @Test
-    void offsetForLeaderEpochGetsTheSameResponse() {
+    void offsetForLeaderEpochGetsTheSameResponseAsFromKafka() {
         expect(NONE, client -> client.current.addPartition(3, 0));
         expect(NONE, client -> client.current.produce(9, 0));
 
@@ -136,7 +136,7 @@ abstract class RawRequestComparisons {
     }
 
     @Test
-    void describeProducersGetsTheSameResponse() {
+    void describeProducersMatchesKafkaExceptForTheCoordinatorEpoch() {
         expectSame("no producer", client -> client.describeProducers(name, 0));
         expectSame("unknown partition", client -> client.describeProducers(name, 2));
         expectSame("unknown topic", client -> client.describeProducers(name + "-unknown", 0));
@@ -145,14 +145,16 @@ abstract class RawRequestComparisons {
         expect(NONE, client -> client.current.addPartition(3, 0));
         expect(NONE, client -> client.current.produce(9, 0));
         expect(NONE, client -> client.current.produce(9, 1));
-        // The coordinator epoch differs before the first marker: see docs/differences-from-kafka.md#describe-producers.
+        // Until the producer's first commit or abort, Kafka reports coordinator epoch -1. Tidemark always reports 0.
+        // See docs/differences-from-kafka.md#describe-producers.
         PartitionResponse expected = kafka.describeProducers(name, 0);
         assertThat(expected.activeProducers().get(0).coordinatorEpoch()).isEqualTo(-1);
         expected.activeProducers().get(0).setCoordinatorEpoch(0);
         softly.assertThat(tidemark.describeProducers(name, 0)).isEqualTo(expected);
 
         expect(NONE, client -> client.current.commit(4));
-        // The broker accepts this request only after it has written the marker.
+        // Wait for the commit to complete: the broker accepts a new transaction only after it has written the commit
+        // marker.
         expect(NONE, client -> client.current.addPartition(3, 0));
         expectSame("after the commit", client -> client.describeProducers(name, 0));
 
@@ -174,7 +176,10 @@ abstract class RawRequestComparisons {
         softly.assertThat(call.apply(tidemark)).as(description).isEqualTo(call.apply(kafka));
     }
 
-    /** Connection to one of the two servers. It creates a topic with two partitions, and starts a producer twice. */
+    /**
+     * Connection to the Kafka broker or to Tidemark's server. The constructor creates a topic with two partitions. It
+     * also starts two producers with the same transactional id, so that the second one fences the first.
+     */
     private static final class ComparedConnection {
         private final KafkaConnection wire;
         private final String name;
@@ -186,7 +191,7 @@ abstract class RawRequestComparisons {
             this.wire = wire;
             this.name = name;
             assertThat(new KafkaLog(wire).createTopic(name, 2, Map.of())).isEqualTo(NONE);
-            // This request creates __consumer_offsets.
+            // Make the broker create its topic __consumer_offsets, which the tests need to commit offsets.
             FindCoordinatorRequestData group = new FindCoordinatorRequestData().setKey(name);
             assertThat(errors(new FindCoordinatorRequest.Builder(group).build((short) 3)))
                     .containsExactly(NONE);

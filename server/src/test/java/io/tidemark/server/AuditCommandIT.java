@@ -44,7 +44,7 @@ class AuditCommandIT {
                 assertThat(api.post("/topics", "{\"topic_name\":\"" + topic + "\",\"configs\":" + configs + "}")
                                 .status())
                         .isEqualTo(201);
-                // Exceed 1 MiB, so that the object is stored in its own file, which tests can damage.
+                // The local store gives an object its own file only above 1 MiB. The tests damage that file.
                 String text = topic.repeat(200_000);
                 assertThat(api.post(
                                         "/topics/" + topic + "/records",

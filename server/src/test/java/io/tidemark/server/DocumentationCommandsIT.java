@@ -27,8 +27,8 @@ class DocumentationCommandsIT {
 
     @Test
     void readmeCommandsPrintTheDocumentedOutput(@TempDir Path directory) throws Exception {
-        // This test runs only commands in "console" code blocks. The README shows streaming records and deleting the
-        // topic outside such blocks. To test these two commands too, add them as a block to a copy of the README.
+        // Only commands in "console" code blocks are run. The README has two more commands in its normal text: one
+        // streams records, and one deletes the topic. Test them too, in a copy of the README with an extra block.
         String readme = Files.readString(Path.of("..", "README.md"));
         String stream = "-N -H 'Accept: text/event-stream'";
         String delete = "curl -X DELETE \"$topics/orders\"";
@@ -49,7 +49,7 @@ class DocumentationCommandsIT {
     }
 
     @Test
-    void tutorialCommandsCanBeRepeatedOnTheSameServer() throws Exception {
+    void commandsOfTheTourSucceedTwiceOnTheSameServer() throws Exception {
         assertSucceeds("docs/tour.md");
         assertSucceeds("docs/tour.md");
     }

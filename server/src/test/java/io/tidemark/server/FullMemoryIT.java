@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class FullMemoryIT {
     private static final ProducerRecord<byte[], byte[]> RECORD = new ProducerRecord<>("t", new byte[900_000]);
 
-    /** Number of records whose total size exceeds the memory of the server. */
+    /** This many copies of {@link #RECORD} (900 MB) do not fit into the memory of the server. */
     private static final int TOO_MANY = 1_000;
 
     @Test

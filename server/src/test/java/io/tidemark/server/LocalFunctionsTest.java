@@ -24,7 +24,7 @@ class LocalFunctionsTest {
     }
 
     @Test
-    void unmatchedRequestIsRoutedToAFallbackFunction() {
+    void unknownPathGoesToAdminFunctionAndWrongMethodToFunctionOfThePath() {
         assertThat(function("GET", "/nowhere")).isEqualTo("admin");
         assertThat(function("PATCH", "/v3/clusters/c/topics/t/records")).isEqualTo("produce");
     }

@@ -174,9 +174,7 @@ class StartScriptIT {
                 .endsWith("no route to host\ntidemark: Maven cannot get the libraries; its messages are above\n");
     }
 
-    /**
-     * Returns a shell script that imitates the {@code java} command. When asked to compile, it runs {@code commands}.
-     */
+    /** Returns a fake {@code java} command as shell code. It runs {@code commands} in place of the Java compiler. */
     private static String compiler(String commands) {
         return """
             case "$*" in

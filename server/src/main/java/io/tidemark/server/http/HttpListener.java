@@ -33,8 +33,8 @@ public final class HttpListener {
     private static final Duration MAX_IDLE = Duration.ofSeconds(60);
 
     /**
-     * The server closes the connection without a response if the request headers exceed this size.
-     * {@link RequestHeaderValidator} has a lower limit, which causes an error response.
+     * Hard limit for the request headers: above it, the server closes the connection without a response. It is far
+     * above {@link RequestHeaderValidator#MAX_HEAD_BYTES}, so that most oversized requests get an error message.
      */
     private static final int MAX_HEADER_BYTES = 64 * 1024;
 

@@ -23,7 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers fully received HTTP requests, both for Tidemark's HTTP API and for Lambda's Invoke API. Thread-safe.
+ * Passes each fully received HTTP request to its handler. Serves Tidemark's HTTP API, and the local emulation of
+ * {@code aws lambda invoke}. Thread-safe.
  *
  * <p>Small requests, large requests and long polls use separate thread pools, so that small requests stay fast.
  */
@@ -61,7 +62,7 @@ public final class HttpRequestDispatcher implements AutoCloseable {
         this.largeCalls = largeCalls;
         this.invoke = invoke;
         this.gateway = gateway;
-        // Keep idle threads alive: a thread uses less CPU if it waits for tasks without a timeout.
+        // Never stop the idle threads of this pool. Waiting for a task with a timeout would cost more CPU time.
         small.allowCoreThreadTimeOut(false);
     }
 
@@ -85,7 +86,7 @@ public final class HttpRequestDispatcher implements AutoCloseable {
         return threads;
     }
 
-    /** Answers the request on another thread. */
+    /** Answers the request without blocking the caller. Slow work runs on another thread. */
     void handle(HttpRequest request, HttpExchange exchange) {
         Optional<HttpReply> page = pages.answer(request);
         if (page.isPresent()) {

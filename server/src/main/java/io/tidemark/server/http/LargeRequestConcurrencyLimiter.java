@@ -6,8 +6,8 @@ import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 
 /**
- * Limits the number of concurrent function invocations with large bodies, to prevent an OutOfMemoryError. A long poll
- * (a fetch that waits for new records) does not count while it sleeps. Thread-safe.
+ * Limits how many HTTP requests with a large body or a large response run at once. This prevents an OutOfMemoryError. A
+ * long poll (a fetch that waits for new records) does not count while it sleeps. Thread-safe.
  */
 public final class LargeRequestConcurrencyLimiter {
     private final Semaphore free;
@@ -22,13 +22,12 @@ public final class LargeRequestConcurrencyLimiter {
     }
 
     /**
-     * Waits for a semaphore permit, and then runs {@code call}. This limits how many large invocations run at once.
+     * Waits for a free permit, and then runs {@code call}.
      *
-     * <p>A fetch gives its permit back while it waits for new records. All other invocations keep their permit until
-     * they end, to avoid a deadlock. For example, an append pauses before a retry, and other appends wait for it. If it
-     * gave its permit back, they could take all permits, and it could never continue.
+     * <p>Only a long poll gives its permit back while it sleeps. For an append that sleeps before a retry, this could
+     * deadlock. Other appends could take all permits and then wait for the sleeping one.
      *
-     * @param isAbandoned checks whether the client has disconnected; present only for a fetch that waits for records
+     * @param isAbandoned checks whether the client has disconnected; present only for a long poll
      */
     void run(Optional<BooleanSupplier> isAbandoned, Runnable call) {
         free.acquireUninterruptibly();
@@ -44,8 +43,8 @@ public final class LargeRequestConcurrencyLimiter {
     }
 
     /**
-     * Wraps a sleeper so that sleeping long polls do not count against the concurrency limit. The wrapper also
-     * interrupts a long poll whose client has disconnected.
+     * Returns the {@link Sleeper} that request handlers must use. With it, a long poll gives its permit back while it
+     * sleeps. After each sleep, the long poll is interrupted if its client has disconnected.
      */
     public Sleeper pausing(Sleeper sleeper) {
         return duration -> {
@@ -58,8 +57,7 @@ public final class LargeRequestConcurrencyLimiter {
             try {
                 sleeper.sleep(duration);
             } finally {
-                // The fetch released its semaphore permit while it waited for new records. Now it needs one again. This
-                // cannot deadlock, because the invocations that hold permits never wait for this fetch.
+                // Take a permit again. One will become free, because no running request ever waits for a long poll.
                 free.acquireUninterruptibly();
             }
             if (isAbandoned.get().getAsBoolean()) {

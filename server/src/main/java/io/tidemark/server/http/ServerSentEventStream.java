@@ -27,16 +27,13 @@ final class ServerSentEventStream {
     private static final String TYPE = "text/event-stream";
 
     /**
-     * Query parameters that apply to the whole event stream, such as where it starts and ends. The stream reads its
-     * records with many fetch requests. It copies the client's other parameters into each fetch, but not these.
+     * Query parameters that the stream does not copy from the client's request into its fetch requests. The stream
+     * decides itself where each fetch starts, how much it reads, and how long to wait.
      */
     private static final List<String> OWN_PARAMETERS = List.of("offset", "from", "limit", "max_wait_ms");
 
     private static final int MAX_FETCHED_RECORDS = 500;
-    /**
-     * The record limit to use if the client's {@code limit} parameter is malformed. A fetch with this limit fails, so
-     * the client gets an error.
-     */
+    /** Replaces a malformed {@code limit} parameter. The first fetch rejects -1, and the client gets that error. */
     private static final long INVALID = -1;
 
     private static final int UNAVAILABLE = 503;
@@ -46,7 +43,7 @@ final class ServerSentEventStream {
 
     private static final Duration MAX_PAUSE = Duration.ofSeconds(1);
 
-    /** After this time without records, the stream sends an empty line, so that the connection stays open. */
+    /** After this time without records, the stream sends an empty comment, so that the connection stays open. */
     private static final Duration MAX_SILENCE = Duration.ofSeconds(15);
 
     private final HttpRequest request;
@@ -83,8 +80,8 @@ final class ServerSentEventStream {
     }
 
     /**
-     * Returns whether the client asks for an event stream. {@code text/event-stream} must come first in the Accept
-     * header, because generated JSON clients also list it, after JSON.
+     * Returns whether the client asks for an event stream: its Accept header starts with {@code text/event-stream}. A
+     * later position does not count. Generated clients list both JSON and event streams, but expect JSON.
      */
     static boolean isAskedFor(HttpRequest request) {
         return request.method().equals("GET")

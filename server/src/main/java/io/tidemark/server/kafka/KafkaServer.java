@@ -41,8 +41,8 @@ public final class KafkaServer implements AutoCloseable {
     private static final int BROKER_ID = 1;
 
     /**
-     * Size of the thread pool for requests that access stored data. Produce requests can be slow, so they have a
-     * separate pool.
+     * Maximum number of threads for requests that access stored data. Produce requests can be slow, so they have their
+     * own {@link #MAX_APPENDS} threads.
      */
     private static final int MAX_WORKERS = 64;
 

@@ -30,9 +30,8 @@ final class LargeRequestConcurrencyLimiterTest {
     }
 
     /**
-     * Only a limited number of large requests run at once, and each holds a permit. An append must keep its permit
-     * while it sleeps before a retry. Otherwise, appends that wait for this append could take all permits, which would
-     * be a deadlock.
+     * An append that sleeps before a retry must keep its permit. Otherwise other appends could take all permits and
+     * then wait for the sleeping one: a deadlock.
      */
     @Test
     void sleepingRequestCountsTowardsTheConcurrencyLimitUnlessLongPolling() throws InterruptedException {

@@ -33,8 +33,8 @@ final class StubHttpServer implements AutoCloseable {
     }
 
     /**
-     * Wraps the sleeper with which a fetch waits for new records, so that other requests can run meanwhile. This is
-     * needed because this server runs only one request with a large body at a time.
+     * Returns a sleeper that lets other requests run while a fetch waits for new records. Without it, one waiting fetch
+     * would block all other fetches, because this server runs only one at a time.
      */
     Sleeper pausing(Sleeper sleeper) {
         return largeCalls.pausing(sleeper);

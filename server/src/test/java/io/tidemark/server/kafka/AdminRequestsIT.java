@@ -79,7 +79,7 @@ final class AdminRequestsIT {
                 RawClient client = new RawClient(failing.port())) {
             client.send(MetadataRequest.Builder.allTopics().build());
 
-            // Clients would read a response without topics as "no topic exists".
+            // A response could only show an empty topic list, which clients would read as "no topic exists".
             assertThat(client.isClosedByServer()).isTrue();
         }
     }

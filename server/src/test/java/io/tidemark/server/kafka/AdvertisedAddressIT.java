@@ -31,8 +31,8 @@ final class AdvertisedAddressIT {
                 MetadataResponse metadata = (MetadataResponse) client.call(request);
 
                 assertThat(metadata.brokers()).extracting(Node::host).containsExactly("log.example.com");
-                // The registry of servers still lists only the crashed server, because a standalone server does not
-                // register. If it did, it would have to wait after a restart until its old registration expires.
+                // A standalone server does not add itself to the registry of servers. Otherwise, after a crash, it
+                // would have to wait until its old entry expires.
                 assertThat(registry.all()).containsExactly(crashed);
             }
         }

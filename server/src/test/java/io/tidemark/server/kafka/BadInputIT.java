@@ -183,7 +183,7 @@ final class BadInputIT {
     }
 
     @Test
-    void oldAndNewClientsAreServedWhile5000ConnectionsAreIdle() throws IOException {
+    void existingAndNewConnectionsAreServedDespite5000IdleConnections() throws IOException {
         List<Socket> silent = new ArrayList<>();
         try (TestServer usual = new TestServer();
                 RawClient oldClient = new RawClient(usual.port())) {
@@ -210,7 +210,8 @@ final class BadInputIT {
                 RawClient client = new RawClient(patient.port())) {
             stalled.send(ByteBuffer.allocate(4).putInt(1 << 20).array());
 
-            // Ask twice: during the first request, the server may not have noticed the stalled client yet.
+            // The unfinished 1 MiB request takes all memory for large requests. Ask twice, because the server may read
+            // it only after the first small request.
             assertServed(client);
             assertServed(client);
         }
@@ -225,7 +226,7 @@ final class BadInputIT {
     }
 
     @Test
-    void fieldsOfAnsweredRequestsDoNotCountTowardTheLimit() throws IOException {
+    void manyLargeRequestsAreAcceptedIfSentOneAfterAnother() throws IOException {
         try (RawClient client = client()) {
             // Together, these requests have more fields than the server accepts at one time.
             for (int i = 0; i < 40; i++) {
@@ -252,7 +253,7 @@ final class BadInputIT {
     }
 
     @Test
-    void topicIdWithManyDifferentNamesIsDescribedOnce() throws IOException {
+    void metadataRequestThatRepeatsATopicIdUnderManyNamesReturnsItOnce() throws IOException {
         MetadataRequestData data = new MetadataRequestData();
         for (int i = 0; i < 10; i++) {
             data.topics()
@@ -266,7 +267,7 @@ final class BadInputIT {
     }
 
     @Test
-    void offsetThatIsNamedManyTimesIsReturnedOnce() throws Exception {
+    void offsetFetchThatRepeatsAPartitionReturnsItOnce() throws Exception {
         OffsetFetchRequestTopics topic =
                 new OffsetFetchRequestTopics().setName("a").setPartitionIndexes(Collections.nCopies(1_000, 0));
         OffsetFetchRequestData data = new OffsetFetchRequestData()

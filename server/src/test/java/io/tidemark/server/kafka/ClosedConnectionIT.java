@@ -37,7 +37,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Tests transactional requests whose client disconnects while the server waits for the store. Such a request must have
- * no effect, because the client may have begun its next transaction in the same epoch.
+ * no effect. Older clients keep their producer epoch between transactions, so a late request could change the next
+ * transaction.
  */
 final class ClosedConnectionIT {
     private static final String NAME = "orders";
@@ -65,7 +66,7 @@ final class ClosedConnectionIT {
     }
 
     @Test
-    void commitWithSlowWriteDoesNotCommitTheNextTransaction() throws IOException {
+    void delayedCommitOfDisconnectedClientDoesNotCommitItsNextTransaction() throws IOException {
         // After this request, the server has the transaction in its cache, and commits without a read.
         assertThat(call(requests.addPartition(3, 1))).containsOnlyKeys(Errors.NONE);
         sendAndDisconnectDuring(StoreCall.Kind.PUT, requests.commit(4));
@@ -77,19 +78,19 @@ final class ClosedConnectionIT {
     }
 
     @Test
-    void commitWithSlowReadHasNoEffect() throws IOException {
+    void commitHasNoEffectIfClientDisconnectsDuringStoreRead() throws IOException {
         sendAndDisconnectDuring(StoreCall.Kind.GET, requests.commit(4));
         assertRequestEndsWithoutEffect();
     }
 
     @Test
-    void addPartitionsWithSlowReadHasNoEffect() throws IOException {
+    void addPartitionsHasNoEffectIfClientDisconnectsDuringStoreRead() throws IOException {
         sendAndDisconnectDuring(StoreCall.Kind.GET, requests.addPartition(3, 1));
         assertRequestEndsWithoutEffect();
     }
 
     @Test
-    void addOffsetsWithSlowReadHasNoEffect() throws IOException {
+    void addOffsetsHasNoEffectIfClientDisconnectsDuringStoreRead() throws IOException {
         // This request creates __consumer_offsets.
         call(new FindCoordinatorRequest.Builder(new FindCoordinatorRequestData().setKey(NAME)).build((short) 3));
         sendAndDisconnectDuring(StoreCall.Kind.GET, requests.addOffsets(3));
@@ -97,13 +98,13 @@ final class ClosedConnectionIT {
     }
 
     @Test
-    void initProducerIdWithSlowReadHasNoEffect() throws IOException {
+    void initProducerIdHasNoEffectIfClientDisconnectsDuringStoreRead() throws IOException {
         sendAndDisconnectDuring(StoreCall.Kind.GET, OlderClientRequests.initProducerId(NAME));
         assertRequestEndsWithoutEffect();
     }
 
     @Test
-    void produceWithSlowReadHasNoEffect() throws IOException {
+    void produceHasNoEffectIfClientDisconnectsDuringStoreRead() throws IOException {
         sendAndDisconnectDuring(StoreCall.Kind.GET, requests.produce(9, 0));
         assertRequestEndsWithoutEffect();
     }
@@ -114,7 +115,10 @@ final class ClosedConnectionIT {
                 .get(0));
     }
 
-    /** Sends the request, and disconnects while the server waits for this kind of call to the transaction's item. */
+    /**
+     * Sends the request, and blocks the server's first read (GET) or write (PUT) of the stored transaction. Then
+     * disconnects the client.
+     */
     private void sendAndDisconnectDuring(StoreCall.Kind kind, AbstractRequest request) throws IOException {
         store.beforeFirst(
                 call -> call.kind() == kind && call.isFor(TRANSACTION_KEY), () -> ConditionWaiter.open(storeMayAnswer));

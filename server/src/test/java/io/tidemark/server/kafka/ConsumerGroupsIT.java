@@ -103,8 +103,8 @@ final class ConsumerGroupsIT {
 
             server.restart();
             try (Admin admin = server.admin()) {
-                // This call waits until the restarted coordinator has loaded the group. The abort must come after that,
-                // to test that the coordinator discards an uncommitted offset that it has loaded.
+                // Wait until the restarted coordinator has loaded the group, including the pending offset 20. The abort
+                // must then remove that offset from the coordinator's memory.
                 ListConsumerGroupOffsetsResult loaded = admin.listConsumerGroupOffsets("copiers");
                 assertThat(loaded.partitionsToOffsetAndMetadata().get())
                         .containsEntry(INPUT, new OffsetAndMetadata(10));

@@ -35,8 +35,8 @@ import org.apache.kafka.common.requests.ProduceRequest;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests a server that cannot store its heartbeat, and so looks dead to the other servers. Its clients may already
- * continue their transactions on another server. So it must reject transactional requests, which could be outdated.
+ * Tests a server that cannot store its heartbeat, and so looks dead to the other servers. Its clients may have moved to
+ * another server. So it must reject transactional requests: an old request could damage a newer transaction.
  */
 final class ExpiredServerHeartbeatIT {
     private static final String ID = "writer";
@@ -64,7 +64,8 @@ final class ExpiredServerHeartbeatIT {
                 assertThat(errors(toOverdue, end(producer, false))).containsExactly(Errors.NOT_COORDINATOR);
                 assertThat(errors(toOverdue, init())).containsExactly(Errors.NOT_COORDINATOR);
 
-                // The rejected Produce appended nothing, and the rejected EndTxn aborted nothing.
+                // Sequence 2 is out of order, so the rejected Produce (sequence 1) appended nothing. The commit
+                // succeeds, so the rejected EndTxn aborted nothing.
                 assertThat(errors(toHealthy, produce(producer, 2)))
                         .containsExactly(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
                 assertThat(errors(toHealthy, end(producer, true))).containsExactly(Errors.NONE);

@@ -75,14 +75,15 @@ final class JavaClientIT {
     }
 
     @Test
-    void fetchDoesNotWaitForMinBytesIfMoreRecordsExistThanFit() throws Exception {
+    void fetchDoesNotWaitForMinBytesIfTheResponseIsAlreadyFull() throws Exception {
         try (KafkaProducer<String, String> producer = server.producer(Map.of())) {
             for (int i = 0; i < 10; i++) {
                 producer.send(new ProducerRecord<>("backlog", "x".repeat(6_000)))
                         .get();
             }
         }
-        // Only one batch fits into a response, and it is smaller than fetch.min.bytes.
+        // Only one batch of 6 KB fits into a response, so fetch.min.bytes can never be reached. The server must answer
+        // at once, and not wait for fetch.max.wait.ms.
         Map<String, Object> configs = Map.of(
                 "max.partition.fetch.bytes", 10_000,
                 "fetch.min.bytes", 10_000,
@@ -200,8 +201,8 @@ final class JavaClientIT {
             assertThat(offset(admin, partition, OffsetSpec.maxTimestamp())).isEqualTo(1);
             assertThat(offset(admin, partition, OffsetSpec.earliest())).isZero();
             assertThat(offset(admin, partition, OffsetSpec.latest())).isEqualTo(3);
-            // The next three lookups are for Kafka's tiered storage (KIP-405). Tidemark reports records as tiered once
-            // they are merged into a segment. This partition has no segment yet.
+            // The next three lookups ask which records are in Kafka's tiered storage (KIP-405). For Tidemark, these are
+            // the records that maintenance has merged. There are none yet.
             assertThat(offset(admin, partition, OffsetSpec.earliestLocal())).isZero();
             assertThat(offset(admin, partition, OffsetSpec.latestTiered())).isEqualTo(-1);
             assertThat(offset(admin, partition, OffsetSpec.earliestPendingUpload()))

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the consumer groups of several servers that share a store. */
 final class MultiServerGroupsIT {
-    /** Settings of servers that share a store. */
+    /** Settings for a server that shares its store with other servers, and so needs an advertised address. */
     static final BrokerSettings SHARED = new BrokerSettings(
             true,
             Duration.ofMinutes(15),

@@ -87,7 +87,7 @@ final class StoreCallsIT {
     }
 
     @Test
-    void parallelWritesKeepTheBatchesOfAProducerInOrder() throws Exception {
+    void batchesOfAProducerStayInOrderWhenTheyAreUploadedInParallel() throws Exception {
         try (TestServer server = new TestServer(NetworkLimits.DEFAULT, new ParallelWrites())) {
             List<Future<RecordMetadata>> sent = new ArrayList<>();
             // Each record has its own batch and its own request.
@@ -103,7 +103,7 @@ final class StoreCallsIT {
     }
 
     @Test
-    void consumerAtTheEndOfTheLogReadsNoObjects() throws Exception {
+    void consumerAtTheEndOfTheLogGetsItsRecordsFromTheCache() throws Exception {
         CallCounter calls = new CallCounter();
         try (TestServer server = new TestServer(NetworkLimits.DEFAULT, calls);
                 KafkaProducer<String, String> producer = server.producer(Map.of());
@@ -163,7 +163,7 @@ final class StoreCallsIT {
 
     @ParameterizedTest
     @CsvSource({"1, 128, false, true", "1, 129, false, false", "2, 1, false, false", "1, 1, true, false"})
-    void networkThreadReadsOnlyIfFetchIsSmallAndConsumerIsAlone(
+    void onlySmallFetchesOfASingleConsumerRunOnTheNetworkThread(
             int partitions, int batches, boolean hasOtherConsumer, boolean usesNetworkThread) throws Exception {
         CallCounter calls = new CallCounter();
         calls.isLocal = true;
@@ -228,8 +228,8 @@ final class StoreCallsIT {
 
             assertThat(consumer.poll(Duration.ofSeconds(idleSeconds))).isEmpty();
         }
-        // While a fetch waits, the server reads the partition heads to look for new records. It does so 4 times per
-        // second for the first 8 seconds, and then once per second.
+        // While a fetch waits, the server polls all its partitions with one GET_ALL call. It polls once per second,
+        // plus 3 more times per second during the first 8 seconds.
         int expected = idleSeconds + 3 * Math.min(idleSeconds, 8);
         assertThat(calls.count(Kind.GET_ALL)).isBetween(expected / 4 + 1, expected + 4);
         assertThat(calls.count(Kind.GET)).isLessThan(10);

@@ -61,8 +61,8 @@ public final class TopicCopier implements AutoCloseable {
                 10_000,
                 "max.poll.records",
                 50,
-                // Disable rebootstrap. Otherwise a client that cannot reach any server forgets all partitions and
-                // rejoins its group.
+                // By default, a client that cannot reach any server forgets all partitions and rejoins its group. Turn
+                // this off, because a test checks that a server restart causes no rebalance.
                 "metadata.recovery.strategy",
                 "none"));
         copier.thread.start();

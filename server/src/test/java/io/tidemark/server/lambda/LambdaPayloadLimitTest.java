@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class LambdaPayloadLimitTest {
     @Test
-    void jsonEscapingDoesNotCountTowardsThePayloadLimit() {
+    void localSizeCheckOfRequestIgnoresBytesAddedByJsonEscaping() {
         assertThat(admits("application/json", "x".repeat(HttpLimits.MAX_CARRIED_BYTES)))
                 .isTrue();
         assertThat(admits("application/json", "x".repeat(HttpLimits.MAX_CARRIED_BYTES + 1)))

@@ -33,7 +33,7 @@ public final class AlterConfigsApi {
         this.topics = topics;
     }
 
-    /** Computes the requested config changes, given the current topic. */
+    /** Converts a request into config changes. Needs the topic, because a change can depend on its current configs. */
     @FunctionalInterface
     private interface RequestedChanges {
         ResultOrError<List<TopicConfigChange>> changes(Topic topic);

@@ -14,7 +14,7 @@ import org.apache.kafka.common.requests.ApiVersionsResponse;
 
 /** Answers ApiVersions requests. Each client sends one first, to learn which request versions the server supports. */
 public final class ApiVersionsApi {
-    /** Epoch of the list of features. Java clients ignore the features if the epoch is negative. */
+    /** Version number of the feature list, which never changes. Java clients ignore the list if this is negative. */
     private static final long FEATURES_EPOCH = 0;
 
     /**

@@ -17,7 +17,8 @@ public record Broker(String clusterId, int id, String host, int port) {
     }
 
     /**
-     * Returns the replica list to report to clients. It has only this server, because the stores replicate the data.
+     * Returns the replicas of a partition that this server leads: only this server. Servers keep no copies, because the
+     * stores replicate the data.
      */
     List<Integer> replicas() {
         return List.of(id);

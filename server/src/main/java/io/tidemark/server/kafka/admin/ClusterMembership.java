@@ -168,7 +168,7 @@ public final class ClusterMembership implements AutoCloseable {
         onHeartbeatResumed = action;
     }
 
-    /** Returns whether other servers can use the same stores. */
+    /** Returns whether the stores are shared, so that other servers may exist. True even if none is running now. */
     public boolean hasOthers() {
         return membership.isPresent();
     }
@@ -207,8 +207,8 @@ public final class ClusterMembership implements AutoCloseable {
     }
 
     /**
-     * Chooses one of the live servers as the leader of a partition. All servers make the same choice. If a server
-     * stops, only the partitions of this server get a new leader.
+     * Chooses one of the live servers as the leader of a partition. All servers make the same choice. When a server
+     * stops, only the partitions that it led get a new leader.
      */
     public Broker leader(TopicId topic, int partition) {
         int hash = 31 * topic.value().hashCode() + partition;

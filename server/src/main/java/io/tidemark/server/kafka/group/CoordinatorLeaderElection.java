@@ -25,7 +25,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Decides which partitions of {@code __consumer_offsets} this server leads. The leader of a partition coordinates the
- * consumer groups that are stored in it. A server remains the leader of its partitions until it stops. Thread-safe.
+ * consumer groups that are stored in it. A server remains the leader until it stops or misses its heartbeats.
+ * Thread-safe.
  */
 final class CoordinatorLeaderElection {
     private static final Duration FIRST_RETRY = Duration.ofSeconds(1);
@@ -48,10 +49,11 @@ final class CoordinatorLeaderElection {
     private volatile Optional<CoordinatorMetadataUpdater> topicUpdater = Optional.empty();
 
     /**
-     * Fencing token that identifies the server that leads a {@code __consumer_offsets} partition. Stored in the head.
+     * Fencing token that says which server leads a {@code __consumer_offsets} partition. It is stored with the
+     * partition's state, and appends with another token are rejected.
      *
      * @param incarnationId id of the server process; changes with each restart
-     * @param election election number, unique within the server process
+     * @param election a counter, so that a process gets a new token each time it becomes the leader
      */
     private record LeaderToken(int nodeId, String incarnationId, int election) {
         static LeaderToken parse(String value) {
@@ -161,8 +163,8 @@ final class CoordinatorLeaderElection {
     }
 
     /**
-     * Stops leading all partitions of {@code __consumer_offsets}. The next call of {@link #balance} can take back those
-     * that no other server leads by then.
+     * Stops leading all partitions of {@code __consumer_offsets}. A later {@link #balance} can make this server their
+     * leader again, unless another server has taken them.
      */
     void resignAll() {
         elected.forEach(partition -> resign(partition(partition)));
@@ -179,10 +181,10 @@ final class CoordinatorLeaderElection {
     }
 
     /**
-     * Makes this server the leader of a {@code __consumer_offsets} partition, by writing a new fencing token into its
-     * head. In-flight appends with the old token are rejected, including the appends of this server.
+     * Makes this server the leader of a {@code __consumer_offsets} partition, by storing a new {@link LeaderToken}.
+     * Unfinished appends with an older token then fail, even if this server has started them.
      *
-     * @return the new fencing token
+     * @return the new token
      */
     String becomeLeader(TopicPartition partition) {
         Topic topic = value(tidemark.topics().describe(partition.topic()));
@@ -204,8 +206,9 @@ final class CoordinatorLeaderElection {
     }
 
     /**
-     * Tells the group coordinator which topics exist, after it has loaded a {@code __consumer_offsets} partition. If it
-     * did not know a topic, it would briefly take that topic's partitions away from their consumers.
+     * Finishes the load of a {@code __consumer_offsets} partition: tells the group coordinator which topics exist.
+     * Otherwise the coordinator could treat a topic as missing, and briefly take its partitions away from the
+     * consumers.
      */
     void loaded(CoordinatorPartitionState partition) {
         topicUpdater.ifPresent(CoordinatorMetadataUpdater::refresh);
@@ -218,8 +221,8 @@ final class CoordinatorLeaderElection {
         long pauseMs = FIRST_RETRY.toMillis() << Math.min(before, MAX_RETRY_DOUBLINGS);
         LOG.warn("cannot load consumer groups, partition={} retryMs={}", partition.number(), pauseMs, reason);
         try {
-            // Keep the partition in the set "elected" while waiting to retry. Otherwise balance() would also start to
-            // load its consumer groups, and they would be loaded twice.
+            // This server stays the leader while it waits. If it resigned, balance() would elect it again, and start a
+            // second load besides this retry.
             ScheduledFuture<?> unused = timer.schedule(() -> retry(partition.number()), pauseMs, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
             LOG.debug("will not retry loading consumer groups: the server is shutting down", e);

@@ -47,10 +47,10 @@ final class CoordinatorLogLoader implements CoordinatorLoader<CoordinatorRecord>
     }
 
     /**
-     * Loads a partition of {@code __consumer_offsets} into Kafka's group coordinator, and completes the given future.
+     * Loads a partition of {@code __consumer_offsets} into Kafka's group coordinator, and completes {@code done}.
      *
-     * <p>If a newer load of the partition has started meanwhile, the future must stay incomplete. Otherwise the
-     * coordinator would mistake this stale result for the result of the newer load.
+     * <p>If a newer load of the partition has started meanwhile, {@code done} must stay incomplete. The coordinator
+     * does not check which load a result belongs to, and would accept the outdated one.
      */
     private void load(
             CoordinatorPartitionState partition,

@@ -64,9 +64,11 @@ final class CoordinatorLogWriter implements PartitionWriter {
     }
 
     /**
-     * Remembers which transaction an offset commit belongs to, and returns a {@link VerificationGuard} as the lookup
-     * key. Kafka's group coordinator later passes this key to {@code append}, which needs the transaction to write the
-     * offsets. Must run inside {@link #inTransaction}.
+     * Makes the current transaction available to {@code append}, which runs later on another thread. Must run inside
+     * {@link #inTransaction}.
+     *
+     * @return the key of the transaction in {@link #transactions}. Kafka's group coordinator passes it to
+     *     {@code append}.
      */
     @Override
     public CompletableFuture<VerificationGuard> maybeStartTransactionVerification(
@@ -99,8 +101,8 @@ final class CoordinatorLogWriter implements PartitionWriter {
             return refused(partition, refused.details(), count);
         }
         if (isFirst) {
-            // To learn when transactions end, TransactionEndNotifier scans this partition for commit and abort markers.
-            // No transaction was open before this batch, so the next scan can skip all earlier batches.
+            // TransactionEndNotifier scans this partition for the commit or abort markers of open transactions. None
+            // was open before this batch, so the next scan can start here.
             partition.markersReadTo(((ResultOrError.Success<BatchAppendResult>) appended)
                     .value()
                     .baseOffset());

@@ -54,11 +54,10 @@ final class CoordinatorMetadataUpdater {
     }
 
     /**
-     * Reloads the group coordinator's list of topics if it lacks this topic's id. A recreated topic has a new id.
+     * Makes sure that the group coordinator knows this topic: reloads the list of topics if the topic's id is new.
      *
-     * <p>Call this before reading or committing offsets, because the topic may have been deleted and recreated. The
-     * reload makes the coordinator drop the offsets of the deleted topic. Otherwise the new topic could inherit them,
-     * because offsets committed in a transaction identify their topic only by name.
+     * <p>Call this before reading or committing offsets. Offsets committed in a transaction have a topic name, but no
+     * topic id. So a recreated topic could inherit the offsets of the deleted one. The reload deletes those offsets.
      */
     void add(Topic topic) {
         if (!known.containsKey(topic.id())) {

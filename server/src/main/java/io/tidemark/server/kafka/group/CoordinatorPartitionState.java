@@ -10,9 +10,9 @@ import org.apache.kafka.coordinator.common.runtime.PartitionWriter.Listener;
 /**
  * What this server knows about one partition of {@code __consumer_offsets}. Thread-safe.
  *
- * <p>Kafka's group coordinator assumes that it is the only writer, and predicts the offsets of its records. But
- * Tidemark can append transaction markers at any time. So this class gives the coordinator virtual offsets, which can
- * differ from the log's offsets.
+ * <p>Kafka's group coordinator expects to be the only writer: each append must start where its last one ended. But any
+ * Tidemark process can append a transaction marker in between. So this class gives the coordinator virtual offsets.
+ * After a load, they advance only when the coordinator writes.
  */
 final class CoordinatorPartitionState {
     static final TopicName TOPIC = new TopicName("__consumer_offsets");
@@ -48,8 +48,8 @@ final class CoordinatorPartitionState {
     }
 
     /**
-     * Returns the fencing token that this server has written into the head of the partition. The server's appends are
-     * rejected if another server has replaced this value.
+     * Returns the token that proves that this server leads the partition. Each append carries it. The append is
+     * rejected if another server has become the leader and stored its own token.
      */
     String leaderToken() {
         return leaderToken;
@@ -60,10 +60,10 @@ final class CoordinatorPartitionState {
     }
 
     /**
-     * Marks the partition as not loaded, and cancels any running load. A load replays the partition's records into the
-     * group coordinator. Call this before each load, and when this server loses the leadership.
+     * Records that the group coordinator has no valid copy of this partition's groups. Cancels any running attempt to
+     * load them. Call this before each load, and when this server stops leading the partition.
      *
-     * @return the id of the next load attempt
+     * @return the {@code loadId} for the next attempt
      */
     synchronized int markUnloaded() {
         isLoaded = false;
@@ -83,11 +83,9 @@ final class CoordinatorPartitionState {
     }
 
     /**
-     * Remembers the fencing token with which this server has become the partition's leader. Call this before the group
-     * coordinator replays the partition's records.
+     * Sets the value of {@link #leaderToken()}. Call this before the group coordinator loads the partition's records.
      *
-     * @param loadId identifies this attempt to replay the records; {@link #markUnloaded} returned it
-     * @param newToken the fencing token that this server wrote into the partition head
+     * @param loadId identifies this attempt to load the records; {@link #markUnloaded} returned it
      */
     synchronized void setLeaderToken(int loadId, String newToken) {
         checkCurrent(loadId);
@@ -96,12 +94,11 @@ final class CoordinatorPartitionState {
     }
 
     /**
-     * Marks the partition as loaded, after the group coordinator has replayed all its records.
+     * Marks the partition as loaded, after the group coordinator has read all its records.
      *
-     * @param loadId identifies this attempt to replay the records; {@link #markUnloaded} returned it
-     * @param logEnd the log offset at which the replay ended
-     * @param nextOffset the offset that the coordinator expects for its next record. It can differ from {@code logEnd}:
-     *     the coordinator keeps its own count, as if it were the partition's only writer.
+     * @param loadId identifies this attempt to load the records; {@link #markUnloaded} returned it
+     * @param logEnd the log offset at which the load ended
+     * @param nextOffset the virtual offset (see the class comment) of the coordinator's next record
      * @param whenDone tells the coordinator that the load is complete. Must run before the coordinator receives a
      *     transaction marker.
      */
@@ -138,10 +135,10 @@ final class CoordinatorPartitionState {
     }
 
     /**
-     * Advances the high watermark that the group coordinator sees, after its records were appended to the log. Notifies
-     * the coordinator, and returns the new high watermark.
+     * Tells the group coordinator that its records are stored, by advancing its high watermark.
      *
      * @param records the number of appended records
+     * @return the new high watermark, as a virtual offset (see the class comment)
      */
     long written(int records) {
         long next = coordinatorOffset + records;

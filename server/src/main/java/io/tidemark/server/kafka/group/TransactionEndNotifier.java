@@ -29,8 +29,9 @@ final class TransactionEndNotifier {
     }
 
     /**
-     * Passes new transaction markers from the log to the group coordinator. The coordinator applies them before any
-     * later request. No-op if the partition has no transactional offset commits.
+     * Tells the group coordinator about new commit and abort markers in a {@code __consumer_offsets} partition. The
+     * coordinator applies them before any later request. Reads the log only if an offset commit still waits for its
+     * marker.
      */
     void run(CoordinatorPartitionState partition) {
         if (!runIfLoaded(partition)) {
@@ -43,8 +44,9 @@ final class TransactionEndNotifier {
     }
 
     /**
-     * Passes new transaction markers from a {@code __consumer_offsets} partition to the group coordinator. Does nothing
-     * and returns false if the coordinator has not loaded that partition.
+     * Tells the group coordinator about new commit and abort markers in a {@code __consumer_offsets} partition.
+     *
+     * @return false if nothing was done, because the coordinator has not loaded the groups of that partition
      */
     boolean runIfLoaded(CoordinatorPartitionState partition) {
         // Without the lock, markers could reach the coordinator out of order, or race with a partition reload.

@@ -41,9 +41,8 @@ final class UnchangedOffsetCommitFilter {
     /**
      * Remembers that this group member uses the new consumer protocol (KIP-848). Called for each of its heartbeats.
      *
-     * <p>This class acknowledges a repeated offset commit without storing it again. Before that, it sends a classic
-     * Heartbeat request to check that the sender is still in the group. That does not work with the new protocol, so it
-     * skips the check for these members.
+     * <p>{@link #isMember} skips such members, because its classic Heartbeat request does not work for them. The
+     * coordinator still checks their membership when {@link #committed} reads their offsets.
      */
     void heartbeat(String memberId) {
         modernMembers.put(memberId, true);

@@ -6,12 +6,12 @@ import org.apache.kafka.common.errors.NotCoordinatorException;
 import org.apache.kafka.common.requests.RequestContext;
 
 /**
- * The client that has sent a request.
+ * The client that has sent a request. The two suppliers can change their answers at any time.
  *
  * @param context the header of the request, and what is known about the connection
- * @param isOpen whether the client still waits for the response. It may change at any time.
- * @param isHeartbeatOverdue whether this server is late in storing its regular heartbeat. If so, the server may have
- *     been paused, and {@code isOpen} may be stale. The value may change at any time.
+ * @param isOpen whether the client still waits for the response
+ * @param isHeartbeatOverdue whether this server is late in telling the other servers that it is alive. If so, this
+ *     process may have been paused, and may not have noticed a disconnect yet.
  */
 public record ClientRequestContext(RequestContext context, BooleanSupplier isOpen, BooleanSupplier isHeartbeatOverdue) {
     public String connectionId() {
@@ -29,7 +29,10 @@ public record ClientRequestContext(RequestContext context, BooleanSupplier isOpe
         return !isHeartbeatOverdue.getAsBoolean() && isOpen.getAsBoolean();
     }
 
-    /** Returns a deadline that passes as soon as {@link #mayChangeTransaction} is false. */
+    /**
+     * Returns a check to run before each write. It has no time limit: it expires when {@link #mayChangeTransaction}
+     * becomes false.
+     */
     public WriteStartDeadline transactionDeadline() {
         return WriteStartDeadline.whileWanted(this::mayChangeTransaction);
     }

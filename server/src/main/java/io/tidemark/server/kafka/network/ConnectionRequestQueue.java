@@ -19,13 +19,13 @@ import org.apache.kafka.common.network.Send;
  */
 final class ConnectionRequestQueue {
     /**
-     * Maximum number of unanswered requests per connection. At this limit, the server stops reading from the socket, so
-     * it cannot notice that the client disconnects. Keep the limit well above the Java producer's default of 5
-     * in-flight requests.
+     * Maximum number of unanswered requests per connection. At this limit, the server stops reading from the socket,
+     * and cannot notice a disconnect. Normal clients should never reach it: by default, the Java producer has at most 5
+     * unanswered requests.
      */
     static final int MAX_UNANSWERED = 32;
 
-    /** A connection counts as stalled unless it transfers this many bytes, or a whole message, within the timeout. */
+    /** Transferring this many bytes, or a whole message, restarts the timeout {@link NetworkLimits#maxStall}. */
     static final int MIN_PROGRESS_BYTES = 64 << 10;
 
     private final RequestHandlerRegistry served;
@@ -57,7 +57,7 @@ final class ConnectionRequestQueue {
         startNext();
     }
 
-    /** Returns whether the unanswered requests are so many or so large that the next one must not be read yet. */
+    /** Returns whether the server must stop reading: the unanswered requests are too many, or have too many fields. */
     boolean isFull() {
         return started.size() + waiting.size() >= MAX_UNANSWERED || unansweredFields >= RequestParser.MAX_FIELDS;
     }

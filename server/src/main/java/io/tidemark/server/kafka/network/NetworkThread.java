@@ -42,7 +42,7 @@ public final class NetworkThread implements Runnable, AutoCloseable {
     private final Map<String, ConnectionRequestQueue> connections = new HashMap<>();
     private final Set<String> muted = new HashSet<>();
 
-    /** The connections that have not sent a whole request yet, oldest first. */
+    /** Connections that have not sent a whole request yet, oldest first. See {@link #closeAboveLimit}. */
     private final Set<String> withoutRequest = new LinkedHashSet<>();
 
     private final Queue<SocketChannel> accepted = new ConcurrentLinkedQueue<>();
@@ -184,8 +184,9 @@ public final class NetworkThread implements Runnable, AutoCloseable {
     }
 
     /**
-     * Closes connections while too many are open. If many of them have never sent a request, closes the oldest of
-     * those, so that they cannot push out working clients. Otherwise closes the least recently used connection.
+     * Closes connections while too many are open. Normally closes the least recently used one. But if connections
+     * without any request exceed a tenth of the limit, closes the oldest of them. So a flood of silent connections
+     * cannot push out working clients.
      */
     private void closeAboveLimit() {
         for (int open = selector.channels().size(); open > limits.maxConnections(); open--) {

@@ -78,8 +78,8 @@ final class PendingRequest {
 
     private KafkaReply error(Throwable failure) {
         ApiException error = KafkaExceptionConverter.toKafka(failure, context);
-        // Some requests have no response that can report the error: Produce with acks=0, and requests for all topics.
-        // Throw the error instead. The server then closes the connection, so that the client notices the failure.
+        // Some errors cannot be sent. Produce with acks=0 has no response, and a Metadata response for all topics has
+        // no place for the error. Throw instead: the server then closes the connection, which the client notices.
         return Optional.ofNullable(request.getErrorResponse(error))
                 .filter(response -> !response.errorCounts().isEmpty())
                 .map(KafkaReply::of)

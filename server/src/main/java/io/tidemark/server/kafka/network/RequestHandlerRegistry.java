@@ -34,10 +34,9 @@ public final class RequestHandlerRegistry {
      * Creates a registry without handlers.
      *
      * @param workers runs the handlers that block
-     * @param isHeartbeatOverdue returns whether this server's heartbeat to the other servers is late, for example after
-     *     a pause. Its clients may then have moved to another server and started new transactions. A delayed request
-     *     could damage such a new transaction. So while the heartbeat is late, this server rejects requests that change
-     *     a transaction.
+     * @param isHeartbeatOverdue returns whether this server is late in telling the other servers that it is alive.
+     *     Requests that change a transaction are then rejected; {@link ClientRequestContext#mayChangeTransaction}
+     *     explains why.
      */
     public RequestHandlerRegistry(Executor workers, BooleanSupplier isHeartbeatOverdue) {
         this.workers = workers;
@@ -62,10 +61,11 @@ public final class RequestHandlerRegistry {
     }
 
     /**
-     * Registers a blocking handler for requests that change a transaction. Rejects a request if its client may have
-     * disconnected. Otherwise a delayed request from an old connection could change the client's next transaction.
+     * Registers a blocking handler for requests that change a transaction. If the client has disconnected, its old
+     * request could damage its next transaction. So the request is rejected unless
+     * {@link ClientRequestContext#mayChangeTransaction} is true.
      *
-     * @param handler must check the given deadline before each write, because the client can disconnect at any time
+     * @param handler must check the given deadline before each write. The deadline expires when the client disconnects.
      */
     public <R extends AbstractRequest> void addTransactional(
             ApiKeys api, Class<R> type, BiFunction<R, WriteStartDeadline, AbstractResponse> handler) {

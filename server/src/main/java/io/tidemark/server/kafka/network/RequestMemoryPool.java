@@ -19,7 +19,7 @@ final class RequestMemoryPool implements MemoryPool {
     private final MemoryPool large;
 
     RequestMemoryPool(NetworkLimits limits) {
-        // Leave room for other requests, even if every connection stops in the middle of a small one.
+        // Allow two small requests per connection. So memory is left even if every connection has an unfinished one.
         this.small = new SimpleMemoryPool(2L * SMALL_BYTES * limits.maxConnections(), SMALL_BYTES, false, null);
         this.large = new SimpleMemoryPool(limits.maxReceivedBytes(), limits.maxRequestBytes(), false, null);
     }

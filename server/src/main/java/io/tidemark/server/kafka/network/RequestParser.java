@@ -28,7 +28,7 @@ final class RequestParser {
     /** Maximum number of fields in one request. It is enough to fetch from 14,000 partitions. */
     static final int MAX_FIELDS = 100_000;
 
-    /** Maximum number of fields in all unanswered requests together. */
+    /** Maximum sum of the parsed fields, such as topic names and partition numbers, in all unanswered requests. */
     private static final int MAX_TOTAL_FIELDS = 3_000_000;
 
     /** A request with at most this many fields is accepted even if {@link #MAX_TOTAL_FIELDS} is reached. */
@@ -47,7 +47,7 @@ final class RequestParser {
     }
 
     /**
-     * Parses a request. Its fields count toward the total until the request is released.
+     * Parses a request. Its fields count toward {@link #MAX_TOTAL_FIELDS} until {@link PendingRequest#release}.
      *
      * @throws RuntimeException if the request is invalid, unsupported or too large
      */
@@ -115,7 +115,10 @@ final class RequestParser {
             }
         }
 
-        /** Returns the maximum length of the next list. Kafka's parser checks it before it allocates the list. */
+        /**
+         * Reports at most {@link #MAX_FIELDS} remaining bytes. Kafka's parser rejects a list that claims more elements
+         * than this value. So a request cannot make the parser allocate a huge list.
+         */
         @Override
         public int remaining() {
             return Math.min(super.remaining(), MAX_FIELDS);

@@ -133,7 +133,8 @@ final class FetchRequestConverter {
         if (fetched.bytes().isDirect()) {
             return MemoryRecords.readableRecords(fetched.bytes());
         }
-        // A socket needs off-heap memory. Without this copy, Java would copy the bytes again for each partial write.
+        // Copy the bytes to off-heap memory once. Otherwise Java would make such a copy for each write to the socket,
+        // and a large response needs many writes.
         ByteBuffer copy = buffers.apply(fetched.sizeBytes());
         return MemoryRecords.readableRecords(
                 copy.put(fetched.bytes().duplicate()).flip());

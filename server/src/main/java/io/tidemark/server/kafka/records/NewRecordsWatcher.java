@@ -63,8 +63,8 @@ final class NewRecordsWatcher {
         }
 
         /**
-         * Returns whether to poll this partition's offsets now. Partitions with the same poll interval are polled
-         * together.
+         * Returns whether to poll this partition's offsets now. Polls are due when the clock passes a multiple of the
+         * poll interval. So all partitions with the same interval are polled together.
          */
         boolean isDue(long nowMs) {
             long intervalMs = intervalMs(nowMs);
@@ -114,12 +114,11 @@ final class NewRecordsWatcher {
     }
 
     /**
-     * Lets a fetch wait for new records. The returned future completes when one of the fetch's partitions changes.
+     * Lets a fetch wait for new records. The future completes with true when one of the fetch's partitions changes.
      *
      * @param seen the partitions, with the offsets that the fetch saw when it read them
-     * @param changes how many times these partitions had changed before the fetch read them, as returned by
-     *     {@link #startWatching}. If they have changed since, the fetch may have missed an append, so the future
-     *     completes at once.
+     * @param changes the change count that {@link #startWatching} returned before that read. If the count has grown,
+     *     the fetch may have missed an append. The future then completes at once.
      */
     CompletableFuture<Boolean> nextChange(Map<TopicPartition, PartitionOffsets> seen, long changes) {
         CompletableFuture<Boolean> change = new CompletableFuture<>();

@@ -10,19 +10,21 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /**
- * Prepares for the next fetch of a consumer that is behind. Thread-safe.
+ * Predicts the next fetch of a consumer that is behind, so that the server can answer it faster. Thread-safe.
  *
- * <p>An expensive read starts at once in the background. A cheap read is only remembered, and runs when the fetch
- * arrives: it can then read straight into the buffer of the response.
+ * <p>A read from AWS, or of many batches, is <i>expensive</i>. It is prefetched in the background.
+ *
+ * <p>A read of few batches from this machine is <i>cheap</i>. It runs only when the fetch arrives. It can then read
+ * straight into the response buffer, which saves a copy.
  */
 final class NextFetchPlanner {
-    /** A read from local stores is cheap if the consumer's last read has returned at most this many batches. */
+    /** Maximum number of batches in a cheap read. The next read is assumed to have as many as the last one. */
     private static final int MAX_BATCHES_OF_CHEAP_READ = 128;
 
     private final FetchPrefetcher prefetcher;
     private final Executor workers;
 
-    /** The next read of the consumer that was answered last. Worker threads serve the other consumers. */
+    /** The most recently predicted cheap read. There is only one for all consumers together. */
     private volatile Optional<FetchRequest> nextCheapRead = Optional.empty();
 
     NextFetchPlanner(FetchPrefetcher prefetcher, Executor workers) {
@@ -30,15 +32,16 @@ final class NextFetchPlanner {
         this.workers = workers;
     }
 
-    /** Returns whether this is the cheap read that was predicted last. */
+    /** Returns whether this is the latest predicted cheap read. Only that read may run on the network thread. */
     boolean isNextCheapRead(FetchRequest read) {
         return nextCheapRead.equals(Optional.of(read));
     }
 
     /**
-     * Predicts the reads that follow a fetch.
+     * Predicts a consumer's next fetch from the fetch that is being answered.
      *
-     * @param answers one result for each read
+     * @param reads what the current fetch asked for, one entry per partition
+     * @param answers one result for each entry of {@code reads}
      * @param maxBytes the size limit of the whole response
      * @return an action that starts the prefetches
      */
@@ -57,14 +60,15 @@ final class NextFetchPlanner {
                 }
             }
         }
-        // If the partitions together can exceed the limit, it is unknown how much the next fetch reads from each.
+        // Do not prefetch if the size limits of the partitions add up to more than the limit of the response. Then we
+        // cannot predict how much the next fetch reads from each partition.
         if (totalLimit > maxBytes) {
             return () -> {};
         }
         return () -> expensive.forEach(read -> prefetcher.start(read, workers));
     }
 
-    /** Returns whether the consumer lags by more than one response. */
+    /** Returns whether the consumer advanced, and still has more offsets to read than this response covered. */
     private static boolean isBehind(FetchRequest read, FetchedBatches fetched) {
         long answered = fetched.nextOffset() - read.offset();
         long remaining = fetched.offsets().end(read.isolation()) - fetched.nextOffset();

@@ -59,7 +59,7 @@ public final class OffsetForLeaderEpochApi {
             return answer;
         }
         PartitionStatus found = ((ResultOrError.Success<PartitionStatus>) status).value();
-        // As in Kafka, an epoch before the first one ends where the log starts.
+        // The only epoch is 0. If the client asks for a lower one, return the log start offset, as Kafka does.
         long endOffset = asked.get() == CURRENT
                 ? found.offsets().highWatermark()
                 : found.offsets().logStartOffset();

@@ -177,8 +177,10 @@ final class PendingFetch {
     }
 
     /**
-     * Returns the size to compare with {@code fetch.min.bytes}. If a partition has more records than fit into the
-     * response, it counts with its whole size limit, as in Kafka. Waiting would not make its part any larger.
+     * Returns the size to compare with {@code fetch.min.bytes}.
+     *
+     * <p>A partition may have more records than fit into the response. Waiting would not help then. So, as in Kafka,
+     * count that partition's size limit instead of the bytes that were read.
      */
     private long availableBytes(List<FetchResult> answers) {
         long size = 0;
@@ -192,8 +194,8 @@ final class PendingFetch {
     }
 
     /**
-     * Returns whether the fetch found only a gap in some partition, for example after a compaction. Such a result has
-     * no batches, but its next offset is above the requested offset.
+     * Returns whether some partition returned no batches, but a higher next offset. This happens, for example, if
+     * compaction removed the records. The fetch then answers at once, so that the consumer can skip the gap.
      */
     private boolean skipsOffsets(List<FetchResult> answers) {
         return IntStream.range(0, reads.size())

@@ -155,9 +155,9 @@ public final class ProduceApi {
     }
 
     /**
-     * Returns the error code for a Produce response. Version 11 of the request (Kafka 3.8 and 3.9) introduced
-     * TRANSACTION_ABORTABLE, which tells the client to abort its transaction. For exactly this version, that error
-     * replaces INVALID_TXN_STATE.
+     * Returns the error code for a Produce response. Like a Kafka broker, replaces INVALID_TXN_STATE with
+     * TRANSACTION_ABORTABLE only for request version 11 (clients 3.8 and 3.9). That error tells the client to abort its
+     * transaction.
      */
     private static short errorCode(short version, KafkaError error) {
         return error == KafkaError.INVALID_TXN_STATE && version == VERSION_WITH_ABORTABLE

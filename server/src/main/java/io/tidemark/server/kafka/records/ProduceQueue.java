@@ -20,10 +20,11 @@ import java.util.function.Supplier;
 /**
  * Combines consecutive Produce requests of a connection into one append, to save writes. Thread-safe.
  *
- * <p>Example: a client recently had five requests in flight, so the queue waits briefly to collect five. A client that
- * sends one request at a time never waits.
+ * <p>The queue expects as many requests as the client recently had in flight, and waits briefly for them. So a client
+ * that sends one request at a time never waits.
  *
- * <p>Appends of one connection can overlap, but the batches stay in order.
+ * <p>A connection's next append can start before the previous one ends. The log still gets the batches in request
+ * order.
  */
 final class ProduceQueue {
     /** Maximum time to wait for more requests before appending, similar to the producer's {@code linger.ms}. */
@@ -58,9 +59,9 @@ final class ProduceQueue {
     }
 
     /**
-     * Appends the batches of a request. Must be called in the order of the requests of a connection.
+     * Appends the batches of a request. Call this in the order in which the connection's requests arrived.
      *
-     * @param request returns the request; called on a worker thread, so it may read from the stores
+     * @param request builds the request. It runs on a worker thread, so it may block to read from the stores.
      */
     synchronized CompletableFuture<List<ResultOrError<BatchAppendResult>>> produce(
             String connectionId, int sizeBytes, Supplier<ProduceRequest> request) {
@@ -119,8 +120,8 @@ final class ProduceQueue {
                 new CompletableFuture<>();
 
         /**
-         * Keeps a connection's Produce requests in order. The requests are appended in groups, and the next group waits
-         * for this future. It completes when this group's batches are queued for appending; they may not be stored yet.
+         * Completes when this group's batches have their place in the append order; they may not be stored yet. The
+         * connection's next group waits for this future, so that it cannot overtake this group.
          */
         private final CompletableFuture<Boolean> queued = new CompletableFuture<>();
 

@@ -12,7 +12,7 @@ final class CoordinatorPartitionStateTest {
     private final List<String> reported = new ArrayList<>();
 
     @Test
-    void attemptToLoadPartitionFailsAfterANewerAttemptStarts() {
+    void olderPartitionLoadFailsOnceANewerLoadHasStarted() {
         int first = partition.markUnloaded();
         partition.setLeaderToken(first, "first");
         int second = partition.markUnloaded();

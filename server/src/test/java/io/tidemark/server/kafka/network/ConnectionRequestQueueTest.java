@@ -121,7 +121,7 @@ final class ConnectionRequestQueueTest {
     }
 
     @Test
-    void connectionIsFullWhileItsRequestsHaveManyFields() throws IOException {
+    void queueIsFullWhileUnansweredRequestsHaveTooManyFields() throws IOException {
         fieldsPerRequest = RequestParser.MAX_FIELDS / 2;
         receiveMetadata();
         assertThat(connection.isFull()).isFalse();

@@ -31,7 +31,10 @@ final class ApacheKafkaExactlyOnceTestsIT extends ApacheKafkaTestRunner {
                 .toList());
     }
 
-    /** Selects which variants of a parameterized Kafka test to run: at most one for each group protocol. */
+    /**
+     * Selects two parameter sets of a Kafka test: one with the classic group protocol, and one with the newer protocol.
+     * Tests in {@link #WAIT_WITH_CLASSIC_PROTOCOL} get only the second.
+     */
     private static DiscoverySelector variants(Method test) {
         DiscoverySelector all = selectMethod(EosIntegrationTest.class, test);
         boolean hasThreads = test.getParameterCount() == 2;

@@ -20,7 +20,8 @@ final class FetchMemoryLimiterTest {
 
         first.release();
         ByteBuffer reused = second.allocate(50).putInt(0, 3);
-        // The buffer that 'first' released is now reused by 'second'. Another first.release() must not free it.
+        // 'second' now uses the buffer that 'first' released. Releasing 'first' again must not free that buffer, or the
+        // next allocation would overwrite the 3.
         first.release();
         second.allocate(50).putInt(0, 4);
         assertThat(reused.getInt(0)).isEqualTo(3);
@@ -28,7 +29,7 @@ final class FetchMemoryLimiterTest {
     }
 
     @Test
-    void readsBeyondTheReservationGetHeapBuffers() {
+    void readGetsAHeapBufferOnceTheReservedMemoryIsUsedUp() {
         FetchMemoryLimiter.Reservation reserved = memory.reserve(100).orElseThrow();
 
         assertThat(reserved.allocateForRead(150).isDirect()).isTrue();
@@ -37,7 +38,7 @@ final class FetchMemoryLimiterTest {
     }
 
     @Test
-    void buffersBeyondTheReservationCountUntilTheyAreReleased() {
+    void bufferLargerThanReservedCountsTowardTheMemoryLimitUntilReleased() {
         FetchMemoryLimiter small = new FetchMemoryLimiter(100);
         FetchMemoryLimiter.Reservation reserved = small.reserve(1).orElseThrow();
         ByteBuffer unused = reserved.allocateForRead(100);

@@ -54,7 +54,7 @@ final class ProduceQueueTest {
 
     @Test
     @Timeout(180)
-    void largeRequestsDoNotWaitForEachOther() {
+    void largeRequestsAreAppendedAtOnceAndNotCombined() {
         assertThat(send(queue(Duration.ofDays(1)), 4, ProduceQueue.FULL_GROUP_BYTES))
                 .containsExactly(0L, 1L, 2L, 3L);
 
@@ -62,7 +62,7 @@ final class ProduceQueueTest {
     }
 
     @Test
-    void singleRequestAfterABurstIsStillAppended() {
+    void singleRequestAfterABurstIsAppendedAlthoughNoMoreArrive() {
         ProduceQueue queue = queue(ProduceQueue.MAX_WAIT);
         assertThat(send(queue, 5, SMALL_BYTES)).hasSize(5);
 

@@ -49,7 +49,7 @@ public final class RaftClusterInvocationContext implements TestTemplateInvocatio
     private final String name;
     private final SingleServerCluster cluster;
 
-    /** Called by Kafka's test extension. */
+    /** Has the signature that Kafka's test extension calls. Ignores {@code isCombined}. */
     public RaftClusterInvocationContext(String name, ClusterConfig config, boolean isCombined) {
         this.name = name;
         this.cluster = new SingleServerCluster(config);
@@ -156,8 +156,8 @@ public final class RaftClusterInvocationContext implements TestTemplateInvocatio
         }
 
         /**
-         * Waits until the group coordinator is ready. Describes many groups, to reach every partition of
-         * {@code __consumer_offsets}.
+         * Waits until the group coordinator has loaded {@code __consumer_offsets}. Asks for 50 unknown groups, which
+         * are spread over its partitions. The admin client retries each request until the group's partition is loaded.
          */
         private void awaitCoordinators() throws InterruptedException {
             List<String> groups =
