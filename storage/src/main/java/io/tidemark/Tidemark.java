@@ -143,13 +143,12 @@ public final class Tidemark {
     }
 
     /**
-     * Queues produce requests that a client sent without waiting for responses, so that their batches stay in order.
-     * Appends nothing yet.
+     * Sets the append order of produce requests that a client sent without waiting for responses. Appends nothing yet:
+     * the caller must call the returned supplier. Until then, later batches are blocked.
      *
      * @param requests the requests, in arrival order
      * @param source the sender, such as a connection. The order is kept per sender.
-     * @return a supplier that appends the batches, and returns the results of each request. Always call it. Otherwise
-     *     later batches are blocked.
+     * @return a supplier that appends the batches. It returns one list per request, with one result per batch.
      */
     public Supplier<List<List<ResultOrError<BatchAppendResult>>>> beginProduce(
             List<ProduceRequest> requests, Object source) {
@@ -199,7 +198,7 @@ public final class Tidemark {
         appendListener = listener;
     }
 
-    /** Returns the length of the longest tail seen since the last call. It grows if sealing cannot keep up. */
+    /** Returns the most batches seen in any tail since the last call. A high number means that sealing is slow. */
     public int takeSealLag() {
         return tails.takeLongestTail();
     }
@@ -218,7 +217,7 @@ public final class Tidemark {
         return listOffsets.listSeveral(request);
     }
 
-    /** Reads complete batches of one partition. The first returned batch contains the requested offset. */
+    /** Reads complete batches of one partition. The first batch may begin before the requested offset. */
     public FetchResult fetch(FetchRequest request) {
         return fetch.fetch(request);
     }

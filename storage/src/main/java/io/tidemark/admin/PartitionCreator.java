@@ -28,10 +28,10 @@ import java.util.Optional;
  * <p>The order of the writes matters:
  *
  * <ol>
- *   <li>Write the new heads in partition order. A crash can leave them behind, and {@link TopicDeleter} looks for
- *       them only up to the first missing partition.
+ *   <li>Write the new heads in partition order, so that a crash leaves no gap between them. {@link TopicDeleter}
+ *       stops at the first missing head, and would never delete the heads after a gap.
  *   <li>Extend the topic's subscriptions to the new partitions, so that subscribers miss no record.
- *   <li>Commit by raising the topic's partition count.
+ *   <li>Raise the topic's partition count. This makes the new partitions visible.
  * </ol>
  */
 final class PartitionCreator {
@@ -133,10 +133,9 @@ final class PartitionCreator {
             for (int i = current.partitionCount(); i < grown.partitionCount(); i++) {
                 subscriptions.createCursor(subscription, grown.partition(i), () -> 0);
                 if (!subscription.paused()) {
-                    // Delivery in this partition may still be paused, after these events:
-                    // 1. The user paused the subscription.
-                    // 2. An attempt to add this partition set up its delivery as paused, and then failed.
-                    // 3. The user resumed the subscription. That skipped this partition: it was not in the topic yet.
+                    // An earlier, failed attempt may have created this cursor while the subscription was paused. When
+                    // the user resumed the subscription, this partition was not in the topic yet. So its cursor may
+                    // still be paused.
                     subscriptions.resume(subscription, grown.partition(i));
                 }
                 subscriptions.wake(grown.partition(i));
@@ -145,10 +144,10 @@ final class PartitionCreator {
     }
 
     /**
-     * Makes running CreatePartitions requests for this topic start again, by changing the revision of the topic item.
+     * Raises the revision of the topic item. Any CreatePartitions request that is in progress must then start again.
      *
-     * <p>Call this after storing a new subscription. A running request may have listed the subscriptions before that.
-     * It would then add partitions that the new subscription does not cover.
+     * <p>Call this after storing a new subscription. A request in progress may not have seen that subscription. It
+     * would then add partitions that the subscription does not cover.
      *
      * @return the current topic, or UNKNOWN_TOPIC_OR_PARTITION if it was deleted
      */

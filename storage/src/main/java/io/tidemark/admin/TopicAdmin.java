@@ -105,11 +105,10 @@ public final class TopicAdmin {
     }
 
     /**
-     * Forces running {@link #grow} calls, which add partitions to the topic, to retry. Call this method after storing a
-     * new subscription.
+     * Restarts any {@link #grow} call that is adding partitions to the topic. Call this after storing a subscription.
      *
-     * <p>A subscription needs a stored delivery position in every partition. A call that started earlier may not know
-     * the new subscription. Without a retry, it would add partitions that lack this position.
+     * <p>A subscription needs a stored delivery position in every partition. A {@code grow} call that started earlier
+     * may not know the new subscription. Without a restart, it would add partitions that lack this position.
      *
      * @return the topic with its current number of partitions, or UNKNOWN_TOPIC_OR_PARTITION
      */

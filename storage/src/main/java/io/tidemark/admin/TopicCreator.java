@@ -41,11 +41,10 @@ final class TopicCreator {
     static final Duration MAX_TIME = Duration.ofMinutes(15);
 
     /**
-     * Allowed clock skew for writers to a new partition.
+     * How far a writer's clock may be behind when it appends to a new partition.
      *
-     * <p>A partition rejects an append if its object is too old, because the sweep may have deleted that object. For a
-     * new partition, the limit is its creation time minus this margin. Without the margin, it could reject new objects
-     * from a writer whose clock is behind.
+     * <p>Each partition has a cutoff time, and rejects objects created before it: the sweep may have deleted them. The
+     * cutoff of a new partition is its creation time minus this margin.
      */
     static final Duration OBJECT_CUTOFF_MARGIN = Duration.ofMinutes(5);
 
@@ -101,11 +100,11 @@ final class TopicCreator {
     }
 
     /**
-     * Makes the new topic visible by writing its item. First finishes any pending deletion of a topic with the same
-     * name.
+     * Makes the new topic visible by writing its item. If an old topic with this name is still being deleted, finishes
+     * that deletion first.
      *
-     * <p>Before calling, write a {@link PendingTopicPurge} and then the partition heads. If the creation fails, that
-     * purge request tells maintenance to delete the heads. Without it, they would stay for ever.
+     * <p>The caller must already have written a {@link PendingTopicPurge}, and after it the partition heads. If the
+     * creation fails, the {@code PendingTopicPurge} tells maintenance to delete these heads.
      */
     private ResultOrError<Topic> commit(Topic topic) {
         for (int i = 0; i < MAX_TRIES && isInTime(topic); i++) {
@@ -132,8 +131,9 @@ final class TopicCreator {
     /**
      * Writes the topic item if the name is free. If the name is taken, returns the existing topic.
      *
-     * <p>After a lost response, reads the item to see whether the write succeeded. Never retry the write. Otherwise, a
-     * topic that was deleted meanwhile would reappear without its partitions.
+     * <p>If the store's response is lost, reads the item to see whether the write succeeded. Never retry the write: it
+     * may have succeeded, and another request may have deleted the topic since. A retry would bring the topic back
+     * without its partitions.
      */
     private Optional<Topic> putIfAbsent(Topic topic) {
         ItemKey key = TopicItem.key(topic.name());

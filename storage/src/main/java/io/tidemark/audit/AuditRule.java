@@ -26,9 +26,8 @@ public enum AuditRule {
             "Reads of these offsets return KAFKA_STORAGE_ERROR. Restore the table to a time before the problem, or"
                     + " delete the records up to the end of the gap."),
     /**
-     * No segment may begin above the head's {@code merged} offset, which marks the end of the merged records. Likewise,
-     * no page may begin above the first offset of the tail. Beginning exactly at these offsets can be valid: merging
-     * and sealing write their item before they update the head.
+     * No page or segment lies beyond the offsets that the head marks as sealed or merged. The exception is the very
+     * next page or segment, because sealing and merging write it before they update the head.
      */
     NO_UNEXPECTED_ITEM(
             "A page or segment exists that the head does not include. Readers ignore it, but a later seal or merge may"

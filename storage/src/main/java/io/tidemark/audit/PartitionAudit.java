@@ -148,11 +148,10 @@ record PartitionAudit(
     }
 
     /**
-     * Reports unexpected segments. The head stores the offset up to which the log is merged. Normally, no segment
-     * begins at or above that offset.
+     * Reports unexpected segments. Normally, all segments lie below the head's {@code merged} offset.
      *
      * <p>An unfinished merge is the exception, because it writes its segment before it updates the head. So a segment
-     * is allowed if it begins exactly at that offset and ends before the tail.
+     * is allowed if it begins exactly at {@code merged}, and contains no offset of the tail.
      */
     private void checkSegmentsAhead() {
         long merged = partition.offsets().merged();

@@ -25,11 +25,8 @@ final class TimeIndexAudit {
 
     private final List<TimeIndexEntry> byOffset;
     /**
-     * Lets the audit stop early when it compares a batch with the entries of the time index.
-     *
-     * <p>Each entry claims an upper limit for the timestamps of earlier batches. Element {@code i} is the lowest limit
-     * of entry {@code i} and all later entries. A batch that stays within this limit cannot contradict any of these
-     * entries.
+     * Element {@code i} is the lowest {@code previousMaxMs} in {@link #byOffset} from index {@code i} to the end. A
+     * batch with no timestamp above this value cannot contradict those entries. So {@link #check} can skip them.
      */
     private final long[] lowestPreviousMax;
 
@@ -50,8 +47,8 @@ final class TimeIndexAudit {
     }
 
     /**
-     * Loads the entries of the partition's time index. Each rebuild of the index creates a new version, and the head
-     * stores the current version number. Entries of other versions are ignored, as in a time lookup.
+     * Loads the entries of the partition's time index. Maintenance sometimes replaces the index with a new version.
+     * Like a time lookup, this method reads only the version that the head names.
      */
     static TimeIndexAudit load(ItemStore items, PartitionUnderAudit partition, AuditReportBuilder findings) {
         PartitionHead.SealedMax sealedMax = partition.head().sealedMax();
@@ -71,12 +68,12 @@ final class TimeIndexAudit {
     }
 
     /**
-     * Checks the time index against the batches in one offset range. Reports each index entry that understates their
-     * largest timestamp, because a time lookup could then skip them.
+     * Checks the time index against one batch, or against one block of a segment. Reports each index entry that claims
+     * a lower maximum timestamp for this data. A time lookup could wrongly skip the data.
      *
-     * @param firstOffset base offset of the first batch
-     * @param lastOffset base offset of the last batch, or the last offset of the segment block with these batches
-     * @param maxTimestampMs largest timestamp of the batches
+     * @param firstOffset base offset of the batch or block
+     * @param lastOffset for a block, its last offset; for a batch, the same as {@code firstOffset}
+     * @param maxTimestampMs largest timestamp in the batch or block
      */
     void check(long firstOffset, long lastOffset, long maxTimestampMs) {
         for (int i = firstAbove(lastOffset); i < byOffset.size() && lowestPreviousMax[i] < maxTimestampMs; i++) {

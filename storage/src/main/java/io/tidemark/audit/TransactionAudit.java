@@ -91,10 +91,10 @@ final class TransactionAudit {
     /**
      * Reports an aborted transaction whose stored first offset is impossible.
      *
-     * <p>A transaction must start before its own abort marker. It also cannot start below a last stable offset that an
-     * earlier abort recorded. All transactions below that offset had already ended by then.
+     * <p>The first offset must be below the transaction's abort marker. It must also be at least {@code stableOffset},
+     * because all transactions that began below {@code stableOffset} had ended before this abort.
      *
-     * @param stableOffset the highest last stable offset that earlier aborts recorded
+     * @param stableOffset the partition's last stable offset (LSO), as stored by earlier aborts; the highest such value
      */
     private void checkAborted(AbortedTransaction transaction, long stableOffset) {
         aborted.put(transaction.markerOffset(), transaction);

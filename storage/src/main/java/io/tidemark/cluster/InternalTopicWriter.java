@@ -116,6 +116,8 @@ public final class InternalTopicWriter {
      *
      * <p>Do not retry after FENCED_LEADER_EPOCH: another server is the leader now. After REQUEST_TIMED_OUT, the batch
      * may or may not be in the log.
+     *
+     * @param adds whether the append also adds the partition to the producer's transaction
      */
     public ResultOrError<BatchAppendResult> append(
             PartitionBatch batch, Optional<String> transactionalId, boolean adds, ProduceRequest.Leader leader) {

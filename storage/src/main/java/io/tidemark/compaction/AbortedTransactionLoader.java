@@ -48,9 +48,8 @@ final class AbortedTransactionLoader {
             ItemQueryResult.ItemWithKey entry = entries.next();
             AbortedTransaction aborted = AbortedTransaction.decode(entry.key(), entry.item());
             loaded.add(aborted);
-            // Stop when the requested range is covered, or when too many transactions are in memory. We read the
-            // transactions in the order in which they were aborted. Each one stores a stableOffset: transactions that
-            // were aborted later have no records below it. So our list is already complete below that offset.
+            // Transactions are read in the order of their aborts. Later ones have no records below this stableOffset.
+            // So if loading stops now, the list is complete below stableOffset.
             long stableOffset = aborted.stableOffset();
             boolean isFull = loaded.size() >= MAX_LOADED && stableOffset > from;
             if (stableOffset >= to || isFull) {
@@ -78,10 +77,11 @@ final class AbortedTransactionLoader {
     }
 
     /**
-     * Deletes the items of aborted transactions that are no longer in the log. Each aborted transaction has an item, so
-     * that readers can skip its records. The item is not needed after compaction has removed the abort marker.
+     * Deletes the {@link AbortedTransaction} items whose abort marker compaction has removed. Readers use such an item
+     * to skip aborted records. Once the marker is gone, these records are gone too.
      *
-     * <p>Checks only transactions whose marker had an offset from {@code firstOffset} to {@code lastOffset}.
+     * @param filter knows which markers were kept. It must have seen all batches from {@code firstOffset} to
+     *     {@code lastOffset}. Only items whose marker was in this range are deleted.
      */
     void deleteWithoutMarker(OutdatedRecordRemover filter, long firstOffset, long lastOffset) {
         if (isEmpty) {

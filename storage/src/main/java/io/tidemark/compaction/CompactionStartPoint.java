@@ -19,11 +19,11 @@ record CompactionStartPoint(long mapTo, long next, Set<Long> openProducers, bool
     /**
      * Returns where to resume an unfinished compaction, or else where to start a new one.
      *
-     * <p>Compaction first scans the log up to an end offset ({@link #mapTo}), and collects the record keys. Then it
-     * rewrites segments without the older records of these keys.
+     * <p>Compaction first collects the record keys up to the offset {@link #mapTo}. Then it rewrites the segments one
+     * by one, without the outdated records of these keys.
      *
-     * <p>Never raise that offset when resuming. Compaction would collect more keys, but would not return to the
-     * segments that it has already rewritten. Outdated records with those keys would stay there.
+     * <p>Never raise {@code mapTo} when resuming. Compaction would collect more keys, but it does not return to
+     * segments that are already rewritten. Outdated records of the additional keys would stay in those segments.
      *
      * @param cursor the saved progress; ignored if stale
      */
@@ -43,8 +43,10 @@ record CompactionStartPoint(long mapTo, long next, Set<Long> openProducers, bool
 
     /**
      * Returns the deadline for the first phase of compaction, which collects the record keys. This phase gets half of
-     * the remaining time; the rest is for rewriting segments. A resumed compaction gets three quarters, because it must
-     * collect all keys of the interrupted run again.
+     * the remaining time; the rest is for rewriting segments.
+     *
+     * <p>A resumed compaction gets three quarters. It must collect the same keys as the interrupted run, and the extra
+     * time lets it finish even if it is slower.
      */
     Instant mapUntil(Instant now, Instant end) {
         Duration quarter = Duration.between(now, end).dividedBy(4);

@@ -12,8 +12,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Finds the aborted batches and obsolete transaction markers that compaction can remove. A marker is obsolete if its
- * transaction has no batches left. Call the methods in offset order. Used by one thread.
+ * Finds the aborted batches and the transaction markers that compaction can remove. A marker can be removed only after
+ * earlier compactions have removed all batches of its transaction. Call the methods in offset order. Used by one
+ * thread.
  */
 final class CompactionTransactionTracker {
     /**
@@ -50,8 +51,8 @@ final class CompactionTransactionTracker {
     /**
      * Remembers that this batch's transaction still has data, so that compaction keeps its commit or abort marker.
      *
-     * <p>Call this for every data batch, even for one that compaction is about to remove. The marker must stay until
-     * all batches of its transaction are gone, so only a later compaction may remove it.
+     * <p>Call this for every data batch, even for one that compaction is about to remove. A marker must outlive the
+     * batches of its transaction. So one compaction removes the batches, and a later one removes the marker.
      */
     void addBatch(StoredBatch batch) {
         if (batch.isTransactional()) {
@@ -60,7 +61,8 @@ final class CompactionTransactionTracker {
     }
 
     /**
-     * Handles a commit or abort marker. Returns true if the marker must be kept because its transaction has batches.
+     * Handles a commit or abort marker. Returns true if this compaction has seen a batch of the marker's transaction.
+     * The marker must then be kept.
      */
     boolean endWithMarker(StoredBatch marker) {
         return marker.producerId().map(openProducers::remove).orElse(false);

@@ -34,7 +34,7 @@ record NewestPerKeyFilter(KeyOffsetTable keys, long scanEnd, boolean isFullyScan
             return CompactionDecision.KEEP;
         }
         if (key.isEmpty() || keys.newest(key.get()) > offset) {
-            // also remove records without a key: they were written before the topic became a compacted topic
+            // The record is outdated, or it has no key. Records without a key date from before compaction was enabled.
             return CompactionDecision.DROP;
         }
         if (hasValue) {

@@ -49,8 +49,8 @@ final class SegmentRewriter implements AutoCloseable {
             List<StoredBatch> read = batches.load(pieces.get(i));
             List<StoredBatch> kept =
                     read.stream().flatMap(batch -> filter.apply(batch).stream()).toList();
-            // StoredBatch.equals compares by identity. That is enough: if compaction does not change a batch,
-            // filter.apply returns the same instance.
+            // StoredBatch.equals compares by identity. This detects changes correctly, because filter.apply returns
+            // the same instance for an unchanged batch, and a new instance for a changed one.
             boolean pieceChanged = !read.equals(kept);
             if (pieceChanged && !changed) {
                 changed = true;

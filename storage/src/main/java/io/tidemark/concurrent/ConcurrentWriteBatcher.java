@@ -56,10 +56,7 @@ public final class ConcurrentWriteBatcher<Q, R> {
         this.commit = commit;
     }
 
-    /**
-     * Creates a batcher that passes all waiting write requests to one call of {@code commit}. These calls never
-     * overlap.
-     */
+    /** Creates a batcher that runs one commit at a time. Each commit takes all waiting requests. */
     public ConcurrentWriteBatcher(Function<List<Q>, List<Supplier<R>>> commit) {
         this(new CommitLimits<>(1, request -> 0, 0), CompletableFuture::join, commit);
     }
@@ -67,8 +64,8 @@ public final class ConcurrentWriteBatcher<Q, R> {
     /**
      * A request whose thread waits for its result.
      *
-     * @param signal completes with the result of the request. An empty value means that no other thread will commit the
-     *     request. The waiting thread must then commit it, together with other queued requests.
+     * @param signal wakes the thread. It has the result if another thread has committed the request. It is empty if the
+     *     woken thread must now commit the request itself, together with other queued requests.
      */
     private record Waiting<Q, R>(Q request, CompletableFuture<Optional<Supplier<R>>> signal) {}
 
@@ -82,8 +79,8 @@ public final class ConcurrentWriteBatcher<Q, R> {
     }
 
     /**
-     * Blocks until this thread may commit the write request, or until another thread has committed it. Only a limited
-     * number of commits may run at once. Below that limit, this thread may commit without waiting.
+     * Returns at once if another commit may start now. Otherwise queues the request and blocks. The wait ends when
+     * this thread may commit, or when another thread has committed the request.
      */
     private Waiting<Q, R> enter(Q request) {
         Waiting<Q, R> own = new Waiting<>(request, new CompletableFuture<>());

@@ -10,10 +10,12 @@ import java.util.Optional;
 /**
  * A record to send to a subscriber.
  *
- * @param source the partition that the record came from. For a failed record that is delivered again from a dead-letter
- *     topic, this is its original partition.
+ * <p>The source is where the record was first written. It differs from the subscribed topic only if a failed record is
+ * delivered again from a dead-letter topic.
+ *
+ * @param source the record's original partition
  * @param sourceOffset the record's offset in {@code source}
- * @param record the record to send, with its offset in the subscribed topic
+ * @param record the record to send. Its own offset is the one in the topic that it was just read from.
  */
 public record DeliveredRecord(
         TopicPartition source, long sourceOffset, TimestampType timestampType, StoredRecord record) {

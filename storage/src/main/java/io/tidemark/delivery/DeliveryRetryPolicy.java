@@ -70,9 +70,9 @@ record DeliveryRetryPolicy(Subscription subscription) {
     }
 
     /**
-     * Decides what to do with a record that is too large to send to the subscriber function. Normally, delivery blocks
-     * after too many records in a row went to the dead-letter topic. This record does not count towards that limit,
-     * because the function has not failed.
+     * Handles a record that is too large to send to the subscriber function. The record goes to the dead-letter topic
+     * if there is one, and otherwise blocks delivery. It does not count towards {@link #MAX_DEAD_IN_A_ROW}, because the
+     * function has not failed.
      */
     Decision forTooLarge(SubscriptionCursor cursor, DeliveredRecord record, Instant now) {
         String error = "the record at offset " + record.record().offset() + " is too large for an event";

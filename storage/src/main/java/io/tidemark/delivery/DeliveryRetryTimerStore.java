@@ -12,8 +12,8 @@ import java.util.List;
  * Stores and reads {@link DeliveryRetryTimer}s. Each timer triggers a check for records that a subscriber has not
  * received yet. Thread-safe.
  *
- * <p>A process skips writing a retry timer that it has already stored. This is safe, because a retry timer is never
- * deleted before its scheduled time.
+ * <p>To save writes, this class does not store the same timer again before it fires. This is safe, because no process
+ * deletes a timer before its time.
  */
 final class DeliveryRetryTimerStore {
     private static final int MAX_REMEMBERED = 10_000;
@@ -29,8 +29,9 @@ final class DeliveryRetryTimerStore {
     /**
      * Stores a timer that retries a delivery to a subscriber, in case the delivery never starts.
      *
-     * <p>A delivery starts with an asynchronous invocation, which Lambda drops after one minute in its queue. So the
-     * timer is set to one minute from now, rounded up to a full minute.
+     * <p>A delivery starts with an asynchronous Lambda invocation. Our Terraform module tells Lambda to drop an
+     * invocation that has waited for one minute. So the timer is set to one minute from now, rounded up to a full
+     * minute.
      */
     void putForStart(SubscribedPartition partition, Instant now) {
         put(DeliveryRetryTimer.notBefore(now.plus(DeliveryRetryTimer.STEP), partition), now);

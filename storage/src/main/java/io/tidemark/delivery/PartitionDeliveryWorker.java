@@ -35,8 +35,8 @@ import org.slf4j.LoggerFactory;
  */
 final class PartitionDeliveryWorker {
     /**
-     * Duration of a lease, which gives one worker the exclusive right to deliver a partition's records to a subscriber.
-     * It exceeds the timeout of the subscribed function, so the lease cannot expire during an invocation.
+     * Duration of a lease: a lock that lets only one worker deliver a partition's records to a subscriber. The lease
+     * lasts longer than the subscribed function may run, so it cannot expire during an invocation.
      */
     static final Duration LEASE = SubscriberInvoker.CALL_LIMIT.plusSeconds(30);
 
@@ -77,9 +77,9 @@ final class PartitionDeliveryWorker {
      * @param deadline no invocation of the subscribed function starts after this time
      */
     void run(SubscribedPartition id, SubscriberInvoker invoker, WriteStartDeadline deadline) {
-        // Below, we delete the cursor (the stored delivery position) if its subscription does not exist. That is safe
-        // only if we read the cursor first, because a subscription is created before its cursors. In the other order,
-        // both could be created between our two reads, and we would delete a valid cursor.
+        // Read the cursor (the stored delivery position) first, and the subscription second. A subscription is created
+        // before its cursors, so a cursor without a subscription is then safe to delete. With the reads swapped, a new
+        // subscription could appear between them, and we would delete its valid cursor.
         Optional<SubscriptionCursor> cursor = subscriptions.cursor(id);
         if (cursor.isEmpty()) {
             return;
@@ -92,8 +92,8 @@ final class PartitionDeliveryWorker {
             return;
         }
         if (subscription.get().paused()) {
-            // A request that pauses a subscription marks each partition as paused. It can miss a partition that is
-            // being added at the same time, so mark this partition here.
+            // A pause request sets the cursor of each partition to PAUSED. The request can miss a partition that is
+            // being added at the same time. So set this cursor to PAUSED here.
             SubscriptionCursor paused =
                     cursor.get().with(State.PAUSED, cursor.get().attempts());
             subscriptions.replace(id, cursor, paused);
@@ -276,8 +276,8 @@ final class PartitionDeliveryWorker {
          * Releases this worker's lease, if it has one, so that another worker can deliver the partition's records. The
          * lease is stored in the cursor, together with the delivery position.
          *
-         * @return empty if this worker can stop. If another process has changed the cursor meanwhile, returns the
-         *     changed cursor. The worker must then check again whether it has records to deliver.
+         * @return the stored cursor, if another process has changed it meanwhile. This worker must then check again for
+         *     records to deliver. Otherwise empty, and this worker can stop.
          */
         private Optional<SubscriptionCursor> releaseLease(SubscriptionCursor cursor) {
             boolean hasLease =
@@ -294,7 +294,8 @@ final class PartitionDeliveryWorker {
          * Stores a new delivery position (cursor) with compare-and-set. Stores nothing if the cursor has changed, for
          * example because a user has moved the subscription to another offset.
          *
-         * @return the cursor that is now stored; empty if the cursor was deleted
+         * @return the stored cursor: {@code next} if the write succeeded, otherwise the cursor that the other process
+         *     wrote. Empty if the cursor was deleted.
          */
         private Optional<SubscriptionCursor> replace(SubscriptionCursor expected, SubscriptionCursor next) {
             ConditionalWriteResult<SubscriptionCursor> outcome = subscriptions.replace(id, Optional.of(expected), next);

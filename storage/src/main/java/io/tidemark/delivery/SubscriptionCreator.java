@@ -113,8 +113,9 @@ final class SubscriptionCreator {
     }
 
     /**
-     * Rejects a new subscription if the total number of subscribed partitions would exceed the limit. The limit
-     * protects the Lambda concurrency quota: a hanging subscriber can block an invocation for each partition.
+     * Rejects a new subscription if the total number of subscribed partitions would exceed the limit. Each subscribed
+     * partition can keep one Lambda invocation busy. Without a limit, slow subscribers could use up the account's
+     * Lambda concurrency quota.
      */
     private ResultOrError<Settings> checkTotal(Settings settings, Topic topic, int maxPartitions) {
         long partitions = topic.partitionCount();
@@ -150,8 +151,8 @@ final class SubscriptionCreator {
     }
 
     /**
-     * Stores the subscription and starts delivery. Each partition needs a cursor, which stores how far delivery has
-     * come. Creates the cursors that are missing.
+     * Stores the subscription, creates a cursor (the stored delivery position) for each partition that has none, and
+     * starts delivery.
      */
     ResultOrError<Subscription> complete(Optional<Subscription> existing, Subscription wanted, Topic topic) {
         Optional<Subscription> saved =
@@ -162,8 +163,8 @@ final class SubscriptionCreator {
                     "Another request has created or deleted this subscription. Try again.");
         }
         Subscription stored = saved.get();
-        // Force any concurrent CreatePartitions request to retry. Otherwise it could miss this subscription, and the
-        // subscriber would get no records from the new partitions.
+        // A running CreatePartitions request may not know this subscription, and would create no cursors for it. The
+        // subscriber would then get no records from the new partitions. So force such requests to retry.
         return topics.restartGrowth(topic).map(current -> {
             forEachPartition(
                     current,

@@ -230,8 +230,8 @@ public final class SubscriptionService {
     }
 
     /**
-     * Returns the delivery progress with its failed attempts reset, so that a blocked delivery can continue. A paused
-     * delivery stays paused.
+     * Returns a copy of the cursor without its failure counts and retry delay, so that delivery can continue at once. A
+     * paused cursor stays paused.
      */
     private static SubscriptionCursor cleared(SubscriptionCursor cursor) {
         return cursor.with(cursor.state() == State.PAUSED ? State.PAUSED : State.ACTIVE, Attempts.NONE);

@@ -15,8 +15,8 @@ import io.tidemark.topic.PartitionId;
  * @param markerOffset the offset of the abort marker
  * @param firstOffset the offset of the transaction's first record. It may be below the log start, if this record was
  *     deleted.
- * @param stableOffset transactions that are aborted later have no records below this offset. So a reader that stops
- *     before it need not load them. 0 if unknown.
+ * @param stableOffset the records of all transactions that are aborted later are at or above this offset; 0 if unknown.
+ *     A fetch that stays below this offset need not read the items of those transactions.
  */
 public record AbortedTransaction(long markerOffset, long producerId, long firstOffset, long stableOffset) {
     private static final String PREFIX = "A#";

@@ -13,8 +13,8 @@ import java.util.List;
 /**
  * The location of a stored batch, with metadata that lets readers skip the batch without loading it.
  *
- * <p>The reference does not contain the base offset of the batch, because an append does not know it in advance.
- * Readers compute the base offset from the references before this one.
+ * <p>The reference does not contain the base offset of the batch. With concurrent appends, that offset is known only
+ * after the append has committed. Readers compute it from the references before this one.
  *
  * <p>Encoded format, usually 26 to 30 bytes:
  *

@@ -16,9 +16,9 @@ import java.util.TreeSet;
  * Checkpoint of an unfinished compaction, from which the next maintenance run continues. It is stored as an item with
  * the sort key {@code C}.
  *
- * <p>A compaction first scans a range of offsets to find the newest record of each key. Then it goes through the
- * segments, and removes the older records of each key that it found. It also removes aborted records. Later appends get
- * higher offsets, so they cannot invalidate the checkpoint.
+ * <p>A compaction has two phases. First it scans a range of offsets, to find the newest record of each key. Then it
+ * rewrites the segments without the older records of these keys, and without aborted records. Appends do not change the
+ * scanned range, so the checkpoint stays valid.
  *
  * <p>The head stores up to which offset the log is compacted. If that offset has changed since this compaction started,
  * the checkpoint is stale. A stale or lost checkpoint is harmless: compaction starts again.
@@ -49,8 +49,8 @@ public record CompactionCursor(long cleaned, long mappedTo, long next, Set<Long>
     }
 
     /**
-     * Returns a write condition that protects the stored checkpoint of another compaction. The write succeeds only if
-     * the stored compaction started at the same offset as this one.
+     * Returns the condition that the stored checkpoint belongs to the same compaction: one that started at the same
+     * offset. The condition keeps a finished compaction from deleting the checkpoint of the next one.
      */
     public ItemCondition samePassCondition() {
         return ItemCondition.equal(CLEANED, ItemValue.of(cleaned));

@@ -98,8 +98,8 @@ public record ObjectId(Bytes bytes) {
             low = low << 5 | digit;
         }
         ByteBuffer bytes = ByteBuffer.allocate(SIZE_BYTES).putLong(high).putLong(low);
-        // A ULID has 26 digits of 5 bits: 130 bits. An id has only 128 bits. So reject a text whose first 2 bits are
-        // not 0.
+        // 26 digits hold 130 bits, but an id has only 128, so the loop drops the first 2 bits. Encode the id again and
+        // compare, to reject a text in which these bits were not 0.
         return Optional.of(new ObjectId(Bytes.copyOf(bytes.flip())))
                 .filter(id -> id.ulid().equals(ulid));
     }

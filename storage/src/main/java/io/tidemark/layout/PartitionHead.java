@@ -52,8 +52,8 @@ public record PartitionHead(
     public static final AttributePath SUBSCRIBED_FLAG = AttributePath.of("push");
 
     /**
-     * Attribute that starts a delivery of records to subscribers, although nothing was appended. Writing a new random
-     * number to it causes a DynamoDB Streams event, which starts the delivery.
+     * Attribute that starts delivery to subscribers without an append, for example when a subscription is resumed.
+     * Writing a new random number to this attribute causes a DynamoDB Streams event, which starts the delivery.
      */
     public static final AttributePath DELIVERY_TRIGGER = AttributePath.of("woken");
 
@@ -73,13 +73,13 @@ public record PartitionHead(
     public record Offsets(long low, long high, long sealed, long merged, long cleaned) {}
 
     /**
-     * The largest timestamp of the sealed data (segments and pages), and the version of its time index.
+     * What a lookup by timestamp needs to know about the segments and pages. Does not cover the tail.
      *
      * @param maxTimestampMs the largest timestamp from {@code fromOffset} on; -1 if there is none
      * @param indexVersion the version of the time index that lookups by timestamp must use; 0 if there is no index.
      *     Each rebuild of the index creates a new version.
-     * @param fromOffset the log start when the last index build or reset began. If records were deleted since then,
-     *     {@code maxTimestampMs} can belong to a deleted record.
+     * @param fromOffset the log start at the time when {@code maxTimestampMs} was last computed from scratch. If the
+     *     log start is higher now, {@code maxTimestampMs} can belong to a deleted record.
      */
     public record SealedMax(long maxTimestampMs, long indexVersion, long fromOffset) {}
 
@@ -91,15 +91,14 @@ public record PartitionHead(
      *     already have deleted such an object as unused.
      * @param fencingCounter incremented to make all in-flight appends fail, such as one that timed out but may still
      *     arrive
-     * @param offloadedBelow the state of an idle producer moves from the head to its own {@link OffloadedProducerItem}.
-     *     All moved producers wrote their last batch below this offset; 0 if none was moved. An append that does not
-     *     find its producer in the head uses this value to decide whether to read that item. Otherwise it could mistake
-     *     a moved producer for a new one.
+     * @param offloadedBelow keeps an append from mistaking an idle producer for a new one. The state of an idle
+     *     producer moves from the head to an {@link OffloadedProducerItem}. All moved producers wrote their last batch
+     *     below this offset; 0 if none was moved. The value tells an append whether it must read that item.
      * @param leaderToken only one server, the leader, may append to a partition of {@code __consumer_offsets}. Each new
      *     leader writes a unique token here, so that appends of the old leader fail. Empty for ordinary topics.
      */
     public record Fencing(long objectCutoffMs, long fencingCounter, long offloadedBelow, Optional<String> leaderToken) {
-        /** Creates fencing values that do not restrict appends to one leader: every server may append. */
+        /** Creates the values without a {@code leaderToken}, so that every server may append. */
         public Fencing(long objectCutoffMs, long fencingCounter, long offloadedBelow) {
             this(objectCutoffMs, fencingCounter, offloadedBelow, Optional.empty());
         }
@@ -113,8 +112,7 @@ public record PartitionHead(
     /**
      * Returns the head of a new, empty partition.
      *
-     * @param objectCutoffMs an append fails if the object with its batch was created before this time. The sweep may
-     *     already have deleted such an old object as unused.
+     * @param objectCutoffMs the first value of {@link Fencing#objectCutoffMs}: appends of older objects will fail
      */
     public static PartitionHead empty(long objectCutoffMs) {
         return new PartitionHead(

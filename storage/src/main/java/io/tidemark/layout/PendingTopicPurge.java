@@ -36,8 +36,8 @@ public record PendingTopicPurge(TopicId topic, TopicName name, int partitionCoun
     /** Why the topic may have orphaned items. Stored as the constant's name in lower case. */
     public enum Cause {
         /**
-         * A process is creating the topic. If it crashes halfway, maintenance must delete the items that it left
-         * behind. If it succeeds, it cancels this cleanup.
+         * The topic is being created. A successful creation cancels this cleanup. After a crash, maintenance deletes
+         * the items of the half-created topic.
          */
         CREATING,
         /** The topic is being deleted. */
@@ -54,9 +54,8 @@ public record PendingTopicPurge(TopicId topic, TopicName name, int partitionCoun
     }
 
     /**
-     * Returns a copy of this cleanup request, marked as carried out at the given time. Store the copy only after
-     * deleting the topic's items. Maintenance repeats the cleanup later, in case a delayed write has added another
-     * item.
+     * Returns a copy that says that the topic's items were deleted at {@code time}. Store the copy only after deleting
+     * them. Maintenance repeats the cleanup later, in case a delayed write has added another item.
      */
     public PendingTopicPurge purgedAt(Instant time) {
         return new PendingTopicPurge(topic, name, partitionCount, Cause.PURGED, time);

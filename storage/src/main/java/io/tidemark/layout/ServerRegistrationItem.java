@@ -37,7 +37,7 @@ public record ServerRegistrationItem(int nodeId, String host, int port, String i
 
     /**
      * Returns the condition that the stored item still belongs to this server process. The condition fails if another
-     * server has taken the node id, or if a new process has started at the same address.
+     * process has registered with this node id, for example after a restart.
      */
     public ItemCondition sameIncarnationCondition() {
         return ItemCondition.equal(INCARNATION_ID, ItemValue.of(incarnationId));

@@ -74,8 +74,8 @@ public record Subscription(
     }
 
     /**
-     * Returns whether this subscription redelivers dead letters. Such a subscription reads the dead-letter topic, and
-     * appends failed records to the same topic.
+     * Returns whether this subscription redelivers dead letters: records that the function could not handle. Such a
+     * subscription reads the dead-letter topic. If a record fails again, it goes back to that same topic.
      */
     public boolean isRedrive() {
         return deadLetters.equals(Optional.of(topic));

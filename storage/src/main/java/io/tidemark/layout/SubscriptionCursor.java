@@ -104,8 +104,9 @@ public record SubscriptionCursor(
     /**
      * Returns the cursor of a new subscription.
      *
-     * <p>Some subscriptions redeliver dead letters, like an SQS redrive. They must deliver nothing until a user
-     * requests it. So their end offset ({@link #until}) equals their start offset at first, and the request raises it.
+     * <p>A subscription that redelivers failed records ({@link Subscription#isRedrive}) must deliver nothing until a
+     * user asks for it. So its end offset ({@link #until}) starts at {@code next}. Each redrive request raises the end
+     * offset.
      *
      * @param next the offset at which delivery starts
      */

@@ -16,8 +16,8 @@ import java.util.List;
  * <p>Example: {@code fromOffset} is 10, {@code offset} is 20 and {@code previousMaxMs} is 500. This guarantees that
  * <b>offsets 10 to 19 have no timestamp above 500.</b> A search for 501 can skip them.
  *
- * <p>The guarantee never expires, so a delayed write of an old entry is harmless. A missing entry only makes searches
- * slower.
+ * <p>The timestamp of a stored record never changes, so this guarantee stays true. A delayed write of an old entry is
+ * therefore harmless. A missing entry only makes searches slower.
  *
  * @param timestampMs the largest timestamp of the page or segment that contains {@code offset}; 0 or above. A search
  *     for 501 uses the first entry whose {@code timestampMs} is at least 501.
@@ -96,8 +96,8 @@ public record TimeIndexEntry(long timestampMs, long offset, long previousMaxMs, 
     }
 
     /**
-     * Returns whether a search for this timestamp can start at {@link #offset}. If the result is false, an earlier
-     * record may match, so the search must start at the log start.
+     * Returns whether a search for this timestamp can start at {@link #offset}. That is true if this entry proves that
+     * all earlier records in the log have lower timestamps. Otherwise the search must start at the log start.
      */
     public boolean allowsSearchFromOffset(long timestampMs, long logStartOffset) {
         return previousMaxMs < timestampMs && fromOffset <= logStartOffset;

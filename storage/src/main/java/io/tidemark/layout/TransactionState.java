@@ -62,9 +62,8 @@ public sealed interface TransactionState {
      * The decision to commit or abort is stored. Some partitions may not have their marker yet. Any process may write
      * the missing markers.
      *
-     * @param transaction the producer id and epoch of the transaction that is ending. They can differ from the
-     *     producer's current ones in {@link TransactionItem}. For example, EndTxn bumps the epoch for clients since
-     *     Kafka 4.0.
+     * @param transaction the producer id and epoch of the transaction that is ending. {@link TransactionItem#next} can
+     *     already be newer. For example, clients since Kafka 4.0 get a new epoch with each EndTxn request.
      */
     record Prepare(
             ProducerEpoch transaction, boolean committed, Instant startedAt, Set<PartitionInTransaction> partitions)

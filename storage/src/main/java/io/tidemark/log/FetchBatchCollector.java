@@ -55,8 +55,9 @@ record FetchBatchCollector(FetchRequest request, PartitionSnapshot snapshot, Int
     /**
      * Returns the aborted transactions to list in the fetch response: those that begin before {@code end}.
      *
-     * <p>Omits a transaction if compaction has removed its records and its abort marker. Otherwise the consumer would
-     * never see the transaction end, and would skip all later records of that producer.
+     * <p>Omits a transaction if compaction has removed its records and its abort marker. A consumer skips the
+     * producer's transactional records until it sees the marker. Without a marker, it would also skip later committed
+     * records.
      */
     private static List<FetchedBatches.AbortedRecords> abortedWithin(
             List<StoredBatch> batches, long end, List<AbortedTransaction> aborted) {
@@ -103,9 +104,8 @@ record FetchBatchCollector(FetchRequest request, PartitionSnapshot snapshot, Int
     }
 
     /**
-     * Chooses the batches and segment blocks to read, up to the size limit of the fetch. The first one is always read
-     * in full, even if it exceeds the limit. The requested offset can be anywhere in it, so a partial read could skip
-     * records.
+     * Chooses the byte ranges to read, up to the size limit of the fetch. Each range is a batch or a segment block. The
+     * first range is read in full, even above the limit. A partial read could miss the requested offset.
      */
     private List<BatchByteRange> rangesToRead(long from, long end) {
         List<BatchByteRange> chosen = new ArrayList<>();
@@ -118,8 +118,8 @@ record FetchBatchCollector(FetchRequest request, PartitionSnapshot snapshot, Int
             }
             if (chosen.isEmpty()) {
                 chosen.add(range);
-                // The fetch offset can be near the end of the first segment block, so that little of it is returned. So
-                // do not count this block toward the size limit. Otherwise the response could be far too small.
+                // Do not count the first segment block toward the size limit. Most of the block may be before the
+                // requested offset, and the response would then be far too small.
                 left -= range.isBlock() ? 0 : range.sizeBytes();
             } else if (range.isBlock() || range.sizeBytes() <= left) {
                 chosen.add(range.cutTo(left));

@@ -111,7 +111,8 @@ public final class FetchPrefetcher {
                 || !(fetch.fetch(request, partition) instanceof FetchedBatches answer)) {
             return Optional.empty();
         }
-        // Discard a response that reaches the end of the log, because the next append would make it stale.
+        // Discard a response that reaches the end of the log, because the next append would make it stale. Also discard
+        // a large response, to limit the memory.
         if (reachesEnd(request, answer) || answer.sizeBytes() > MAX_ANSWER_BYTES) {
             return Optional.empty();
         }

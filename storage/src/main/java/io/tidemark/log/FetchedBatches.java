@@ -16,8 +16,8 @@ import java.util.Set;
  *
  * @param nextOffset where the next fetch must start. It can advance even if {@code batches} is empty.
  * @param batches complete batches in offset order. The first batch may begin before the requested offset, as in Kafka.
- * @param bytes the same batches, one after the other, as a Kafka client gets them. They lie in the buffer that the
- *     fetch has read into.
+ * @param bytes the same batches, one after the other, as a Kafka client gets them. This is a slice of the buffer that
+ *     the fetch has filled, not a copy.
  * @param abortedTransactions the aborted transactions with records in these batches, as in Kafka's Fetch response;
  *     empty for READ_UNCOMMITTED. {@link #visibleBatches} filters out their batches.
  */

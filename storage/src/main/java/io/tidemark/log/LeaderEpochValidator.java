@@ -4,7 +4,10 @@ import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 import java.util.Optional;
 
-/** Checks the leader epoch of a request. Partitions have no leader in Tidemark, so the current epoch is always 0. */
+/**
+ * Checks the leader epoch of a request. Any Tidemark server can read any partition, so the epoch never changes: it is
+ * always 0.
+ */
 final class LeaderEpochValidator {
     static final int CURRENT = 0;
 

@@ -40,8 +40,8 @@ public final class ListOffsetsService {
     static final int MAX_TIMESTAMP = -3;
 
     /**
-     * Asks for the earliest local offset (KIP-405). Tidemark treats all segments as tiered storage, so it returns the
-     * first offset after the last segment.
+     * Asks for the first offset on a Kafka broker's own disk (KIP-405). Tidemark counts segments as remote (tiered)
+     * storage, so the answer is the first offset after the last segment.
      */
     static final int EARLIEST_LOCAL = -4;
 
@@ -76,7 +76,7 @@ public final class ListOffsetsService {
                         .toList()));
     }
 
-    /** Like {@link #list}, but the request may name the same partition more than once. */
+    /** Like {@link #list}, but answers every entry, instead of rejecting a partition that is named twice. */
     public List<ResultOrError<OffsetLookupResult>> listSeveral(ListOffsetsRequest request) {
         return list(request, Set.of());
     }
@@ -144,13 +144,14 @@ public final class ListOffsetsService {
         }
 
         /**
-         * Returns the result of a time lookup, or throws to force a retry if compaction may have made it wrong.
+         * Returns {@code found}, unless a concurrent compaction may have hidden a match. In that case, throws
+         * {@code StalePartitionHeadException}, which restarts the lookup.
          *
          * <p>A lookup sees the log only up to the end offset that it read at its start. Meanwhile, compaction can
          * delete a matching record because its key has a newer record beyond that end. The lookup then finds neither
          * record.
          *
-         * <p>Topics without compaction are checked too, because the cached {@code cleanup.policy} may be stale.
+         * <p>The check runs for all topics, because the cached {@code cleanup.policy} may be stale.
          */
         private Optional<OffsetAndTimestamp> checked(Optional<OffsetAndTimestamp> found, long timestampMs) {
             boolean isCertain = found.filter(match -> match.timestampMs() >= timestampMs && match.offset() < end())

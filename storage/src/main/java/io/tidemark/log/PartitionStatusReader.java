@@ -111,8 +111,8 @@ public final class PartitionStatusReader {
                 ? Optional.empty()
                 : Optional.of((state.nextSequence() - 1) & Integer.MAX_VALUE);
         Instant lastAppend = now.truncatedTo(ChronoUnit.MINUTES).minus(Duration.ofMinutes(state.idleMinutes(now)));
-        // An abort takes two head updates: one appends the marker, and a later one removes the transaction from the
-        // head. Between the two, do not report the transaction as open.
+        // An aborted transaction stays in the head for a short time after its marker is appended. The marker has
+        // already ended the transaction, so do not report it as open.
         Optional<Long> transactionStart = head.transactions()
                 .openOf(producerId)
                 .filter(open -> open.producer().equals(producer)

@@ -38,7 +38,7 @@ final class TimestampLookup {
         return Optional.empty();
     }
 
-    /** Returns the offset at which to start searching. All earlier records are older than {@code timestampMs}. */
+    /** Returns the offset at which to start searching. All records before it have a lower timestamp. */
     private long searchStart(long timestampMs) {
         long low = snapshot.logStartOffset();
         if (timestampMs > snapshot.head().sealedMax().maxTimestampMs()) {
@@ -69,8 +69,8 @@ final class TimestampLookup {
     }
 
     /**
-     * Scans the whole partition for the first record with the largest timestamp. Needed when the maximum timestamp in
-     * the partition head belongs to a deleted record.
+     * Scans the whole partition for the first record with the largest timestamp. This is the slow path, used only if
+     * the record with the head's maximum timestamp was deleted.
      */
     private Optional<OffsetAndTimestamp> maximumOfAllRanges() {
         Optional<OffsetAndTimestamp> inFirstRange = Optional.empty();

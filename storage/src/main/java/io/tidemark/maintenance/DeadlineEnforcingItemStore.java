@@ -12,8 +12,9 @@ import java.time.Clock;
 import java.util.List;
 
 /**
- * Item store that rejects writes after a deadline. Otherwise a stalled maintenance run could commit changes based on
- * stale data. Every maintenance step tolerates a rejected write. Thread-safe.
+ * Item store that rejects writes after a deadline. A maintenance run can stall, and what it has read then becomes
+ * stale. The deadline keeps the run from writing changes based on that data. Every maintenance step tolerates a
+ * rejected write. Thread-safe.
  */
 final class DeadlineEnforcingItemStore extends ForwardingItemStore {
     private final Clock clock;

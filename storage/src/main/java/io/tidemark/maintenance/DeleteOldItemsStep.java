@@ -52,8 +52,9 @@ final class DeleteOldItemsStep implements MaintenanceStep {
     /**
      * Result of deleting old segments and pages.
      *
-     * @param conflict whether a delete failed because compaction rewrote the segment concurrently
-     * @param maxTimestampMs largest record timestamp in the segments and pages below the log start
+     * @param count number of deleted segments and pages
+     * @param conflict whether a segment was not deleted, because compaction rewrote it at the same time
+     * @param maxTimestampMs largest record timestamp in the segments and pages that were found below the log start
      */
     private record Removed(int count, boolean conflict, long maxTimestampMs) {
         static final Removed NOTHING = new Removed(0, false, SegmentOrPage.NO_TIMESTAMP);
@@ -108,11 +109,10 @@ final class DeleteOldItemsStep implements MaintenanceStep {
     }
 
     /**
-     * Deletes the obsolete entries of the time index: those at or below the log start offset.
+     * Deletes the obsolete entries of the time index: those that point to the log start or to a lower offset.
      *
      * <p>The index is sorted by timestamp, not by offset, so an obsolete entry can follow a valid one. The scan
-     * therefore cannot stop at the first valid entry. It continues to a valid entry that is newer than all records in
-     * the deleted segments and pages.
+     * therefore stops only at a valid entry whose timestamp is above all timestamps in the deleted data.
      */
     private void removeIndexEntries(PartitionId partition, PartitionHead head, Removed removed) {
         int limit = Math.min(removed.count() + 1, ITEMS_PER_QUERY);
@@ -132,8 +132,8 @@ final class DeleteOldItemsStep implements MaintenanceStep {
     /**
      * Returns the lowest offset for which the partition still has data.
      *
-     * <p>Read the pages before the segments. Otherwise both reads could miss data that a concurrent merge moves into a
-     * segment.
+     * <p>Read the pages before the segments, because a concurrent merge moves data from pages to a segment. In the
+     * other order, data that moves between the two reads would be found by neither.
      */
     private long firstRemainingOffset(PartitionId partition, PartitionHead.Offsets offsets) {
         long end = Math.max(1, offsets.sealed());
@@ -150,9 +150,8 @@ final class DeleteOldItemsStep implements MaintenanceStep {
     }
 
     /**
-     * Deletes the items of aborted transactions whose markers are below {@code end}. Call this only after the records
-     * of these transactions are deleted. Otherwise, READ_COMMITTED readers would not know that the records are aborted,
-     * and would return them.
+     * Deletes the {@link AbortedTransaction} items whose abort marker is below offset {@code end}. Call this only after
+     * the aborted records are deleted. Without these items, READ_COMMITTED readers would return the aborted records.
      */
     private void removeAbortedTransactions(PartitionId partition, long end) {
         if (end == 0) {

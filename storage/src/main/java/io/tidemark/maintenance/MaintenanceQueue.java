@@ -21,14 +21,14 @@ final class MaintenanceQueue {
     private static final int ENTRIES_PER_QUERY = 100;
 
     /**
-     * Maximum number of partitions that one maintenance run takes from each shard of the queue. Later runs take the
-     * remaining partitions.
+     * The queue is split into {@link PartitionMaintenanceTask#SHARDS} shards. One maintenance run takes at most this
+     * many partitions from each shard. Later runs take the rest.
      */
     private static final int MAX_PARTITIONS = 100;
 
     /**
-     * Maximum number of entries that one run reads from each of the 16 parts of the queue. An entry is a partition or a
-     * transaction. A run reads more entries than {@link #MAX_PARTITIONS}, so many partitions cannot hide a transaction.
+     * Maximum number of entries that one maintenance run reads from each shard. After {@link #MAX_PARTITIONS}
+     * partitions, the run reads on, but takes only transactions. So a backlog of partitions delays them less.
      */
     private static final int MAX_READ = 1_000;
 

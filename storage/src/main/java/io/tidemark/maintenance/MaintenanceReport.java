@@ -31,7 +31,7 @@ public record MaintenanceReport(
      * How far maintenance is behind schedule.
      *
      * @param sinceLastRun time since scheduled maintenance last started; empty for the first run and for manual runs.
-     *     May be up to ten minutes too high after a restart.
+     *     After a restart it may be up to ten minutes too high, because start times are stored only that often.
      * @param merge longest time that a page has waited to be merged, among the partitions processed
      */
     public record Lags(Optional<Duration> sinceLastRun, Optional<Duration> merge) {}

@@ -18,7 +18,7 @@ public record MaintenanceRequest(Duration budget, Set<MaintenanceStepName> steps
         topics = Set.copyOf(topics);
     }
 
-    /** Returns whether this request comes from the scheduler. A request from an operator names steps or topics. */
+    /** Returns whether this request counts as regular, scheduled maintenance: it selects no steps and no topics. */
     boolean isScheduled() {
         return steps.isEmpty() && topics.isEmpty();
     }

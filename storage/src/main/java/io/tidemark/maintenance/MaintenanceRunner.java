@@ -30,8 +30,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Runs maintenance for the partitions and transactional ids whose scheduled time has come. Then purges deleted topics,
- * and deletes orphan objects.
+ * Runs maintenance for the partitions and transactional ids whose scheduled time has come. Then removes the data of
+ * deleted topics, and the objects that no partition uses.
  *
  * <p>Several maintenance runs may overlap. If two of them try to commit the same change, only one succeeds.
  * Thread-safe.

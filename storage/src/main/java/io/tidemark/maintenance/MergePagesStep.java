@@ -86,8 +86,9 @@ final class MergePagesStep implements MaintenanceStep {
     }
 
     /**
-     * Returns the page that contains the offset {@code start}, plus as many following pages as fit into the segment.
-     * Returns an empty list if the first page was concurrently merged or deleted.
+     * Returns the pages to merge into one segment, beginning with the page that contains the offset {@code start}. Adds
+     * more pages as long as the total size is at most {@code limitBytes}. Returns an empty list if the first page was
+     * concurrently merged or deleted.
      */
     private List<BatchReferencePage> readPages(MaintenanceStepInput job, long start, int limitBytes) {
         Optional<BatchReferencePage> first = ItemIterator.first(

@@ -26,13 +26,12 @@ import org.slf4j.LoggerFactory;
 /**
  * Maintenance step that rebuilds a partition's time index, and switches to the new version atomically. Thread-safe.
  *
- * <p>The index tells a lookup by timestamp where to start. It lists only pages that set a new maximum timestamp. For
- * example, after a record dated 2100, pages with normal timestamps get no entry. Once that record is deleted, lookups
- * in these pages would be slow.
+ * <p>The index tells a lookup by timestamp where to start reading. It lists a page only if the page has a larger
+ * timestamp than all earlier pages. For example, after a record dated 2100, pages with normal timestamps get no entry.
+ * Once that record is deleted, lookups would have to scan these pages one by one.
  *
- * <p>So this step watches the segment or page that contains the largest timestamp. Once all its records are below the
- * log start offset, the step rebuilds the index. This happens before maintenance deletes that segment or page. The step
- * also runs if there is no index.
+ * <p>So this step rebuilds the index when the segment or page with the largest timestamp is entirely below the log
+ * start. The step must see that segment or page before maintenance removes it. The step also builds a missing index.
  *
  * <p>Compaction can also remove the record with the largest timestamp. This causes no rebuild, because detecting it
  * would take a full scan.
@@ -78,8 +77,8 @@ final class RebuildTimeIndexStep implements MaintenanceStep {
             if (outcome instanceof ConditionalWriteResult.Applied<PartitionHead> applied) {
                 log("time index rebuilt", job, builder, start);
                 deleteEntriesBefore(job.partition(), builder.newVersion());
-                // More records may have been deleted while the time index was rebuilt. So tell maintenance that the
-                // index may need another rebuild.
+                // Pass more = true, so that this step runs again. Records that were deleted during this rebuild may
+                // require another rebuild.
                 return new MaintenanceStepResult.Done(applied.item(), true);
             }
             head = ((ConditionalWriteResult.ConditionFailed<PartitionHead>) outcome)

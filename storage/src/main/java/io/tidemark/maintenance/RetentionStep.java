@@ -114,10 +114,10 @@ final class RetentionStep implements MaintenanceStep {
     private record PartSize(long lastOffset, long sizeBytes) {}
 
     /**
-     * Enforces {@code retention.bytes}: deletes the oldest data, but keeps at least {@code limitBytes}.
+     * Enforces {@code retention.bytes}: deletes the oldest data as long as at least {@code limitBytes} remain.
      *
-     * <p>The log size in the head is only an upper bound. So before deleting anything, this method scans the log for
-     * the exact size. It also stores the exact size in the head.
+     * <p>The log size in the head can be too high, for example after DeleteRecords. So before deleting anything, this
+     * method scans the log for the exact size. It also stores the exact size in the head.
      */
     private MaintenanceStepResult deleteBySize(MaintenanceStepInput job, long limitBytes, Optional<Instant> next) {
         PartitionHead head = job.head();

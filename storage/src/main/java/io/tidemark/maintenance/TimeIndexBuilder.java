@@ -48,7 +48,8 @@ final class TimeIndexBuilder {
 
     /**
      * Returns the last entry that an earlier, interrupted run wrote to the new time index. Indexing resumes at that
-     * entry. Returns empty if there is no usable entry; indexing then begins at the log start.
+     * entry. Returns empty if there is none, or if its offset is not between the log start and the tail. Indexing then
+     * begins at the log start.
      */
     private Optional<TimeIndexEntry> highestEntry(PartitionHead head) {
         return ItemIterator.first(items, TimeIndexEntry.atOrBelow(partition, newVersion, Long.MAX_VALUE, 1))
@@ -93,7 +94,8 @@ final class TimeIndexBuilder {
      */
     ItemUpdate switchToNewVersion(PartitionHead head) {
         long sealed = head.offsets().sealed();
-        // There is nothing to index if all segments and pages are below the log start.
+        // The new index must cover all pages, so it must end at the offset where the pages end. If all segments and
+        // pages were below the log start, there was nothing to index, and the index counts as complete.
         long indexedTo = fromOffset >= sealed ? sealed : builtTo;
         return ItemUpdate.builder()
                 .when(ItemFormatVersion.currentCondition())
@@ -112,8 +114,8 @@ final class TimeIndexBuilder {
     }
 
     /**
-     * Returns whether this build of a time index can continue after the head has changed. It cannot continue if another
-     * process has replaced or reset the index.
+     * Returns whether this build can continue with a newer head. It cannot if another process has finished a rebuild
+     * first. It also cannot if all pages and segments were deleted meanwhile, which resets the maximum timestamp.
      */
     boolean canContinueWith(PartitionHead head) {
         return head.sealedMax().indexVersion() == oldVersion

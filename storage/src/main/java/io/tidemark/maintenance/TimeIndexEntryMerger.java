@@ -40,8 +40,8 @@ final class TimeIndexEntryMerger {
                 new TimeIndexEntry(highest.timestampMs(), lowest.offset(), lowest.previousMaxMs(), lowest.fromOffset());
         if (items.put(key(partition, version, highest), replacement.encode(), List.of(highest.unchangedCondition()))
                 instanceof ConditionalWriteResult.ConditionFailed) {
-            // We tried to combine several index entries into one, by overwriting the last of them. That failed, because
-            // another process has changed that entry. Keep the other entries: time lookups still need them.
+            // Another process has changed the highest entry, so the combined entry was not stored. Do not delete the
+            // other entries: time lookups still need them.
             return;
         }
         for (TimeIndexEntry entry : entries.subList(0, entries.size() - 1)) {

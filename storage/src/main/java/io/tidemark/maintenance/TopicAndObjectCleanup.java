@@ -37,10 +37,10 @@ final class TopicAndObjectCleanup {
     private volatile Instant nextCheck = Instant.MIN;
 
     /**
-     * Number of upcoming maintenance runs that must sweep, even if no sweep is due.
+     * Number of upcoming maintenance runs that must sweep, even if the daily sweep is not due.
      *
-     * <p>A topic deletion or a merge leaves unused objects. If no other process uses the stores, the next few runs
-     * sweep to free that space early. One run is not enough, because a sweep skips recently written objects.
+     * <p>Used only if no other process shares the stores. It frees disk space soon after a merge or a topic deletion.
+     * Two runs sweep, because the first sweep skips objects that are only a few seconds old.
      */
     private volatile int sweepsLeft;
 

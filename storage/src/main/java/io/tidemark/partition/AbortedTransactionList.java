@@ -16,13 +16,13 @@ import java.util.stream.Collectors;
 /**
  * The aborted transactions that a READ_COMMITTED reader must skip, from a given offset on.
  *
- * <p>Load the partition head first, then this list, then the segments and pages. Otherwise, aborted records could be
- * returned as committed.
+ * <p>A reader must load the partition head first, then this list, then the segments and pages. In another order, it
+ * could return aborted records as committed.
  *
- * <p>Each aborted transaction is stored in its own item. Maintenance can delete that item during a read, so this list
- * can miss the transaction. Such a read must fail and be retried. If the abort marker is in the tail, {@link
- * #checkTail} notices the missing item. Otherwise, the reader fails to load the marker's segment or page. This works
- * because maintenance always deletes that segment or page before the item.
+ * <p>The reason: each aborted transaction has its own item, which maintenance can delete during a read. This list then
+ * misses the transaction, so the read must fail and be retried. Maintenance always deletes the segment or page with the
+ * abort marker before the item. So a reader that loads segments and pages last finds that one is missing, and fails. If
+ * the marker is in the tail, {@link #checkTail} makes the read fail.
  *
  * @param transactions the aborted transactions that end at or above the reader's offset and begin below {@code end}, in
  *     the order of their markers
@@ -44,9 +44,9 @@ public record AbortedTransactionList(List<AbortedTransaction> transactions, long
             stored.nextPage().forEach(entry -> found.add(AbortedTransaction.decode(entry.key(), entry.item())));
             if (stored.hasNextPage() && !found.isEmpty()) {
                 AbortedTransaction last = found.get(found.size() - 1);
-                // Avoid another query if the reader can make progress without it. The aborted transactions that are not
-                // loaded yet have no records below last.stableOffset(). So the reader can safely read up to that
-                // offset, and must stop there.
+                // Save a query if the reader can already make progress. Each aborted transaction stores an offset,
+                // stableOffset, below which transactions that abort later have no records. So the list is complete up
+                // to that offset, and the reader must stop there.
                 if (last.stableOffset() > offset) {
                     checkTail(head, found, offset, last.markerOffset());
                     return new AbortedTransactionList(found, Math.min(lastStable, last.stableOffset()));
@@ -58,8 +58,8 @@ public record AbortedTransactionList(List<AbortedTransaction> transactions, long
     }
 
     /**
-     * Checks that an aborted transaction was loaded for each abort marker in the tail, within the given offsets. One
-     * can be missing if maintenance deleted its item after the head was read. Without this check, a READ_COMMITTED
+     * Checks that {@code found} has a transaction for each abort marker in the tail, from {@code from} to {@code to}.
+     * Maintenance may have deleted a transaction's item after the head was read. Without this check, a READ_COMMITTED
      * reader would then return aborted records.
      *
      * <p>An abort that is still in progress may have no item yet. This is safe, because the reader stops before the

@@ -71,8 +71,8 @@ public final class BatchLoader {
     }
 
     /**
-     * Works like {@link #load(List)}, but reads into the given buffer. The batches then follow each other from its
-     * start, and contain their real offsets.
+     * Works like {@link #load(List)}, but reads into {@code target}. Fills that buffer from index 0, without gaps
+     * between the batches. Each batch in the buffer has its real base offset, even if it was stored with base offset 0.
      *
      * @param target must have the {@link #sizeBytes size} of the ranges
      */

@@ -39,12 +39,12 @@ public final class LogIterator<T extends SegmentOrPage> implements Iterator<T> {
     private Iterator<ItemQueryResult.ItemWithKey> entries = Collections.emptyIterator();
 
     /**
-     * End (exclusive) of the offset range in the last DynamoDB query for segments or pages. When the iterator reaches
-     * this offset, it queries again. A query that only looks up the first segment or page does not set this.
+     * End (exclusive) of the offset range that the last range query covered; at first, the start offset. When the
+     * iterator reaches this offset, it queries again.
      */
     private long entriesEnd;
 
-    /** How many more segments or pages the iterator may take from its last DynamoDB query. At 0, it queries again. */
+    /** How many more items the last query can return before it reaches its limit. At 0, the iterator queries again. */
     private int entriesLeft;
 
     private long next;
@@ -143,8 +143,9 @@ public final class LogIterator<T extends SegmentOrPage> implements Iterator<T> {
     }
 
     private ItemRangeQuery pages() {
-        // The caller may start reading in the middle of a page. So it normally takes an extra query to find where that
-        // page begins. That query is not needed directly after the last segment, because a page always begins there.
+        // The start offset may be in the middle of a page, so the first query only finds the page that contains it.
+        // Skip that query if the caller has announced how much it will read, and a page begins at the start offset. A
+        // page always begins directly after the last segment.
         boolean isPageBegin = next == bounds.merged();
         if (isFirst() && !(expectedBytes > 0 && isPageBegin)) {
             return BatchReferencePage.atOrBelow(partition, next);

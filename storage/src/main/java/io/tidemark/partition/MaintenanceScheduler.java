@@ -17,13 +17,14 @@ import org.slf4j.LoggerFactory;
  * Adds partitions to the maintenance queue, which tells scheduled maintenance when to work on which partition.
  * Thread-safe.
  *
- * <p>To save requests, a process does not write the same queue entry twice in a row. If a write fails, a daily check
- * adds the missing entry.
+ * <p>To save requests, this class skips a write if it has just written the same queue entry.
+ *
+ * <p>A failed write only delays maintenance, because the daily sweep adds missing entries to the queue.
  */
 final class MaintenanceScheduler {
     /**
-     * Delay between an append and the maintenance that it schedules. Maintenance seals a short tail only when the tail
-     * is this old, so it should not run earlier.
+     * Delay between an append and the maintenance that it schedules. Maintenance seals a short tail only when its
+     * oldest batch is this old. An earlier run could not seal it yet.
      */
     private static final Duration DELAY = Duration.ofMinutes(10);
 
@@ -40,7 +41,7 @@ final class MaintenanceScheduler {
         this.environment = environment;
     }
 
-    /** Adds the partition to the maintenance queue. Best effort: a daily check restores missing queue entries. */
+    /** Adds the partition to the maintenance queue. If the store is unavailable, only logs a warning. */
     void schedule(TopicName topic, PartitionId partition) {
         Instant time = environment.clock().instant().plus(DELAY);
         PartitionMaintenanceTask entry = PartitionMaintenanceTask.notBefore(topic, partition, time);

@@ -28,20 +28,20 @@ import java.util.concurrent.Executor;
  * Moves ("offloads") the state of each idle producer from the {@link PartitionHead} to its own item, an
  * {@link OffloadedProducerItem}. Otherwise the head would grow with every client restart. Thread-safe.
  *
- * <p>The producer's next append reads that item, but the state can become stale before the append commits. Another
- * process may append for the same producer, and then move the newer state out of the head.
+ * <p>The producer's next append reads the state from that item. This allows a race: before the append commits, another
+ * process appends for the same producer and offloads it again. The first append then has a stale state.
  *
- * <p>To detect this race, the head stores an offset above the last batch of every moved producer
- * ({@link PartitionHead.Fencing#offloadedBelow}). The append remembers the high watermark from before it read the item.
- * If the stored offset is now higher, the item may have changed, so the append does not commit.
+ * <p>To detect this, offloading raises {@link PartitionHead.Fencing#offloadedBelow} above the producer's last batch. An
+ * append notes the high watermark before it reads the item. If {@code offloadedBelow} is later above that watermark, a
+ * producer has appended and was offloaded in between. Then the append does not commit.
  */
 public final class OffloadedProducerStore {
     /** If the head holds more producers than this, the state of idle producers moves to separate items. */
     public static final int OFFLOAD_IDLE_ABOVE = 8;
 
     /**
-     * Limit for the number of producer states in the head. Idle producers move to separate items to keep the head
-     * small. Above this limit, active producers move too, the least recently used first.
+     * If the head holds more producers than this, even active producers move to separate items. The least recently used
+     * producer moves first.
      */
     static final int OFFLOAD_ANY_ABOVE = 64;
 
@@ -154,10 +154,10 @@ public final class OffloadedProducerStore {
     }
 
     /**
-     * Returns the priority for moving a producer's state out of the head: normally its idle time in minutes.
+     * Returns a producer's idle time in minutes. The producer with the highest value leaves the head first.
      *
-     * <p>Each request with an {@code Idempotency-Key} has its own producer. That producer never appends a second batch,
-     * so it gets the highest priority.
+     * <p>A request with an {@code Idempotency-Key} has its own producer, which never appends a second batch. Such a
+     * producer need not stay in the head, so it gets the highest possible value.
      */
     private static int rank(long producerId, ProducerState state, Instant now) {
         return IdempotencyKey.isProducerId(producerId) ? Integer.MAX_VALUE : state.idleMinutes(now);

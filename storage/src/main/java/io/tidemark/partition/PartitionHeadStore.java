@@ -19,8 +19,7 @@ import java.util.stream.Collectors;
 /**
  * Reads and updates the heads of partitions. Caches the newest head of each partition that it has seen. Thread-safe.
  *
- * <p>A cached head may be stale. So an update that is based on a cached head needs conditions that fail if the head has
- * changed.
+ * <p>A cached head may be stale. So an update needs a condition for each value of the cached head that it relies on.
  */
 public final class PartitionHeadStore {
     private static final int MAX_CACHED = 1_000;
@@ -37,8 +36,8 @@ public final class PartitionHeadStore {
     /**
      * A partition head in the cache.
      *
-     * @param requestedAt tells how fresh the head is. This process numbers its requests to read or update heads, in
-     *     increasing order. This is the number of the request for this head.
+     * @param requestedAt when this process requested the head from the store, as a value of
+     *     {@link PartitionHeadStore#nextLogicalTime}
      */
     public record CachedHead(PartitionHead head, long requestedAt) {
         /**
@@ -68,12 +67,10 @@ public final class PartitionHeadStore {
     }
 
     /**
-     * Returns the time before which objects count as too old to append. A new object must get a later creation time,
-     * even if this process's clock is behind.
+     * Returns the latest object cutoff that this process has seen in any head.
      *
-     * <p>The sweep deletes unused objects that were created before a certain time, the cutoff. It first stores the
-     * cutoff in each head. The partition then rejects appends of older objects, because they may be deleted. This
-     * method returns the latest cutoff that this process has seen in any head.
+     * <p>The sweep deletes unused objects that were created before a cutoff time. It first stores that time in each
+     * head, so that the partition rejects appends of such objects.
      */
     public long highestObjectCutoffMs() {
         return highestObjectCutoffMs.get();

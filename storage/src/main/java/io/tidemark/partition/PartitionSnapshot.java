@@ -61,9 +61,8 @@ public final class PartitionSnapshot {
     /**
      * Returns the aborted transactions for a READ_COMMITTED read that starts at {@code offset}.
      *
-     * <p>Call this before you look up the batches with {@link #batchRangesFrom}. In the opposite order, you could find
-     * aborted batches just before maintenance deletes the item that marks them as aborted. Their records would then
-     * look committed.
+     * <p>Call this before {@link #batchRangesFrom}. Otherwise aborted records could look committed: you find an aborted
+     * batch, and maintenance deletes the information about its abort before you read that information.
      */
     public AbortedTransactionList abortedFrom(long offset) {
         return AbortedTransactionList.read(items, partition, head, offset);
@@ -73,8 +72,8 @@ public final class PartitionSnapshot {
      * Throws if a time lookup may have missed a record because compaction ran at the same time.
      *
      * <p>Example: the log ends at offset 10 when the lookup starts, and the matching record is at offset 5. Then a
-     * record with the same key arrives at offset 12, and compaction deletes offset 5. The lookup reads only up to
-     * offset 10, so it finds neither record.
+     * matching record with the same key arrives at offset 12, and compaction deletes offset 5. The lookup reads only up
+     * to offset 10. It would report no match, although the log had one at all times.
      *
      * @param bound the end of the log as the lookup sees it
      * @throws StalePartitionHeadException if records above {@code bound} may have been compacted
@@ -88,15 +87,15 @@ public final class PartitionSnapshot {
     }
 
     /**
-     * Iterates lazily over the locations of the stored batches, starting with the one that contains {@code offset}. Use
-     * {@link #load} to read the batches themselves.
+     * Returns a lazy iterator over the locations of the stored batches. It starts at the batch that contains
+     * {@code offset}. Use {@link #load} to read the batches themselves.
      */
     public Iterator<BatchByteRange> batchRangesFrom(long offset) {
         return ranges(LogIterator.of(items, partition, head, offset), offset);
     }
 
     /**
-     * Works like {@link #batchRangesFrom}, but reads ahead to save queries.
+     * Works like {@link #batchRangesFrom}, but uses the expected size to choose how many pages each query loads.
      *
      * @param expectedBytes how many bytes of batches the caller expects to read
      */

@@ -177,8 +177,8 @@ public final class SizeRoutingObjectStore implements ObjectStore {
     @Override
     public List<StoredObject> list(String prefix, String after, int limit) {
         List<StoredObject> found = new ArrayList<>(objects.list(prefix, after, limit));
-        // The listing has the first `limit` keys of S3 and DynamoDB together. If S3 alone returned that many, no key
-        // after S3's last one can be among them. The DynamoDB query can then stop at that key.
+        // Only the first `limit` keys of both stores are returned. If S3 alone has `limit` keys, any key after the last
+        // of them is cut off anyway. So the DynamoDB query can stop there.
         String last = found.size() == limit ? found.get(limit - 1).key() : prefix + HIGHEST;
         found.addAll(listSmall(prefix, after, last, limit));
         found.sort(Comparator.comparing(StoredObject::key));

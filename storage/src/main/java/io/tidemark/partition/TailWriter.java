@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class TailWriter {
     /**
-     * An append moves the tail into a page once the tail has this many entries. With a lower value, concurrent appends
-     * would do this more often, and their updates of the head would conflict more.
+     * An append seals the tail into a page once the tail has this many entries. A lower value would cause more seals,
+     * and more conflicts between concurrent seals.
      */
     static final int SEAL_LENGTH = 16;
 
@@ -118,8 +118,8 @@ public final class TailWriter {
     }
 
     /**
-     * Schedules maintenance if an append has added the first entries to an empty tail. Later appends to the same tail
-     * skip this, because the first append has already done it.
+     * Schedules maintenance if the tail was empty before this append. Scheduling once per tail is enough, and saves
+     * requests.
      */
     public void scheduleIfBegun(TopicName topic, PartitionId partition, PartitionHead head, int added) {
         longestTail.accumulateAndGet(head.tail().size(), Math::max);
@@ -139,8 +139,8 @@ public final class TailWriter {
     }
 
     /**
-     * Moves the tail into a page, and then moves the state of idle producers out of the head. Does neither if another
-     * process has sealed the tail first.
+     * Moves the tail into a page. If that succeeds, also moves the state of idle producers out of the head. The seal
+     * does not succeed if, for example, another process has sealed the tail first.
      *
      * <p>Failures are only logged, because the batches in the tail are already committed. A later append or maintenance
      * retries.

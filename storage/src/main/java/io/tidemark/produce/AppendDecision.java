@@ -26,9 +26,9 @@ sealed interface AppendDecision {
     /**
      * Retriable error for a batch that reuses a sequence number of an earlier transaction.
      *
-     * <p>Such a batch may be a delayed duplicate. It may also be new, because KafkaJS can reuse numbers. Tidemark
-     * returns this error to find out which. The client does not retry a delayed duplicate, because it no longer waits
-     * for that response. So if the client does retry, the batch is new, and Tidemark appends it.
+     * <p>Such a batch is either a delayed duplicate, or a new batch from KafkaJS, which can reuse numbers. This error
+     * tells the two cases apart. For a delayed duplicate, the client no longer waits for a response, so it does not
+     * retry. If the client does retry, the batch is new, and Tidemark appends it.
      */
     KafkaErrorDetails USED_SEQUENCE = new KafkaErrorDetails(
             KafkaError.NOT_LEADER_OR_FOLLOWER,
@@ -86,8 +86,8 @@ sealed interface AppendDecision {
         /** Read the head again, because the cached one may be stale. */
         NEWER_HEAD,
         /**
-         * The head has no state for this producer. The state of an idle producer moves from the head to its own item
-         * ({@link io.tidemark.layout.OffloadedProducerItem}). The caller must look for that item.
+         * Read the producer's {@link io.tidemark.layout.OffloadedProducerItem}. The producer is not in the head, so it
+         * is either new, or its state was moved to that item.
          */
         OFFLOADED_STATE,
         /**
@@ -103,8 +103,8 @@ sealed interface AppendDecision {
 
     /**
      * Decides the next step in appending a batch, based on the cached partition head. A stale head can make a valid
-     * batch look invalid. So before rejecting such a batch, this method asks the caller for a fresh head ({@link
-     * Prerequisite#NEWER_HEAD}).
+     * batch look invalid or duplicate. So if the head may be stale, returns {@link Prerequisite#NEWER_HEAD} instead of
+     * such a decision.
      */
     static AppendDecision decide(CachedHead seen, PendingBatch batch) {
         boolean hasOtherLeader = batch.leaderToken().isPresent()
@@ -167,10 +167,10 @@ sealed interface AppendDecision {
     }
 
     /**
-     * Returns the producer's new state for a batch that reuses a sequence number of an earlier transaction. Returns
-     * empty for any other batch.
+     * Checks whether a batch reuses a sequence number of an earlier transaction, as KafkaJS does after a lost response.
+     * Such a batch looks like a duplicate, but may have new records; see {@link #USED_SEQUENCE}.
      *
-     * <p>Such a batch looks like a duplicate, but may have new records: KafkaJS reuses numbers after a lost response.
+     * @return the verdict to use if the batch turns out to be new; empty if the batch reuses no such number
      */
     private static Optional<SequenceRules.Verdict.Next> reuse(
             ProducerState known, PendingBatch batch, PartitionHead head) {

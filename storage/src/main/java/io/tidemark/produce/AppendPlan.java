@@ -37,13 +37,12 @@ final class AppendPlan {
     private boolean needsExactOffsets;
 
     /**
-     * The last batch that a producer has added to the planned head update. One update can append several batches of a
-     * producer, and each is checked against the one before it.
+     * A producer's last batch so far in the planned head update. The producer's next batch is checked against it.
      *
      * @param count how many batches the producer has in the update
      * @param offsetsBefore how many records come before the batch in the update
      * @param after the producer's state after the batch
-     * @param head the partition head before the batch
+     * @param head the partition head as it would be after the producer's earlier batches in the update
      */
     private record ProducerEntry(
             int count, ProducerChange change, long offsetsBefore, ProducerState after, PartitionHead head) {
@@ -137,20 +136,18 @@ final class AppendPlan {
                 .setFrom(PartitionHead.producerOffset(id), PartitionHead.HIGH, newest.offsetsBefore()));
         long high = seen.head().offsets().high();
         if (mayBeOffloaded) {
-            // One producer was missing from the head that we read. It may be missing again now, but with a newer state:
-            // it can append through another process, and then be moved out of the head. We could then append a
-            // duplicate. So the update must fail if a producer with a newer batch was moved out.
+            // A producer is not in the head that we read, and the update requires that it is still absent. That is not
+            // enough: another process could append the same batch, and then move the producer out of the head again. To
+            // avoid a duplicate, also require that no producer was moved out with a batch at or above `high`.
             update.when(ItemCondition.atMost(PartitionHead.OFFLOADED_BELOW, high));
         }
         if (needsExactOffsets) {
-            // This head update appends several batches of one producer, and stores their offsets in the producer's
-            // state. We computed these offsets from the high watermark, so they are wrong if another append comes
-            // first. Make the update fail in that case.
+            // This update appends several batches of one producer, and stores their offsets in the producer's state.
+            // The offsets were computed from `high`. So the update must fail if another append comes first.
             update.when(ItemCondition.atMost(PartitionHead.HIGH, high));
         }
-        // Each partition of __consumer_offsets has a leader: the only server that may append to it. Make the update
-        // fail if another server has become the leader. All batches of one update come from the same leader, so check
-        // only the first batch.
+        // Only one server, the leader, may append to a partition of an internal topic. Make the update fail if the
+        // leader has changed. All batches of one update come from the same leader, so the first batch is enough.
         batches.get(0)
                 .leaderToken()
                 .ifPresent(leaderToken ->

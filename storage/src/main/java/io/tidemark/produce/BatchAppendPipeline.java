@@ -67,8 +67,8 @@ final class BatchAppendPipeline {
     private final RuntimeEnvironment environment;
 
     /**
-     * Batches that were rejected once because they could be delayed duplicates: an earlier transaction used the same
-     * sequence number. If the client retries such a batch, that proves it is new, so the retry is accepted.
+     * The batches that were rejected with {@link AppendDecision#USED_SEQUENCE}. If the client sends such a batch again,
+     * it is accepted.
      */
     private final LruCache<UsedSequence, Boolean> usedSequences = new LruCache<>(MAX_USED_SEQUENCES);
 
@@ -122,10 +122,9 @@ final class BatchAppendPipeline {
     }
 
     /**
-     * Detects duplicates and invalid sequence numbers before the upload. Also adds the partition of a transactional
-     * batch to the producer's transaction, if needed. Checks only each producer's first batch in flight, because the
-     * next valid sequence number depends on its result. The producer's later batches are checked when they are
-     * appended.
+     * Detects duplicates and invalid sequence numbers before the upload. Also adds partitions to their transaction.
+     * Skips a batch whose producer has an earlier batch in progress, because its expected sequence is not known yet.
+     * Such a batch is checked when it is appended.
      */
     private void checkProducers(List<PendingBatch> batches) {
         List<PendingBatch> first = new ArrayList<>(batches);
@@ -196,7 +195,7 @@ final class BatchAppendPipeline {
         }
     }
 
-    /** Asks the coordinator to add each partition to the transaction that writes to it. */
+    /** Adds partitions to one producer's transaction, with a single call to the transaction coordinator. */
     private void addToTransaction(List<BegunTransaction> partitions) {
         PendingBatch first = partitions.get(0).batch();
         List<ResolvedPartition> found =
@@ -234,9 +233,9 @@ final class BatchAppendPipeline {
     }
 
     /**
-     * Saves head updates by appending the batches of concurrent requests together, after their upload in one object.
-     * Tries only once, and only for the first batch's partition. If a batch has no result afterwards, the thread of its
-     * own request appends it.
+     * Appends batches that concurrent requests have stored in one object, so that the batches share head updates.
+     * This is only an optimization: it handles just the partition of the first batch, and does not retry.
+     * Each request later appends its own batches that still have no result.
      */
     private void appendTogether(List<PendingBatch> stored) {
         PartitionId partition = stored.get(0).partition();
@@ -250,8 +249,8 @@ final class BatchAppendPipeline {
     }
 
     /**
-     * Handles the outcome for one of several batches that were appended together. Catches errors, so that the other
-     * batches still get their results.
+     * Handles the outcome of one batch of a group, and leaves any retry to the caller. Does not throw, so that the
+     * other batches of the group still get their results.
      */
     private void handleWithoutRetry(PendingBatch batch, Supplier<Outcome> outcome) {
         try {
@@ -269,8 +268,9 @@ final class BatchAppendPipeline {
     }
 
     /**
-     * Appends uploaded batches to one partition. Tries them all together, then retries the first unfinished batch alone
-     * until it has a result. Repeats both steps until every batch has a result.
+     * Appends uploaded batches to one partition, until each has a result. First tries them together, to save head
+     * updates. A batch that is left over may need extra steps, such as a new upload. So the first such batch is
+     * finished alone, and then the rest are tried together again.
      */
     private void commit(List<PendingBatch> batches) {
         for (PendingBatch batch : batches) {
@@ -334,8 +334,8 @@ final class BatchAppendPipeline {
         }
         TopicName topic = batch.name().topic();
         if (isLate(batch)) {
-            // The request's deadline has passed, so do not seal the tail. But the first append to an empty tail must
-            // still schedule maintenance, because later appends rely on that.
+            // The request's deadline has passed, so skip the sealing. Still schedule maintenance if the tail was empty,
+            // because appends to a non-empty tail never schedule it.
             tails.scheduleIfBegun(topic, batch.partition(), appended.head(), appended.added());
         } else {
             tails.appended(topic, batch.partition(), appended.head(), appended.added());

@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the batches of produce requests in objects. Only a few writes run at the same time. If several requests must
- * wait for their turn, their batches are written together as one object. Thread-safe.
+ * Stores the batches of produce requests in objects. Only a few uploads run at the same time. Requests that wait for a
+ * free upload share one object, which saves store requests. Thread-safe.
  */
 final class BatchObjectWriter {
     /**
@@ -49,8 +49,8 @@ final class BatchObjectWriter {
     /**
      * Creates the writer.
      *
-     * @param appendTogether tries to commit the batches of several produce requests together. It is called only with
-     *     local storage, when the requests share one object. Each request commits its remaining batches itself.
+     * @param appendTogether tries to append the batches of several requests that were just stored in one object. Called
+     *     only with local storage.
      */
     BatchObjectWriter(
             ObjectStore objects,
@@ -101,9 +101,8 @@ final class BatchObjectWriter {
     /**
      * Returns a new object id, which contains the object's creation time.
      *
-     * <p>A partition rejects the append of an object that is too old, because the sweep may have deleted it. If our
-     * clock is behind, even a new object could look too old. The id then gets a later time, which is new enough for all
-     * partition heads seen so far.
+     * <p>A partition rejects objects from before its cutoff time, because the sweep may have deleted them. So the id
+     * gets a time after all known cutoffs, even if this machine's clock is behind.
      */
     private ObjectId newId() {
         long timeMs = Math.max(environment.clock().millis(), heads.highestObjectCutoffMs() + 1);

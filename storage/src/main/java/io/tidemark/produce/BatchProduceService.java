@@ -59,8 +59,8 @@ public final class BatchProduceService {
     }
 
     /**
-     * Validates several produce requests of one client, and queues their batches without appending them yet. A client
-     * can send requests without waiting for earlier responses; the queue keeps their batches in order.
+     * Validates several requests that a client has sent without waiting for responses. Queues their batches, so that
+     * they keep their order. Appends nothing yet.
      *
      * @param source identifies the client, for example by its connection
      * @return a supplier that appends the batches. Always call it. Otherwise later batches are blocked.

@@ -7,11 +7,10 @@ import io.tidemark.topic.PartitionId;
 import java.time.Duration;
 
 /**
- * Delays appends while the tail of a partition is full, and seals the tail. Sealing moves the tail's batch references
- * into a page. Thread-safe.
+ * Decides what an append does when the tail of its partition is full: seal the tail into a page, or sleep. Thread-safe.
  *
- * <p>If many processes append to one partition, all of them find the tail full at the same time. Only one process can
- * seal the tail, so most processes wait a moment.
+ * <p>Many processes can find the tail full at once, but only one seal can succeed. So an append tries to seal only with
+ * a certain probability: 10% at first, then 100%, and 50% after many retries.
  */
 final class FullTailBackoff {
     /**
@@ -24,8 +23,8 @@ final class FullTailBackoff {
     private static final int TRIES_BEFORE_ALL_SEAL = 2;
 
     /**
-     * After an append has found the tail full this many times, many processes are probably competing to seal it. To
-     * reduce conflicts, the append then tries to seal only half of the time, and otherwise sleeps.
+     * After an append has found the tail full this many times, it tries to seal only half of the time. The earlier
+     * seals have probably failed because too many processes tried at once.
      */
     private static final int TRIES_BEFORE_HALF_SEAL = 6;
 

@@ -67,8 +67,8 @@ final class GroupCommitAppender {
         /**
          * The batch is in the log, and its produce result is set.
          *
-         * @param added how many batches were appended together in one head update. Only the first of them gets this
-         *     number, and the others get 0. This way, follow-up work such as sealing runs only once per update.
+         * @param added number of batches in the head update, but only for the first of these batches; 0 for the others.
+         *     Work after an append, such as sealing, is skipped for 0, so it runs once per update.
          */
         record Appended(PartitionHead head, int added) implements Outcome {}
 
@@ -120,8 +120,8 @@ final class GroupCommitAppender {
     }
 
     /**
-     * Makes one attempt to append batches of one partition, with a single head update. Use it if you have already
-     * collected the batches of several requests. Unlike {@link #append}, it does not queue them to collect more.
+     * Makes one attempt to append batches of one partition, with a single head update. Unlike {@link #append}, it
+     * starts at once, and does not combine the batches with those of other callers.
      *
      * @return the outcome of each batch. A batch that is missing from the map was not appended.
      */
@@ -138,12 +138,11 @@ final class GroupCommitAppender {
         private int fullTails;
 
         /**
-         * Maximum number of batches per producer in one head update. Drops to 1 after a write conflict, to make another
-         * conflict less likely.
+         * Maximum number of batches per producer in one head update. Drops to 1 after a write conflict.
          *
-         * <p>The reason is that the update must also store each batch's offset in the producer's state. For a single
-         * batch, DynamoDB computes that offset during the update. For several batches, this process must compute the
-         * offsets in advance, from the head that it last saw. Such an update fails if any other append commits first.
+         * <p>An update with several batches of one producer fails if any other append commits first. This is because it
+         * stores offsets that this process has computed in advance. With one batch per producer, DynamoDB computes the
+         * offsets, so appends of other producers cause no conflict.
          */
         private int maxPerProducer = ProducerState.MAX_BATCHES;
 
@@ -183,6 +182,7 @@ final class GroupCommitAppender {
         private void appendNext() {
             Optional<CachedHead> head = heads.cachedOrRead(partition);
             // Check the deadlines after the read. During a slow read, a client can give up and begin a new transaction.
+            // Its old batch must not become part of that transaction.
             left.stream()
                     .filter(batch -> batch.deadline().hasPassed(environment.clock()))
                     .forEach(batch -> end(batch, Outcome.NotConfirmed.TOO_LATE));
@@ -260,8 +260,8 @@ final class GroupCommitAppender {
         }
 
         /**
-         * Sets the produce result of each appended batch. Call this before this process appends more batches to the
-         * partition. To append a producer's next batch, it must know whether the previous one is in the log.
+         * Sets the produce result of each appended batch. Call this before the next head update. That update can
+         * include a producer's next batch only if the previous batch has its result.
          */
         private void appended(List<PendingBatch> batches, long baseOffset, PartitionHead head) {
             long offset = baseOffset;

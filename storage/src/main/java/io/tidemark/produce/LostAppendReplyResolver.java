@@ -21,13 +21,13 @@ import java.util.Optional;
  * Finds out whether an append was applied although its response was lost. Thread-safe.
  *
  * <p>Searching the log is not enough, because a delayed append could be applied after the search. So this class first
- * increments {@link PartitionHead#FENCING_COUNTER}. An append is conditional on that counter, so a delayed one then
- * fails.
+ * cancels the append by incrementing {@link PartitionHead#FENCING_COUNTER}. An append fails if this counter has changed
+ * since the append was prepared.
  */
 final class LostAppendReplyResolver {
     /**
-     * Maximum number of attempts to cancel an append that got no response. Unless it is canceled, the append could
-     * still be applied after this class has reported it as failed.
+     * Maximum number of attempts to increment the fencing counter while the store is unavailable. If all of them fail,
+     * the result is {@link Result.Unclear}.
      */
     static final int MAX_TRIES = 4;
 
@@ -90,9 +90,10 @@ final class LostAppendReplyResolver {
     }
 
     /**
-     * Cancels the partition's appends that are still in flight, so that none is applied after we report it as failed.
-     * Each append is conditional on a counter in the head, and this method increments that counter. Retries after a
-     * store failure, because incrementing twice is harmless.
+     * Increments the fencing counter in the head. This cancels all appends to the partition that are in flight, also
+     * those of other processes. Retries after a store failure, because incrementing twice is harmless.
+     *
+     * @return empty if all attempts have failed
      */
     private Optional<ConditionalWriteResult<PartitionHead>> incrementFencingCounter(PartitionId partition) {
         ItemUpdate update = ItemUpdate.builder()

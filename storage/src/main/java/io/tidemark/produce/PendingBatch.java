@@ -56,33 +56,31 @@ final class PendingBatch {
             Optional<ProduceRequest.Leader> leader) {}
 
     /**
-     * Cached epoch and sequence numbers of this batch's producer.
+     * Cached state of a producer that was moved from the head into a separate item ("offloaded"). With this cache,
+     * later append attempts need not read that item again.
      *
-     * <p>Maintenance or an append moves the state of an idle producer from the head into a separate item
-     * ("offloading"). This cache avoids reading that item again for each append attempt.
-     *
-     * @param validUpTo the high watermark just before the item was read. If the producer writes again and is offloaded
-     *     again, the item changes. The head does not say which producers were offloaded. So the cache counts as stale
-     *     once any offloaded producer has a batch at or above this offset.
+     * @param validUpTo the high watermark just before the item was read. The cache is stale once any producer with a
+     *     batch at or above this offset is offloaded. The head does not say which producer that was.
      */
     private record OffloadedState(long validUpTo, Optional<ProducerState> state) {}
 
     /**
-     * A transaction that the coordinator has confirmed as open. It can still end before the batch is appended. To
-     * detect that later, this record keeps two values that the head had before the coordinator was asked.
+     * A transaction that the coordinator has confirmed as open. It can still end before the batch is appended.
+     * {@link #mayHaveEnded} detects that by comparing the current head with the head from before the confirmation.
      *
-     * @param fencingCounter a counter in the head. Ending a transaction can increment it, so that delayed appends to
-     *     that transaction fail.
+     * @param fencingCounter the counter in the earlier head; incrementing it makes delayed appends fail
+     * @param highWatermark the high watermark in the earlier head
      */
     private record ConfirmedTransaction(ProducerTransaction transaction, long fencingCounter, long highWatermark) {
         /**
-         * Returns whether the transaction may have ended since the coordinator confirmed that it is open.
+         * Returns whether the transaction may have ended since the coordinator confirmed that it is open. There are two
+         * signs of that:
          *
-         * <p>Ending a transaction can increment the head's {@code fencingCounter}. So a changed counter gives true.
-         *
-         * <p>Ending a transaction can instead raise the producer's epoch in the head. But maintenance or an append can
-         * later move the producer's state to a separate item. The head then no longer shows the new epoch. So the
-         * result is also true if such a move may have happened.
+         * <ul>
+         *   <li>The fencing counter has changed. A transaction that ends without a new producer epoch increments it.
+         *   <li>The state of a producer that wrote since then was moved out of the head. If that was this producer, the
+         *       head no longer shows the new epoch that ended the transaction.
+         * </ul>
          */
         boolean mayHaveEnded(PartitionHead now) {
             return now.fencing().fencingCounter() != fencingCounter
@@ -102,7 +100,7 @@ final class PendingBatch {
                     batch.content().producer().orElseThrow());
         }
 
-        /** Returns the grouping key: batches with equal keys share one call to the transaction coordinator. */
+        /** Returns a key that is equal for all batches that one call to the transaction coordinator can confirm. */
         List<Object> key() {
             return List.of(producer(), batch.transactionalId(), batch.addsPartitions());
         }
@@ -145,12 +143,11 @@ final class PendingBatch {
     }
 
     /**
-     * Returns when this batch arrived or, if later, when the coordinator confirmed its transaction.
+     * Returns the moment until which cached heads count as stale for this batch. A stale head may lack the producer's
+     * latest writes. Never use one to reject the batch or to report a duplicate.
      *
-     * <p>A partition head that was read before then may lack the producer's latest writes. Never use such a head to
-     * reject the batch or to report a duplicate.
-     *
-     * @return not a clock time, but a value of a counter that orders events in this process
+     * <p>The moment is the arrival of the batch, or the later confirmation of its transaction. It is a value of
+     * {@code PartitionHeadStore.nextLogicalTime}, not a clock time.
      */
     long staleUntil() {
         return staleUntil;
@@ -180,10 +177,8 @@ final class PendingBatch {
     }
 
     /**
-     * Returns whether this batch has an up-to-date copy of its producer's state.
-     *
-     * <p>The state of an idle producer moves from the head to a separate item. This batch caches that item. If the
-     * result is false, the caller must read the item. Call this only if the head has no state for the producer.
+     * Returns whether the cached {@link OffloadedState} is up to date. If not, the caller must read the producer's
+     * item. Call this only if the head has no state for the producer.
      */
     boolean knowsOffloadedState(PartitionHead head) {
         return head.fencing().offloadedBelow() <= offloaded.validUpTo();
@@ -194,11 +189,10 @@ final class PendingBatch {
     }
 
     /**
-     * Caches the state of this batch's producer. An idle producer's state is in a separate item, not in the head. With
-     * the cache, later append attempts need not read that item again.
+     * Caches the producer's state that was read from its separate item; see {@link OffloadedState}.
      *
-     * @param before the partition head, used to detect later whether the cache is stale. Read the head before the
-     *     producer's item. Otherwise a stale state could look up to date.
+     * @param before a head that was read before the item. With a later head, a stale state could look up to date.
+     * @param state empty if the producer has no such item
      */
     void setOffloadedState(PartitionHead before, Optional<ProducerState> state) {
         offloaded = new OffloadedState(before.offsets().high(), state);
@@ -219,8 +213,8 @@ final class PendingBatch {
      * before Kafka 4.0 keep one epoch for many transactions. So the batch remembers the first transaction that it finds
      * open, and refuses all others.
      *
-     * @param isCurrent true if the transaction was certainly open after the batch arrived. If false, the transaction
-     *     comes from a cached head that may be stale, so the batch does not remember it.
+     * @param isCurrent false if the transaction comes from a head that may be stale. The transaction may then have
+     *     ended before the batch arrived, so the batch does not remember it.
      */
     boolean mayJoin(ProducerTransaction transaction, boolean isCurrent) {
         if (firstMet.isEmpty() && isCurrent) {
@@ -230,12 +224,10 @@ final class PendingBatch {
     }
 
     /**
-     * Remembers that the coordinator has confirmed this batch's transaction as open in this partition. A head that was
-     * cached before the confirmation may be stale. It must not be used to reject this batch.
+     * Remembers that the coordinator has confirmed this batch's transaction as open in this partition.
      *
      * @param before the head, read before asking the coordinator
-     * @param confirmedAt when the coordinator responded. This is not a clock time, but a value of a counter that orders
-     *     events in this process.
+     * @param confirmedAt when the coordinator responded; becomes the new value of {@link #staleUntil}
      */
     void transactionConfirmed(ProducerTransaction transaction, PartitionHead before, long confirmedAt) {
         confirmed = Optional.of(new ConfirmedTransaction(
@@ -244,12 +236,8 @@ final class PendingBatch {
     }
 
     /**
-     * Returns whether Tidemark has rejected this batch once on purpose, and the client has sent it again.
-     *
-     * <p>Some clients reuse a sequence number from an earlier transaction. Their new batch then looks like a delayed
-     * duplicate of an old batch. To tell the two apart, Tidemark rejects the batch once. If the batch is new, the
-     * client retries, and Tidemark accepts the retry. If it is old, the client no longer waits for a response, and does
-     * not retry.
+     * Returns whether this batch is the client's retry after the error {@link AppendDecision#USED_SEQUENCE}. Such a
+     * retry is appended as a new batch, although an earlier transaction has used its sequence number.
      */
     boolean isSentAgain() {
         return isSentAgain;

@@ -9,8 +9,8 @@ public final class ProduceLimits {
     public static final int MAX_APPENDED_INFLATED_BYTES = 64 << 20;
 
     /**
-     * Maximum total size of the key, value and headers of a single record. In base64, the record must fit into a
-     * response of 6,000,000 bytes.
+     * Maximum total size of the key, value and headers of a single record. In base64, the record must still fit into
+     * one response of AWS Lambda, which is limited to about 6 MB.
      */
     public static final int MAX_RECORD_BYTES = 4_400_000;
 

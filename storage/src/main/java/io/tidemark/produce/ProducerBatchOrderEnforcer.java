@@ -30,8 +30,7 @@ final class ProducerBatchOrderEnforcer {
      *
      * @param source where the request came from, such as a connection. Batches without a producer id are ordered per
      *     source. If the source is empty, they are not ordered.
-     * @param arrivalNumber the request's number, from a counter that also numbers this process's reads and updates of
-     *     heads. A cached head with a lower number is older than the request, and may be stale.
+     * @param arrivalNumber when the request arrived; see {@link PendingBatch#staleUntil}
      */
     synchronized void enter(List<PendingBatch> batches, Optional<Object> source, long arrivalNumber) {
         for (PendingBatch batch : batches) {
@@ -80,9 +79,12 @@ final class ProducerBatchOrderEnforcer {
         }
 
         /**
-         * Returns whether one head update may append this batch after the given batches, keeping the producer's order.
-         * If the producer's previous batch is still in progress, it must be among the given batches. If it has failed
-         * and this batch must be retried too, the result is false.
+         * Returns whether this batch can be added to a head update without overtaking the producer's previous batch.
+         *
+         * <ul>
+         *   <li>If the previous batch is in progress, it must be in the same update.
+         *   <li>If the previous batch has ended, it must not have left an error for this batch.
+         * </ul>
          *
          * @param batches the batches that are already in the head update
          */
@@ -130,11 +132,11 @@ final class ProducerBatchOrderEnforcer {
         }
 
         /**
-         * Decides whether the producer's next batch must fail too, now that this batch has failed. To keep the order,
-         * it must fail if the client may retry this batch. It must also fail if an earlier batch is still in progress
-         * or may be retried.
+         * Returns the error for the producer's next batch after this batch has failed. Returns empty if the next batch
+         * may be appended.
          *
-         * @return the error for the next batch, or empty if that batch may be appended
+         * <p>The next batch must not overtake a batch that can still reach the log. So it fails if the client may retry
+         * this batch. It also fails if an earlier batch is still in progress or may be retried.
          */
         private Optional<KafkaErrorDetails> errorForNextBatch(KafkaErrorDetails failure) {
             boolean isRetriable = failure.error().retriable();
@@ -147,8 +149,8 @@ final class ProducerBatchOrderEnforcer {
         }
 
         /**
-         * Gives up on this batch, unless it has already finished. The producer's next queued batch then fails with
-         * REQUEST_TIMED_OUT, so that the client sends both again in order.
+         * Cleans up when the request ends. Does nothing if this batch has a result. Otherwise the producer's next
+         * queued batch fails with REQUEST_TIMED_OUT, so that the client sends both again in order.
          */
         void leave() {
             leave(Optional.of(new KafkaErrorDetails(KafkaError.REQUEST_TIMED_OUT, "")));

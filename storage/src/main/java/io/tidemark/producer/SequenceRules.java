@@ -79,8 +79,9 @@ public final class SequenceRules {
      * Accepts a new batch that reuses a sequence number from an earlier transaction. This is a workaround for KafkaJS,
      * which does not advance its sequence number after a lost response.
      *
-     * @param transactionStart the first offset of the open transaction
-     * @return the verdict to append the batch; empty if the workaround does not apply
+     * @param transactionStart the first offset of the open transaction; {@link Long#MAX_VALUE} if none is open
+     * @return the verdict to append the batch. Empty unless a remembered batch below {@code transactionStart} has the
+     *     same epoch and first sequence number.
      */
     public static Optional<Verdict.Next> reuse(
             ProducerState known, ProducerIdAndSequence idAndSequence, int recordCount, long transactionStart) {

@@ -7,8 +7,9 @@ import java.util.Optional;
 
 /**
  * Adds a transaction check to {@link SequenceRules}. While a producer has an open transaction in a partition, its
- * batches must belong to that transaction. This class tells transactions apart only by their producer epoch. Does no
- * I/O.
+ * batches must be transactional and have that transaction's epoch. Does no I/O.
+ *
+ * <p>Clients before Kafka 4.0 use one epoch for many transactions. This class cannot tell those transactions apart.
  *
  * <p>Kafka's implementation is {@code ProducerAppendInfo.appendDataBatch}.
  */

@@ -22,10 +22,10 @@ import org.apache.kafka.common.utils.BufferSupplier;
  */
 public final class BatchValidator {
     /**
-     * Highest configurable limit for the decompressed size of a new batch.
+     * Highest configurable limit for the decompressed size of a new batch: a quarter of the limit for reading.
      *
-     * <p>Tidemark refuses to read a stored batch that decompresses to more than 256 MiB. A new batch may use only a
-     * quarter of that, to leave room for growth. If Tidemark later rewrites the batch, tiny records can triple in size.
+     * <p>A batch must stay readable if it grows. Compaction and recompression encode its timestamps and offsets again,
+     * which can make tiny records three times as large.
      */
     public static final int HIGHEST_LIMIT_BYTES = StoredBatch.MAX_READ_INFLATED_BYTES / 4;
 

@@ -20,12 +20,12 @@ import org.apache.kafka.common.utils.BufferSupplier;
  * <p>A new batch is uploaded before it gets its offsets, so its stored header may have the base offset 0. The caller
  * therefore passes the real base offset to {@link #at}.
  *
- * <p>A batch shares the bytes from which it was parsed. It is valid as long as they do not change.
+ * <p>Parsing does not copy the bytes. Do not change the bytes while you use the batch.
  */
 public final class StoredBatch {
     /**
-     * Maximum size of the records of a stored batch after decompression. A larger batch must be damaged, because the
-     * limit for new batches is lower.
+     * Maximum size of the records of a stored batch after decompression. New batches have a lower limit, so only a
+     * damaged batch can be larger.
      */
     public static final int MAX_READ_INFLATED_BYTES = 256 << 20;
 
@@ -33,8 +33,8 @@ public final class StoredBatch {
     public static final int MAX_TIMESTAMP_POSITION = 35;
 
     /**
-     * Record size above which a time lookup skips the content of a record. The lookup needs only the offset and
-     * timestamp, but for small records, parsing everything is faster than skipping.
+     * A time lookup needs only the offset and timestamp of a record. So it skips the key, value and headers of records
+     * above this size. For smaller records, parsing everything is faster than skipping.
      */
     private static final int SMALL_RECORD_BYTES = 4_000;
 
@@ -56,8 +56,8 @@ public final class StoredBatch {
     }
 
     /**
-     * Parses the batch at the position of the buffer, like {@link #at}. Also writes the base offset and the leader
-     * epoch 0 into the buffer, so that it can be sent to a client. The batch is valid until the buffer changes.
+     * Parses the batch at the position of the buffer, like {@link #at}. Also changes the header in the buffer to what a
+     * client expects: the real base offset, and leader epoch 0. Do not change the buffer while you use the batch.
      */
     public static StoredBatch withOffsetInPlace(long baseOffset, ByteBuffer buffer) {
         StoredBatch stored = parse(baseOffset, buffer);

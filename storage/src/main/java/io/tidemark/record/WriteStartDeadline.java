@@ -6,8 +6,8 @@ import java.time.Instant;
 import java.util.function.BooleanSupplier;
 
 /**
- * The latest time at which a request may start a commit (the store write that makes a change visible). Set it well
- * before the request's timeout, so that a started commit has time to finish.
+ * The latest time at which a request may start a store write that makes its change visible (a commit). Set the deadline
+ * well before the request's timeout, so that this write has time to finish.
  *
  * @param isWanted returns false once the client has stopped waiting. The deadline then expires at once.
  */
@@ -33,7 +33,7 @@ public record WriteStartDeadline(Instant lastBegin, BooleanSupplier isWanted) {
     }
 
     /**
-     * Returns the time until the deadline, or zero if the deadline has passed.
+     * Returns the time until {@code lastBegin}, or zero if that time has passed. Ignores {@code isWanted}.
      *
      * @param atMost upper limit for the result
      */

@@ -66,8 +66,7 @@ public interface ItemStore {
      * Returns the store's current time. Use it to decide whether data is old enough to delete, because a process's own
      * clock may be wrong.
      *
-     * @param processClock the clock of the calling process. A store that only one process can use returns the time of
-     *     this clock.
+     * @param processClock the clock of the calling process. A local store has no clock of its own, so it uses this one.
      */
     default Instant now(Clock processClock) {
         return processClock.instant();

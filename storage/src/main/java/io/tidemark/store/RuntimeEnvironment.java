@@ -10,8 +10,8 @@ import java.util.random.RandomGenerator;
 /**
  * The clock, the random numbers and the threads that Tidemark uses. Tests and simulations replace them.
  *
- * @param clock gives the current time, for timestamps and time limits. The success of a conditional write never depends
- *     on this clock.
+ * @param clock gives the current time, for timestamps and time limits. It may be wrong, so the success of a conditional
+ *     write never depends on it.
  * @param random creates ids and random delays. Two processes must never get the same numbers, even if both were
  *     restored from the same snapshot (Lambda SnapStart). A {@code SecureRandom} ensures this.
  * @param sleeper used for retry backoff, and to wait for other threads
@@ -38,7 +38,7 @@ public record RuntimeEnvironment(Clock clock, RandomGenerator random, Sleeper sl
         void sleep(Duration duration);
 
         /**
-         * Waits until the future is complete, even if the thread is interrupted. Ignores an exception of the future.
+         * Waits until the future is complete, even if the thread is interrupted. Does not throw if the future fails.
          */
         default void await(CompletableFuture<?> future) {
             future.handle((result, failure) -> true).join();

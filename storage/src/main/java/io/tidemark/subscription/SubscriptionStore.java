@@ -234,8 +234,8 @@ public final class SubscriptionStore {
      * Triggers delivery for all subscriptions of a partition. Does nothing if the partition was deleted.
      *
      * <p>On AWS, delivery starts when DynamoDB Streams reports a change of a head that has the
-     * {@link PartitionHead#SUBSCRIBED_FLAG}. So this method sets the flag, and writes a random number to force a
-     * change.
+     * {@link PartitionHead#SUBSCRIBED_FLAG}. This method sets that flag. It also writes a random number, because
+     * DynamoDB does not report an update that changes nothing.
      */
     public void wake(PartitionId partition) {
         ItemUpdate update = ItemUpdate.builder()

@@ -27,8 +27,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Restores maintenance queue entries that are missing because a process crashed before writing them. Runs as part of
- * the daily {@link OrphanObjectSweep}, with a new instance each time. Used by one thread.
+ * Adds missing entries to the maintenance queue. This queue lists the partitions and transactional ids that maintenance
+ * must check. An entry is missing if a process crashed before writing it.
+ *
+ * <p>Runs as part of the daily {@link OrphanObjectSweep}, with a new instance each time. Used by one thread.
  */
 final class MaintenanceQueueRepair {
     /**

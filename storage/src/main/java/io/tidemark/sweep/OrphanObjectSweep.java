@@ -35,17 +35,17 @@ public final class OrphanObjectSweep {
     public static final Duration MIN_GRACE = Duration.ofHours(1);
 
     /**
-     * The sweep keeps an unreferenced segment this much longer than other unreferenced objects. The segment may belong
-     * to a slow merge that has not committed yet. An object uploaded by an append needs no extra time, because an
-     * append that commits too late fails.
+     * The sweep keeps an unreferenced segment this much longer than other unreferenced objects. A slow merge may still
+     * add a reference to the segment. Appends need no such extra time: the partition rejects an append whose object is
+     * too old.
      */
     public static final Duration SEGMENT_GRACE = Duration.ofHours(24);
 
     /**
      * Minimum age at which an unreferenced object is deleted, if no other process shares the stores.
      *
-     * <p>An append's object is also unreferenced between its upload and its commit. If that takes longer than this
-     * time, the object may be deleted. The append must then upload it again.
+     * <p>An append first uploads its object, and then adds a reference to it. If more than this time passes in between,
+     * the sweep may delete the object. The append must then upload the object again.
      */
     static final Duration GRACE_OF_ONLY_PROCESS = Duration.ofSeconds(10);
 
@@ -96,7 +96,8 @@ public final class OrphanObjectSweep {
      * Creates a sweep that deletes unreferenced objects once they are a few seconds old. Use it only if no other
      * process shares the stores.
      *
-     * <p>Never run this sweep during a merge or compaction: it would delete their uncommitted segments.
+     * <p>Never run this sweep during a merge or compaction. They upload a new segment before any item refers to it, so
+     * the sweep could delete that segment.
      */
     public static OrphanObjectSweep ofOnlyProcess(
             ObjectStore objects, ItemStore items, RuntimeEnvironment environment) {
@@ -150,7 +151,10 @@ public final class OrphanObjectSweep {
             this.isOver = isOver;
         }
 
-        /** Deletes unreferenced objects. Handles one range of object ids at a time, to limit memory use. */
+        /**
+         * Deletes unreferenced objects. If the ids of all objects in use do not fit in memory, works in several rounds.
+         * Each round handles one range of key prefixes.
+         */
         OrphanSweepResult sweep(OrphanSweepCursor begin) {
             OrphanSweepCursor cursor = begin;
             while (!cursor.done() && !isOver.getAsBoolean()) {
@@ -176,12 +180,10 @@ public final class OrphanObjectSweep {
         }
 
         /**
-         * Returns the callback to run after the sweep has read a partition. It counts the partitions for the sweep's
-         * result.
+         * Returns the callback to run after the sweep has read a partition. The callback counts the partitions.
          *
-         * <p>A sweep that is just beginning also repairs the maintenance queue. Entries can be missing there, because a
-         * process can crash before it writes them. This method adds the missing entries for transactions. The callback
-         * adds those for partitions.
+         * <p>At the beginning of a sweep, this method also starts the {@link MaintenanceQueueRepair}. It repairs the
+         * queue for transactions at once, and the callback repairs it for each partition.
          */
         private Consumer<ReferencedObjectFinder.CheckedPartition> onChecked(OrphanSweepCursor cursor) {
             if (!cursor.isAtBeginning()) {
@@ -198,7 +200,7 @@ public final class OrphanObjectSweep {
         }
 
         /**
-         * Deletes the unreferenced objects in one range of object ids, and returns the position where the sweep
+         * Deletes the unreferenced objects in the cursor's range of key prefixes. Returns the position where the sweep
          * continues. Returns empty if maintenance runs out of time, or if another process has taken over the sweep.
          */
         private Optional<OrphanSweepCursor> deleteOrphans(OrphanSweepCursor begin, ReferencedObjectIds referenced) {
@@ -239,8 +241,8 @@ public final class OrphanObjectSweep {
         }
 
         /**
-         * Returns whether the object may be deleted. It must be unreferenced, and so old that no running append or
-         * merge can still add a reference. Returns false if the key is not in Tidemark's format.
+         * Returns whether the object may be deleted: no item refers to it, and its grace period is over. Returns false
+         * if the key is not in Tidemark's format.
          */
         private boolean isOrphan(String key, ReferencedObjectIds referenced) {
             Optional<ObjectId> segment = LogSegment.objectOfKey(key);

@@ -11,7 +11,8 @@ import io.tidemark.layout.OrphanSweepCursor;
  * @param objectsListed number of objects that were checked
  * @param objectsDeleted number of objects that were deleted, because no item refers to them
  * @param bytesDeleted total size of the deleted objects
- * @param dueRestored number of entries that were missing from the maintenance queue, and that the sweep added again
+ * @param dueRestored number of missing maintenance tasks that were scheduled again. The sweep does this as a second
+ *     job; see {@link MaintenanceQueueRepair}.
  * @param cursor where the next run continues
  */
 public record OrphanSweepResult(

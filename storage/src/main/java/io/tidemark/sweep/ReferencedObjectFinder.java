@@ -58,11 +58,10 @@ final class ReferencedObjectFinder {
     /**
      * Collects the ids of all objects that are in use, so that the sweep keeps them.
      *
-     * <p>A slow append could add a reference to an old object after its partition was scanned. The sweep would then
-     * delete an object that is in use. To prevent this, each partition is set to reject old uploads before it is
-     * scanned.
+     * <p>Before it scans a partition, this method writes {@code objectCutoffMs} into the partition's head. Otherwise a
+     * slow append could add a reference to an old object after the scan. The sweep would then delete an object in use.
      *
-     * @param objectCutoffMs partitions will reject batches that were uploaded before this time
+     * @param objectCutoffMs from now on, an append fails if its object was uploaded before this time
      * @param referenced receives the ids
      * @param onChecked called after each partition is scanned
      * @return false if the deadline passed before all partitions were scanned

@@ -101,9 +101,8 @@ public final class ReferencedObjectIds {
             return;
         }
         sort();
-        // The set of object ids is full. Objects are spread over numbered key prefixes, so make room by dropping whole
-        // prefixes. For example, go from prefixes 0-255 to 0-127. Repeat until a quarter of the set is free, so that it
-        // does not fill up again at once.
+        // The set is full. Drop the ids of the upper half of the key prefixes: for example, of 0-255 keep only 0-127.
+        // Repeat until a quarter of the set is free, so that it does not fill up again at once.
         while (count > maxIds - Math.max(1, maxIds / 4)) {
             if (toPrefix - fromPrefix == 1) {
                 throw new IllegalStateException("more than " + maxIds + " referenced objects with one key prefix");
@@ -145,8 +144,8 @@ public final class ReferencedObjectIds {
     }
 
     /**
-     * Shortens an object id to its last 8 bytes, to save memory. The last byte says which of the 256 key prefixes the
-     * object is stored under. That byte must be kept, because a full set makes room by dropping whole prefixes.
+     * Shortens an object id to its last 8 bytes, to save memory. These must include the last byte, which is the number
+     * of the object's key prefix. {@link #makeRoom} uses that number to choose which ids to drop.
      */
     private static long shortId(ObjectId id) {
         return id.bytes().asByteBuffer().getLong(ObjectId.SIZE_BYTES - Long.BYTES);

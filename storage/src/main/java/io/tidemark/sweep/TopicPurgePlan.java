@@ -19,13 +19,13 @@ enum TopicPurgePlan {
      */
     DELETE_ENTRY,
     /**
-     * Delete the topic's items, but keep the stored request for this cleanup. Writes that are still in flight can
-     * create new items, so maintenance must delete the items again later.
+     * Delete the topic's items, but keep the purge request. Writes that are still in flight can create new items, so
+     * maintenance must delete the items again later.
      */
     DELETE_ITEMS,
     /**
-     * Delete the items of a deleted topic a second time, and then remove the stored request for this cleanup. Writes
-     * that were in flight during the first deletion may have created new items. Those writes have finished by now.
+     * Delete the topic's items a second time, and then remove the purge request. Writes that were in flight during the
+     * first deletion may have created new items. Those writes have finished by now.
      */
     DELETE_ITEMS_AND_ENTRY;
 
@@ -38,8 +38,8 @@ enum TopicPurgePlan {
     /**
      * Decides what to do with a stored request to delete a topic's items.
      *
-     * <p>The caller must read the request from the store before it reads the topic. Otherwise a topic created between
-     * the two reads would lose its items.
+     * <p>The caller must read the request first, and the topic second. In the other order, a topic created between the
+     * two reads would seem to be missing. Maintenance could then delete its items.
      *
      * @param topic the result of looking up the topic by name. It has another id if it was deleted and created again.
      */

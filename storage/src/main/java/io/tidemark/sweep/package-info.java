@@ -6,15 +6,20 @@
  *
  * <ol>
  *   <li>Write a cutoff time ({@code objectCutoffMs}) into each partition head. The partition then rejects batches
- *       uploaded before the cutoff. If other processes can write too, as on AWS, the cutoff is at least one hour
- *       ago. This gives their in-flight appends time to commit.
- *   <li>Mark all referenced objects. Read the heads first, then the pages and segments. If any read
+ *       uploaded before the cutoff. If other processes can write too, as on AWS, the cutoff is at least one hour ago.
+ *       This gives their in-flight appends time to commit.
+ *   <li>Mark all referenced objects. Read each partition's head first, then its pages, then its segments. If any read
  *       fails, delete nothing.
  *   <li>Delete the objects that are older than the cutoff and were not marked.
  * </ol>
  *
- * <p>A concurrent seal or merge is safe: its objects are either already marked or newer than the cutoff. A partition
- * that is created during the sweep starts with a later cutoff.
+ * <p>Changes during the sweep are safe:
+ *
+ * <ul>
+ *   <li>Sealing moves references from the head to a page. The sweep reads the head first, so it cannot miss them.
+ *   <li>A merge writes a new segment, which is too young to be deleted.
+ *   <li>A new partition starts with its own cutoff, a few minutes before its creation. So it rejects old objects too.
+ * </ul>
  */
 @NullMarked
 package io.tidemark.sweep;

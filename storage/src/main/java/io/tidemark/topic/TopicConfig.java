@@ -176,8 +176,8 @@ public final class TopicConfig {
     }
 
     /**
-     * Returns {@code segment.ms}: on a compacted topic, the maximum time that batches wait until they are merged into a
-     * segment.
+     * Returns {@code segment.ms}: the maximum time that batches wait until they are merged into a segment. This limit
+     * applies only to compacted topics, because their records can be compacted only after the merge.
      */
     public Duration segmentTime() {
         return Duration.ofMillis(number(TopicConfigKeys.SEGMENT_MS));

@@ -20,7 +20,11 @@ import java.util.function.LongSupplier;
 final class EndTransactionDecider {
     private EndTransactionDecider() {}
 
-    /** @param newProducerId supplies a new producer id, which is needed if the current id has used all its epochs */
+    /**
+     * Decides whether to end the transaction, reject the request, or answer it as a retry.
+     *
+     * @param newProducerId supplies a new producer id when the 16-bit epoch of the current id cannot grow any more
+     */
     static TransactionCoordinatorDecision decide(
             EndTransactionRequest request, Optional<TransactionItem> stored, LongSupplier newProducerId) {
         if (stored.isEmpty()) {

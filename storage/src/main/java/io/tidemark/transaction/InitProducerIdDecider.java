@@ -91,8 +91,8 @@ final class InitProducerIdDecider {
     }
 
     /**
-     * Returns the producer's previous epoch, if known. A producer retries with that epoch if it missed the response to
-     * an epoch bump.
+     * Returns the producer's previous epoch, if known. The producer still sends that epoch if the response with its new
+     * epoch was lost.
      */
     private static Optional<ProducerEpoch> previousEpoch(TransactionState state) {
         if (state instanceof TransactionState.Empty empty) {

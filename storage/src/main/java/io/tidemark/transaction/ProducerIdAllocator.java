@@ -47,8 +47,8 @@ final class ProducerIdAllocator {
         if (outcome instanceof ConditionalWriteResult.Applied<Item> applied) {
             return ProducerIdBlock.decode(applied.item());
         }
-        // The update fails if the item that counts producer ids is missing, or has an unsupported format version. For
-        // an unsupported version, decode throws. A missing item is created below.
+        // The item that counts producer ids is either missing or has an unsupported format version.
+        // If it exists, decode() throws an error about the version. Otherwise create the item.
         ((ConditionalWriteResult.ConditionFailed<Item>) outcome).current().ifPresent(ProducerIdBlock::decode);
         ProducerIdBlock first = ProducerIdBlock.first();
         if (items.put(ProducerIdBlock.key(), first.encode(), List.of(ItemFormatVersion.absentCondition()))

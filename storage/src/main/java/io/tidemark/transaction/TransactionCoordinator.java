@@ -93,9 +93,8 @@ public final class TransactionCoordinator {
 
     private ResultOrError<ProducerEpoch> nextEpoch(TransactionalId id, InitProducerIdParameters request) {
         Instant now = environment.clock().instant();
-        // Read the state of the transactional id from the store, not from the cache. The cache may not know that a
-        // newer producer has started. A delayed InitProducerId request of the old producer could then fence the newer
-        // one.
+        // Do not use the cached state. If a write based on cached state fails with a conflict, the updater retries it.
+        // But the conflict can mean that a newer producer has just started. The retry could fence that producer.
         store.removeCached(id);
         ResultOrError<TransactionItem> updated = updater.apply(
                 id,

@@ -20,13 +20,14 @@ import java.util.Optional;
 /**
  * Plans the head updates that end one transaction in one partition. Does no I/O.
  *
- * <p>A batch that arrives after its transaction has ended must be rejected. There are three cases:
+ * <p>A batch that arrives after its transaction has ended must be rejected. The head update ensures this:
  *
  * <ul>
- *   <li>Normally, the update that writes the marker also stores the producer's new epoch.
- *   <li>Clients before Kafka 4.0 keep their epoch. For these clients, the update increments
- *       {@link PartitionHead.Fencing#fencingCounter} instead, which fails all appends in flight.
- *   <li>If the transaction is not open in the partition, the update increments the counter and writes no marker.
+ *   <li>Normally, it writes the marker and stores the producer's new epoch. Batches with the old epoch are then
+ *       rejected.
+ *   <li>Clients before Kafka 4.0 keep their epoch. For them, it writes the marker and increments
+ *       {@link PartitionHead.Fencing#fencingCounter}. Appends in flight expect the old counter value, so they fail.
+ *   <li>If the transaction is not open in the partition, it only increments that counter.
  * </ul>
  *
  * <p>An abort has three steps:
@@ -34,8 +35,8 @@ import java.util.Optional;
  * <ol>
  *   <li>Write the marker.
  *   <li>Store the aborted transaction as an item, so that readers can skip its records.
- *   <li>Close the transaction in the head. READ_COMMITTED readers can read past the transaction only after this step,
- *       so they always find the item.
+ *   <li>Remove the transaction from the open transactions in the head. READ_COMMITTED readers can read past the
+ *       transaction only after this step, so they always find the item.
  * </ol>
  *
  * @param transaction the transaction to end
@@ -48,13 +49,16 @@ record TransactionEndPlan(ProducerTransaction transaction, BatchReference.Marker
 
         record WriteMarker(ItemUpdate update) implements Step {}
 
-        /** Complete the abort: first store the {@link AbortedTransaction}, then close the transaction in the head. */
+        /**
+         * Complete the abort: first store the {@link AbortedTransaction}. Then remove the transaction from the open
+         * transactions in the head.
+         */
         record CloseAborted(AbortedTransaction aborted, ItemUpdate close) implements Step {}
 
         /**
-         * The transaction is not open in this partition, so no marker is needed. But one of its appends may still be in
-         * flight, and must fail. So increment the fencing counter, a number in the head. Appends that have read the old
-         * number can then no longer commit.
+         * Make appends that are still in flight fail, by incrementing the fencing counter in the head. An append
+         * succeeds only if this counter has not changed since the append read it. This step replaces the marker if the
+         * transaction is not open in the partition.
          */
         record IncrementFencingCounter(ItemUpdate update) implements Step {}
 
@@ -137,10 +141,9 @@ record TransactionEndPlan(ProducerTransaction transaction, BatchReference.Marker
                 throw new IllegalStateException("cannot commit transaction " + transaction
                         + ": its abort marker is at offset " + markerOffset.get());
             }
-            // An earlier attempt wrote the abort marker, but did not finish the abort.
-            // An abort normally stores the last stable offset at the time of its marker. Readers use it to end their
-            // search for aborted transactions early. That offset is now unknown, and a value that is too high could
-            // hide an abort from readers. So store 0.
+            // An earlier attempt wrote the abort marker, but did not finish the abort. Finish it now.
+            // The last stable offset at the time of that marker is no longer known, so store 0 ("unknown").
+            // Do not use the current value: it may be too high, and readers could then miss an aborted transaction.
             return closeAborted(head, markerOffset.get(), 0);
         }
         if (head.transactions().firstOffset(transaction).isEmpty()) {
@@ -148,8 +151,7 @@ record TransactionEndPlan(ProducerTransaction transaction, BatchReference.Marker
                     .filter(state -> state.epoch() > transaction.producer().epoch())
                     .isPresent();
             if (hasNextEpoch) {
-                // Delayed batches of this transaction must not be appended after it has ended. The head already rejects
-                // them, because it has a newer producer epoch.
+                // The head has a newer epoch of this producer, so it already rejects late batches of this transaction.
                 return new Step.NothingToDo();
             }
             return new Step.IncrementFencingCounter(ItemUpdate.builder()

@@ -24,9 +24,8 @@ final class TransactionExpiryRules {
     static final Duration EXPIRATION = Duration.ofDays(7);
 
     /**
-     * Maintenance checks whether a transactional id has expired, and each use of the id postpones the expiry. The time
-     * of the check is rounded up, so that it changes only once per day. Otherwise a busy producer would add a new check
-     * to the maintenance queue with every transaction.
+     * Step for rounding up the time at which maintenance checks whether a transactional id has expired. Each use of the
+     * id postpones its expiry. Without rounding, every transaction would add a new check to the maintenance queue.
      */
     private static final Duration EXPIRY_STEP = Duration.ofDays(1);
 

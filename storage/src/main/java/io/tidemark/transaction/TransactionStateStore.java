@@ -159,8 +159,8 @@ final class TransactionStateStore {
     }
 
     /**
-     * One input of the merge that lists all transactional ids in order. The ids are spread over several DynamoDB
-     * partition keys, and each key needs its own query. This record holds one query's results that are not merged yet.
+     * The remaining results of one query. Transactional ids are spread over several DynamoDB partition keys. So
+     * {@link #list} runs one query per key, and combines the results in sorted order.
      */
     private record MergeInput(ItemQueryResult.ItemWithKey next, ItemIterator rest) {}
 }

@@ -47,8 +47,8 @@ final class TransactionStateUpdater {
      * Updates the stored state of a transactional id. After a commit or abort, also writes the transaction markers. If
      * writing the markers fails, the transaction stays committed or aborted, and maintenance writes them later.
      *
-     * @param deadline checked after the reads and before each write. A client that no longer waits may have begun its
-     *     next transaction in the same epoch. Its old request must not change that transaction.
+     * @param deadline after this time, the request starts no write of a new state. The client may have given up and
+     *     begun its next transaction, which the old request must not change.
      * @param rule decides from the current state what to do, such as writing a new state or rejecting the request
      * @return the new state, or the error if the request is refused
      */
@@ -68,9 +68,9 @@ final class TransactionStateUpdater {
     /**
      * Updates the state of a transactional id, and retries after a conflict.
      *
-     * <p>To save a read, the first attempt uses the cached state, which may be stale. Writing is still safe, because
-     * the write is conditional. Before any other action, such as rejecting the request, this method reads the stored
-     * state and decides again.
+     * <p>To save a read, the first attempt uses the cached state, which may be stale. If the rule decides to write,
+     * this is safe, because the write is conditional. Any other decision, such as a rejection, could be wrong. So this
+     * method then reads the stored state, and calls the rule again.
      *
      * @param rule decides from the current state what to do, such as writing a new state or rejecting the request
      */
@@ -95,7 +95,10 @@ final class TransactionStateUpdater {
                 }
                 Optional<TransactionItem> current =
                         ((ConditionalWriteResult.ConditionFailed<TransactionItem>) outcome).current();
-                // A conflict with a stale cache is normal. Decide again, unless that could change a newer transaction.
+                // The write failed because the state has changed. Retry with the current state, except in two cases:
+                // 1. The transaction ended or the epoch changed after this request read the state from the store.
+                // 2. The producer has begun a newer transaction with the same epoch.
+                // In both cases, a retry could change a transaction that this request was not meant for.
                 if (hasMovedOn(item, current) && (isFresh || hasNewerTransactionInSameEpoch(item, current))) {
                     return concurrent(id);
                 }
@@ -119,17 +122,16 @@ final class TransactionStateUpdater {
     }
 
     /**
-     * Returns whether another request has ended the transaction or changed the producer epoch. Used after a conditional
-     * write of the transaction state has failed. If true, do not retry that write: it could modify the next
-     * transaction.
+     * Returns whether a transaction has ended, or the producer epoch has changed, between the two states. A request
+     * that was meant for the old transaction must not change the next one.
      */
     private static boolean hasMovedOn(Optional<TransactionItem> before, Optional<TransactionItem> current) {
         return !before.map(TransactionItem::openOrNext).equals(current.map(TransactionItem::openOrNext));
     }
 
     /**
-     * Returns whether the producer has begun another transaction without a new epoch, as clients before Kafka 4.0 do.
-     * The epoch in a request then does not show which transaction the request belongs to.
+     * Returns whether the producer has begun another transaction with the same epoch, as clients before Kafka 4.0 do.
+     * In that case, a late request for the old transaction looks like a request for the new one.
      */
     private static boolean hasNewerTransactionInSameEpoch(
             Optional<TransactionItem> before, Optional<TransactionItem> current) {
@@ -168,8 +170,8 @@ final class TransactionStateUpdater {
             timeouts.scheduleNow(item.id());
             return item;
         }
-        // Build the result from this request's own copy of the transaction state. A newer producer may have changed the
-        // stored state meanwhile, and this client must not get that producer's epoch.
+        // Do not return the item from tryToFinish(). It may already contain the epoch of a newer producer, and this
+        // client must not get that epoch.
         return item.with(item.next(), prepare.complete());
     }
 

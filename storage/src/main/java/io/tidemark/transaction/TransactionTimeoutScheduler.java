@@ -20,15 +20,16 @@ import org.slf4j.LoggerFactory;
  */
 final class TransactionTimeoutScheduler {
     /**
-     * A scheduled timeout check can be reused only if it is more than this far in the future.
-     *
-     * <p>Maintenance runs these checks to abort transactions that have timed out. To save a write, a new transaction
-     * reuses the check of the producer's previous transaction. A check that is due too soon could run before the new
-     * transaction is stored, and miss it.
+     * To save a write, a new transaction reuses the timeout check that was scheduled for the previous transaction. That
+     * check must be more than this far in the future. Otherwise it could run before the new transaction is stored, and
+     * miss it.
      */
     static final Duration MIN_AHEAD = Duration.ofSeconds(30);
 
-    /** How far the clock of the maintenance process may be ahead of the clock of this process. */
+    /**
+     * How far the clock of the maintenance process may be ahead of ours. So a check that is due within this time may
+     * already have run.
+     */
     private static final Duration MAX_CLOCK_SKEW = Duration.ofSeconds(1);
 
     private static final int MAX_CACHED = 1_000;
@@ -62,13 +63,13 @@ final class TransactionTimeoutScheduler {
     }
 
     /**
-     * Ensures that maintenance will still check a transaction for timeout. Call this after storing the transaction.
+     * Schedules a new timeout check if the last one may already have run. Call this after storing a transaction.
      *
-     * <p>A check was scheduled before the transaction was stored. If storing was slow, that check may have run too
-     * early and missed the transaction. In that case, this method schedules a new check.
+     * <p>The last check was scheduled before the transaction was stored. If storing was slow, that check may have found
+     * no transaction. Without a new check, maintenance would miss the timeout.
      *
-     * <p>The new check must have a later time, because the time is part of its key in the maintenance queue. With the
-     * same key, maintenance could delete the new check when it deletes the finished one.
+     * <p>The new check gets a later time than any check that may be running. The time is part of a check's key in the
+     * maintenance queue. With the same key, maintenance would delete the new check together with the finished one.
      */
     void rescheduleIfDue(TransactionalId id) {
         Instant latestHandled = environment.clock().instant().plus(MAX_CLOCK_SKEW);

@@ -52,12 +52,12 @@ public record AwsSettings(
     }
 
     /**
-     * Timeouts and other limits for calls to AWS.
+     * Timeouts and other limits for calls to AWS. One call consists of a first attempt and its retries.
      *
      * @param connect timeout for opening a connection
-     * @param attempt timeout for sending one request and receiving its response
-     * @param call timeout for a call with all its retries
-     * @param attempts how often a request is sent at most, if it is safe to send it again; at least 1
+     * @param attempt timeout for one attempt: sending the request and receiving its response
+     * @param call timeout for a whole call
+     * @param attempts maximum number of attempts per call, at least 1. A call that is unsafe to repeat gets only one.
      * @param calls maximum number of concurrent calls to S3 and DynamoDB together. Additional calls wait, and fail
      *     after the {@code call} timeout.
      */

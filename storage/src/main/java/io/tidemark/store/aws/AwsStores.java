@@ -28,12 +28,11 @@ public final class AwsStores implements AutoCloseable {
     private static final String IDLE_SECONDS = "http.keepAlive.time.server";
 
     static {
-        // By default, the JDK's HTTP client sends a POST again if the reply is lost. This must not happen, because
-        // DynamoDB could then apply the same write twice. The JDK reads these properties when it opens its first
-        // connection.
+        // Set these properties early, because the JDK reads them only when it opens its first HTTP connection. By
+        // default, the JDK sends a POST again if the reply is lost. DynamoDB could then apply the same write twice.
         System.setProperty("sun.net.http.retryPost", "false");
-        // By default, the JDK keeps only 5 idle connections to each host. A request with many parallel calls needs
-        // more. Otherwise it would have to open new connections each time.
+        // By default, the JDK keeps only 5 idle connections to each host. Tidemark often makes more AWS calls in
+        // parallel, and would have to open new connections each time.
         setIfMissing(IDLE_CONNECTIONS, "64");
         // By default, the JDK closes idle connections after 5 seconds. S3 does so at about the same time, so a put
         // could fail on a connection that S3 has just closed. A shorter timeout avoids this race.
@@ -69,9 +68,9 @@ public final class AwsStores implements AutoCloseable {
                 .serviceConfiguration(S3Configuration.builder()
                         // Do not wait for "100 Continue". It costs a round trip, and some stores never send it.
                         .expectContinueEnabled(false)
-                        // Send an upload's checksum in a header. Chunked encoding sends it after the content. That
-                        // fails if S3 replies before the upload has ended. Also, some S3-compatible stores do not
-                        // support chunked encoding.
+                        // Send an upload's checksum in a header, not after the content as chunked encoding does. A
+                        // chunked upload fails if S3 replies before the upload has ended. Also, some S3-compatible
+                        // stores do not support chunked encoding.
                         .chunkedEncodingEnabled(false)
                         .build())
                 .build();
@@ -83,8 +82,8 @@ public final class AwsStores implements AutoCloseable {
     /**
      * Creates the clients for DynamoDB and S3. Does not send any request yet.
      *
-     * @param random generates an id that is stored with each S3 object. After a lost PUT response, the id shows whether
-     *     this process wrote the object. Two processes must never use the same seed.
+     * @param random generates an id for each new S3 object. If S3's response gets lost, the id shows whether this
+     *     process wrote the object. So two processes must never get the same random numbers.
      */
     public static AwsStores open(AwsSettings settings, RandomGenerator random) {
         return new AwsStores(settings, random);
@@ -120,7 +119,7 @@ public final class AwsStores implements AutoCloseable {
                 .overrideConfiguration(
                         override -> override.retryStrategy(AwsRetryStrategy.standardRetryStrategy().toBuilder()
                                         .maxAttempts(attempts)
-                                        // By default, the SDK does not retry after a truncated XML response from S3.
+                                        // Also retry if S3's XML response is cut off. By default, the SDK does not.
                                         .retryOnRootCauseInstanceOf(IOException.class)
                                         .build())
                                 .apiCallAttemptTimeout(settings.limits().attempt())

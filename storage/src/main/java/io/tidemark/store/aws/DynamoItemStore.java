@@ -212,9 +212,10 @@ final class DynamoItemStore implements ItemStore {
     }
 
     /**
-     * Returns the DynamoDB client for a put or delete. Conditional writes get the client without retries. A conditional
-     * write may have been applied, although its response was lost. A retry could then fail the condition, and the
-     * caller would believe that nothing was written.
+     * Returns the DynamoDB client for a put or delete. If the write has conditions, this client does not retry.
+     *
+     * <p>Suppose that a conditional write is applied, but its response is lost. A retry could then find the condition
+     * false, and the caller would believe that nothing was written.
      */
     private DynamoDbClient client(List<ItemCondition> conditions) {
         return conditions.isEmpty() ? retryingClient : client;
@@ -229,7 +230,8 @@ final class DynamoItemStore implements ItemStore {
             return new ConditionalWriteResult.Applied<>(send.get());
         } catch (ConditionalCheckFailedException e) {
             if (Optional.ofNullable(e.awsErrorDetails().rawResponse()).isEmpty()) {
-                // the response is incomplete, so it does not show whether the item exists
+                // DynamoDB's error response should contain the stored item, but it was cut off. So we cannot tell
+                // whether the item exists.
                 throw new StoreUnavailableException(
                         Effect.NONE, "the connection to DynamoDB ended before the current item was received", e);
             }

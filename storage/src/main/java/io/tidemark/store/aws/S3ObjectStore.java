@@ -26,8 +26,8 @@ final class S3ObjectStore implements ObjectStore {
     private static final int RANGE_NOT_SATISFIABLE = 416;
 
     /**
-     * IAM actions to name in the error message if a read is denied. Without s3:ListBucket, S3 returns "access denied"
-     * instead of "not found" if an object does not exist.
+     * IAM actions to name in the error message if a read is denied. Reads also need s3:ListBucket: without it, S3
+     * reports a missing object as "access denied" instead of "not found".
      */
     private static final String READ_PERMISSIONS = "s3:GetObject or s3:ListBucket";
 

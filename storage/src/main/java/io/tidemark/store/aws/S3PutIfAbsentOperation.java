@@ -69,8 +69,8 @@ final class S3PutIfAbsentOperation {
     /**
      * Completes a multipart upload. Returns false if another caller has already created the object.
      *
-     * @throws StoreUnavailableException if a concurrent request writes the same key. This method cannot retry, because
-     *     all parts must be uploaded again.
+     * @throws StoreUnavailableException if a concurrent request writes the same key. After such a conflict, S3 requires
+     *     a new upload of all parts, so this method cannot retry.
      */
     boolean complete(CompleteMultipartUploadRequest.Builder request) {
         request.ifNoneMatch(ANY);
@@ -105,7 +105,10 @@ final class S3PutIfAbsentOperation {
         });
     }
 
-    /** Returns whether an earlier attempt may have completed the upload. S3 then fails the retry with NoSuchUpload. */
+    /**
+     * Returns whether a retry to complete a multipart upload failed with NoSuchUpload. This can mean that an earlier
+     * attempt succeeded, because S3 forgets an upload once it is complete.
+     */
     private boolean isUploadCompletedBefore(S3Exception failure) {
         return failure.statusCode() == NOT_FOUND
                 && transmissions.count() > 1

@@ -11,13 +11,14 @@ import java.util.List;
 import org.h2.store.fs.FileBaseDefault;
 
 /**
- * Database file for H2's MVStore that makes each fsync atomic. Thread-safe. Reads do not wait for an fsync.
+ * Database file for H2's MVStore in which an fsync stores either all changes or none. Thread-safe. Reads do not wait
+ * for an fsync.
  *
- * <p>With a plain file, a power failure could persist only the first and last sector of a commit. MVStore would treat
- * that torn commit as complete.
+ * <p>With a plain file, a power failure could store the start and the end of a commit, but not its middle. MVStore
+ * would treat that damaged commit as complete.
  *
  * <p>So this class writes all changes to a {@link Journal} first, and then to the file. After a crash, it replays the
- * journal. If the disk is full, the next fsync retries the changes.
+ * journal. If an fsync fails on a full disk, the changes stay in memory, and the next fsync tries again.
  */
 final class CrashSafeFile extends FileBaseDefault {
     private final UninterruptibleFile file;

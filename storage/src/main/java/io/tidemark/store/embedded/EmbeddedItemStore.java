@@ -50,7 +50,7 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
     static final String JOURNAL_SUFFIX = ".writes";
     private static final int STORE_VERSION = 3;
 
-    /** If less than this percentage of the database file is live data, each checkpoint defragments a part of it. */
+    /** If less than this percentage of the database file is in use, each checkpoint defragments a part of the file. */
     private static final int COMPACTION_FILL_PERCENT = 60;
 
     private static final int COMPACTION_BYTES = 2 * 1024 * 1024;
@@ -72,8 +72,8 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
         this.files = files;
         this.memory = memory;
         this.store = builder.autoCommitDisabled().open();
-        // Let MVStore overwrite obsolete data at once. This is crash-safe, because each checkpoint is fsynced before
-        // the next one begins.
+        // Let MVStore reuse the file space of old data at once. By default it waits, in case the newer data is not on
+        // disk yet. Here, each checkpoint is fsynced before the next one begins.
         store.setRetentionTime(0);
         checkVersion();
         this.items = store.openMap(MAP, MvStoreSerializers.map());
@@ -241,7 +241,7 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
         return results;
     }
 
-    /** Adds the write to {@code changes} if its conditions hold. Get the result only after the changes are stored. */
+    /** Adds the write to {@code changes} if its conditions hold. Use the result only after storing {@code changes}. */
     private static Supplier<ConditionalWriteResult<Item>> evaluate(PendingItemWrite write, PendingItemChanges changes) {
         ConditionalWriteResult<Item> outcome;
         try {
@@ -254,7 +254,7 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
                 throw new StoreUnavailableException(Effect.NONE, "the item store cannot be read", e);
             };
         } catch (RuntimeException e) {
-            // Several writes are committed together. Fail only this one, not the others.
+            // Throw later, and only to this write's caller. The other writes of the same commit must not fail.
             return () -> {
                 throw e;
             };

@@ -32,7 +32,10 @@ final class Journal implements Closeable {
     /** Maximum size of this write-ahead log. As an exception, an empty log accepts one entry of any size. */
     static final int MAX_BYTES = 16 * 1024 * 1024;
 
-    /** Number of bytes to preallocate at a time. An fsync takes twice as long if the file has grown. */
+    /**
+     * The file grows in steps of this size, so that most writes do not change its length. An fsync takes twice as long
+     * if the length has changed.
+     */
     private static final int GROWTH_BYTES = 64 * 1024;
 
     private static final int MAGIC = 0x74_64_6A_31;
@@ -87,8 +90,8 @@ final class Journal implements Closeable {
     }
 
     /**
-     * Writes an entry to this write-ahead log, without an fsync. Call {@link #sync} afterwards to keep the entry.
-     * Otherwise the next write overwrites it.
+     * Writes an entry to this write-ahead log, without an fsync. The entry counts as added only after {@link #sync} has
+     * succeeded. Until then, another write replaces it.
      */
     void write(Bytes content) throws IOException {
         if (mustClear) {
@@ -115,7 +118,7 @@ final class Journal implements Closeable {
     void clear() throws IOException {
         mustClear = true;
         // Mark the journal as empty on disk before new entries overwrite the old ones. Otherwise a crash could leave
-        // only the first few old entries intact. Recovery would replay them, and overwrite newer data.
+        // only the first few old entries intact. Replaying only those would undo the changes of the later entries.
         file.write(0, Bytes.wrap(new byte[HEADER_BYTES]));
         file.sync();
         position = 0;

@@ -15,8 +15,8 @@ final class MvStoreSerializers {
     private MvStoreSerializers() {}
 
     /**
-     * An item with its encoded bytes. The bytes are cached, because MVStore writes an item again whenever an item next
-     * to it changes.
+     * An item with its encoded bytes, which are kept to avoid encoding the item again. MVStore stores many items in one
+     * B-tree node, and writes all of them again when one changes.
      */
     record EncodedItem(Item item, Bytes encoding) {
         private static final int OVERHEAD_BYTES = 400;

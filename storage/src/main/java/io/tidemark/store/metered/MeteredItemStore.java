@@ -54,7 +54,7 @@ public final class MeteredItemStore implements ItemStore {
         return found;
     }
 
-    /** Counts the read of one item. DynamoDB rounds up read units per item, even in BatchGetItem. */
+    /** Counts the read of one item. DynamoDB rounds each item up to whole read units, even in BatchGetItem. */
     private void countRead(ItemKey key, Optional<Item> item) {
         long bytes = bytes(key, item);
         sizes.put(key, bytes);

@@ -69,7 +69,7 @@ public record StoreUsage(
      * Totals for the requests that write or delete objects.
      *
      * @param puts number of objects that were written, including failed writes
-     * @param bytes number of bytes that were written, including objects that were not committed
+     * @param bytes number of bytes that were written, including failed or unfinished writes
      * @param deletes number of keys in delete requests
      */
     public record ObjectWrites(long puts, long bytes, long deletes) {

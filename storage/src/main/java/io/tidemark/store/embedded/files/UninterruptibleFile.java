@@ -18,7 +18,10 @@ public class UninterruptibleFile implements Closeable {
     private final Path path;
     private final RandomAccessFile file;
 
-    /** Reads into off-heap buffers, which {@link #file} cannot do. Opened when needed, and again after an interrupt. */
+    /**
+     * Channel for reading into off-heap buffers, because RandomAccessFile can read only into arrays. It is opened on
+     * first use, and again after an interrupt has closed it.
+     */
     private Optional<FileChannel> channel = Optional.empty();
 
     /** Opens a file for reading and writing. Creates it if it does not exist. */
@@ -49,7 +52,7 @@ public class UninterruptibleFile implements Closeable {
 
     /**
      * Reads bytes into a buffer, from this position in the file, until the buffer is full or the file ends. If the
-     * buffer is off-heap, an interrupt makes this call fail, but no other call.
+     * buffer is off-heap, an interrupt makes this call fail. The file stays usable for other calls.
      *
      * @return the number of bytes that were read
      */

@@ -51,14 +51,14 @@ public final class LocalObjectStore implements ObjectStore, Closeable {
     private final SmallObjectDiskStore packed;
     private final FileObjectStore files;
 
-    /** Small objects that are not on disk yet. Synchronize on this map to write them to disk or to delete them. */
+    /** Small objects that are not on disk yet. {@link #sync} and {@link #delete} use this map as their lock. */
     private final ConcurrentNavigableMap<String, Bytes> newObjects = new ConcurrentSkipListMap<>();
 
     private final AtomicLong newBytes = new AtomicLong();
 
     /**
-     * Locks for creating objects, striped by object key. Small and large objects go to separate stores. Without a lock,
-     * two threads could create a small and a large object with the same key.
+     * Locks that prevent two threads from creating a small and a large object with the same key. Such objects go to
+     * separate stores, so neither store would notice the conflict. The key's hash code selects the lock.
      */
     private final List<Object> locks = Stream.generate(Object::new).limit(LOCKS).toList();
 
@@ -154,7 +154,7 @@ public final class LocalObjectStore implements ObjectStore, Closeable {
     @Override
     public Optional<Bytes> get(String key, long position, int length) {
         ObjectStore.checkRange(position, length);
-        // No key validation is needed here: an invalid key matches no small object, and files.get() rejects it.
+        // An invalid key matches no small object, so it reaches files.get(), which throws an exception for it.
         return Optional.ofNullable(newObjects.get(key))
                 .map(content -> content.part(position, length))
                 .or(() -> packed.get(key, position, length))

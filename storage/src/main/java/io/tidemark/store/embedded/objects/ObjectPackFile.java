@@ -241,7 +241,9 @@ final class ObjectPackFile implements Closeable {
         usedBytes = 0;
     }
 
-    /** Deletes the file. Empties and fsyncs it first, so that its objects cannot reappear if the deletion fails. */
+    /**
+     * Deletes the file. Empties and fsyncs it first: if the file stays on disk, a restart must not load its objects.
+     */
     void remove() throws IOException {
         file.setLength(0);
         file.sync();

@@ -193,8 +193,8 @@ final class SmallObjectDiskStore implements Closeable {
         Map<ObjectPackFile, List<PackedObject>> byFile = objects.stream().collect(groupingBy(PackedObject::file));
         for (Map.Entry<ObjectPackFile, List<PackedObject>> entry : byFile.entrySet()) {
             entry.getKey().delete(entry.getValue());
-            // The index maps each key to the newest copy of its object on disk. If the copy that was just deleted is an
-            // older one, the key must stay in the index.
+            // After a crash, an object can be on disk twice, and open() deletes the older copy. The index points to the
+            // newer copy, so the key must then stay in the index.
             for (PackedObject object : entry.getValue()) {
                 if (index.get(object.key()).equals(Optional.of(object))) {
                     index.remove(object.key());
