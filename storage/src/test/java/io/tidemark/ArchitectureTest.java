@@ -98,13 +98,13 @@ class ArchitectureTest {
     }
 
     @Test
-    void everyClassOnTheAllowListExists() {
+    void everyClassExemptFromTheClockAndRandomnessRuleExists() {
         assertThat(UNPREDICTABLE_BY_DESIGN.keySet()).allSatisfy(name -> Class.forName(name));
     }
 
     @ParameterizedTest
     @MethodSource("violations")
-    void architectureRulesRejectEachForbiddenDependency(List<String> sources) throws IOException {
+    void sampleCodeWithAViolationFailsAnArchitectureRule(List<String> sources) throws IOException {
         JavaClasses violation = compile(sources);
         assertThat(rules())
                 .filteredOn(rule -> rule.evaluate(violation).hasViolation())

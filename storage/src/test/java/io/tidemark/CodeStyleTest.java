@@ -79,7 +79,7 @@ class CodeStyleTest {
     }
 
     @Test
-    void namingRuleAllowsClassesNamedDatabaseOrMetadata() {
+    void ruleAgainstSuffixesBaseAndDataAllowsDatabaseAndMetadata() {
         assertThat(violatedRules("class Database { Metadata metadata; class Metadata {} }"))
                 .isEmpty();
     }

@@ -64,7 +64,7 @@ final class RequestCostTest {
     }
 
     @Test
-    void appendCostsOnePutAndOneUpdate() {
+    void appendCostsOneObjectWriteAndOneHeadUpdate() {
         value(TopicEnvironment.produce(process, 0, ofSize(100)));
 
         StoreUsage usual = cost(() -> value(TopicEnvironment.produce(process, 0, ofSize(900))));
@@ -120,7 +120,7 @@ final class RequestCostTest {
     }
 
     @Test
-    void writeCostStaysLowWithManyShortLivedProducers() {
+    void appendsAverageAtMostThreeWriteUnitsWithManyShortLivedProducers() {
         Duration betweenStarts = Duration.ofHours(1).dividedBy(1_000);
         int appendsBetweenStarts = 20;
         StoreUsage before = meter.reading();
@@ -277,8 +277,8 @@ final class RequestCostTest {
     }
 
     /**
-     * Makes each store call take simulated time: about 20 ms to write an object, and 4 ms for all other calls. The
-     * delay lets other producers append while one producer seals the tail.
+     * Makes each store call take simulated time: about 20 ms to write an object, and 4 ms for all other calls. Without
+     * these delays, no append would overlap with another producer's sealing of the tail.
      */
     private static final class SlowStores implements StoreInterceptor {
         private static final long HALF_CALL_MICROS = 2_000;

@@ -29,7 +29,7 @@ final class PartitionCreatorTest {
     private final TopicAdmin topics = env.topics();
 
     @Test
-    void addedPartitionsHaveEmptyHeads() {
+    void addedPartitionsAreStoredAndEmpty() {
         given(topics.create(request("orders", 2)));
         env.passes(Duration.ofHours(1));
 
@@ -74,9 +74,8 @@ final class PartitionCreatorTest {
             if (call == GROW_CALLS && stop == Stop.AFTER) {
                 assertThat(error(again)).as(description).isEqualTo(KafkaError.INVALID_PARTITIONS);
             } else {
-                // A head must reject objects older than its objectCutoffMs, because the sweep may have deleted them.
-                // The first grow() crashed a day ago, and may have left heads that are not yet part of the topic. The
-                // sweep does not update objectCutoffMs in such heads, so the second grow() must do it.
+                // The crash a day ago may have left heads with an old objectCutoffMs, and the retry must raise it.
+                // Otherwise these partitions would accept old objects that the sweep may have deleted.
                 long objectCutoffMs = crashed.now().minusSeconds(300).toEpochMilli();
                 assertThat(crashed.head(given(again).partition(2)).objectCutoffMs())
                         .as(description)
@@ -88,7 +87,7 @@ final class PartitionCreatorTest {
 
     @ParameterizedTest
     @EnumSource(Stop.class)
-    void deletingTopicRemovesPartitionsOrphanedByACrash(Stop stop) {
+    void deleteTopicAlsoRemovesHeadsLeftByACrashWhileAddingPartitions(Stop stop) {
         for (int call = 1; call <= GROW_CALLS; call++) {
             TopicAdminEnvironment crashed = crashedWhileGrowing(call, stop);
             Topic topic = crashed.stored("orders").orElseThrow().withPartitions(5);

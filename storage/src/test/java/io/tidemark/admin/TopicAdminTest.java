@@ -159,7 +159,7 @@ final class TopicAdminTest {
     }
 
     @Test
-    void partlyDeletedTopicIsVisibleOnlyToDeleteRequests() {
+    void partlyDeletedTopicIsHiddenButItsDeletionCanBeFinished() {
         Topic created = given(topics.create(request("orders", 2)));
         markDeleting(ORDERS);
 
@@ -171,7 +171,7 @@ final class TopicAdminTest {
     }
 
     @Test
-    void createTopicFinishesDeletingATopicWithACollidingName() {
+    void createTopicFinishesDeletingOldTopicWithDotInsteadOfUnderscore() {
         Topic old = given(topics.create(request("a.b", 2)));
         markDeleting(old.name());
 

@@ -90,7 +90,7 @@ final class TopicConfigUpdaterTest {
     }
 
     @Test
-    void alterConfigsFailsAfterTooManyConflicts() {
+    void alterConfigsTimesOutIfAnotherRequestWinsEveryAttempt() {
         assertThat(alterAgainst(TopicConfigUpdater.MAX_TRIES - 1)).isInstanceOf(ResultOrError.Success.class);
         assertThat(error(alterAgainst(TopicConfigUpdater.MAX_TRIES))).isEqualTo(KafkaError.REQUEST_TIMED_OUT);
     }

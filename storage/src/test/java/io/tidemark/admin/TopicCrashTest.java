@@ -145,10 +145,7 @@ final class TopicCrashTest {
         }
     }
 
-    /**
-     * Returns the latest point at which a crash still prevents the creation of the topic. The point is counted in store
-     * calls: 3 means a crash at the third call.
-     */
+    /** Returns the number of the last store call at which a crash still prevents the topic from being created. */
     private static int commitOfCreate(Stop stop) {
         int commit = CREATE_CALLS - 1;
         return stop == Stop.BEFORE ? commit : commit - 1;

@@ -39,7 +39,7 @@ final class TopicCreatorTest {
     }
 
     @Test
-    void createTopicFailsAfterTooManyConflicts() {
+    void createTopicTimesOutIfEveryAttemptFindsTheNameStillBeingDeleted() {
         assertThat(createAgainst(TopicCreator.MAX_TRIES - 1)).isInstanceOf(ResultOrError.Success.class);
         given(env.topics().delete(ORDERS));
         assertThat(error(createAgainst(TopicCreator.MAX_TRIES))).isEqualTo(KafkaError.REQUEST_TIMED_OUT);
@@ -58,7 +58,7 @@ final class TopicCreatorTest {
     }
 
     @Test
-    void createTopicDoesNotCancelTheCleanupOfAConcurrentDelete() {
+    void topicDeletedDuringItsCreationStaysScheduledForCleanup() {
         FaultInjector store = new FaultInjector().afterEach(call -> {
             if (call.isFor(TopicItem.key(ORDERS)) && env.stored("orders").isPresent()) {
                 given(env.topics().delete(ORDERS));
@@ -80,14 +80,14 @@ final class TopicCreatorTest {
     }
 
     @Test
-    void createTopicSucceedsIfResponseIsLostButTopicIsStored() {
+    void createTopicSucceedsIfStoreDoesNotAnswerButWroteTheTopic() {
         assertThat(given(createLosing(Loss.LOST_REPLY)).name()).isEqualTo(ORDERS);
         assertThat(env.purgeEntries()).isEmpty();
         env.assertConsistent("orders", "created");
     }
 
     @Test
-    void createTopicFailsIfResponseIsLostAndTopicIsNotStored() {
+    void createTopicFailsIfStoreDoesNotAnswerAndDidNotWriteTheTopic() {
         assertThatThrownBy(() -> createLosing(Loss.NO_EFFECT_UNKNOWN)).isInstanceOf(StoreUnavailableException.class);
         assertThat(env.stored("orders")).isEmpty();
         env.assertConsistent("orders", "not created");

@@ -63,7 +63,7 @@ final class UncachedTopicReaderTest {
     }
 
     @Test
-    void failureInOnePartitionIsThrownAfterOtherRunningTasksEnd() {
+    void failedPartitionWriteThrowsOnlyAfterTheOtherRunningWritesEnd() {
         AtomicInteger ended = new AtomicInteger();
         CountDownLatch failed = new CountDownLatch(1);
 

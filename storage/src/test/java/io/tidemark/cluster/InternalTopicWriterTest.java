@@ -71,7 +71,7 @@ class InternalTopicWriterTest {
             ProducerTransaction joined = value(process.internalTopicWriter()
                     .addToTransaction(OFFSETS, ID, producer, true, WriteStartDeadline.NONE));
             for (long i = 0; i < 3; i++) {
-                // each transaction has three batches and a marker
+                // each transaction takes 4 offsets: three for its batches, and one for its marker
                 assertThat(value(append(process, producer, joined)).baseOffset())
                         .isEqualTo(4 * transaction + i);
             }

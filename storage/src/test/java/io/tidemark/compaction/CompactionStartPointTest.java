@@ -33,7 +33,7 @@ final class CompactionStartPointTest {
         "151, 300, 200, 151",
         "199, 300, 200, 199",
     })
-    void interruptedCompactionContinuesFromItsStoredCursor(long low, long to, long mapTo, long next) {
+    void interruptedCompactionResumesFromItsSavedProgress(long low, long to, long mapTo, long next) {
         assertThat(start(low, 100, to)).isEqualTo(new CompactionStartPoint(mapTo, next, PRODUCERS, true));
     }
 
@@ -44,9 +44,10 @@ final class CompactionStartPointTest {
     }
 
     /**
-     * Returns where compaction starts if an earlier compaction was interrupted. That compaction had read the keys at
-     * offsets 100 to 199, and had rewritten the log up to offset 150. The parameters describe the partition as it is
-     * now.
+     * Returns where compaction starts after an interrupted one. The parameters describe the partition as it is now.
+     *
+     * <p>The interrupted compaction began with the log compacted below offset 100. It collected the keys up to offset
+     * 200, and rewrote the segments up to offset 150 (both exclusive).
      */
     private static CompactionStartPoint start(long logStart, long compactedBelow, long rangeEnd) {
         CompactionInput task = task(logStart, compactedBelow);
@@ -65,7 +66,7 @@ final class CompactionStartPointTest {
     }
 
     @Test
-    void compactionLimitsTimeSpentReadingKeys() {
+    void readingKeysGetsHalfOfTheTimeOrThreeQuartersWhenResuming() {
         Instant end = NOW.plusMillis(400);
 
         assertThat(new CompactionStartPoint(1, 0, Set.of(), false).mapUntil(NOW, end))

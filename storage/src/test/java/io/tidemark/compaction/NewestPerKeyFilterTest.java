@@ -14,9 +14,9 @@ final class NewestPerKeyFilterTest {
 
     @ParameterizedTest(name = "offset {0} of key {1}, {2}: {3}")
     @CsvSource({
-        // Each line below is one record: offset, key, description, and whether compaction must keep it. Compaction
-        // first scans the log to find the newest record of each key. Here it has scanned offsets 0 to 99, and found
-        // offset 50 for the key "known".
+        // Columns: offset of a record; its key (empty: no key); kind of record and batch; expected decision.
+        // Compaction has scanned offsets 0 to 99 for the newest record of each key. For the key "known" it found
+        // offset 50, and it did not find the key "other". The "horizon" is the time when tombstones expire.
         "49, known, value in a fully scanned batch, DROP",
         "50, known, value in a fully scanned batch, KEEP",
         "51, known, value in a fully scanned batch, KEEP",

@@ -65,7 +65,7 @@ final class UncompactedRangeTest {
     }
 
     @Test
-    void minimumCompactionLagIsIgnoredForCompactedSegments() {
+    void alreadyCompactedSegmentsAreNotCheckedAgainstMinCompactionLag() {
         UncompactedRange range = UncompactedRange.of(SEGMENTS, 20, 30, config("min.compaction.lag.ms", "7500"), NOW);
         assertThat(range).isEqualTo(new UncompactedRange(20, 20, 300, 0, Optional.of(Instant.ofEpochMilli(10_500))));
     }
@@ -103,7 +103,7 @@ final class UncompactedRangeTest {
     }
 
     @Test
-    void compactionIsRescheduledForWhenMinOrMaxLagExpires() {
+    void nextCompactionCheckIsWhenMinOrMaxLagEndsWhicheverIsFirst() {
         TopicConfig config = config("max.compaction.lag.ms", "5000");
         UncompactedRange range = new UncompactedRange(10, 20, 1_000, 1, Optional.of(Instant.ofEpochMilli(7_000)));
         assertThat(range.nextCheck(config, Optional.of(1_000L))).contains(Instant.ofEpochMilli(6_001));

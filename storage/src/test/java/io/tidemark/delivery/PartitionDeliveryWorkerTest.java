@@ -116,12 +116,12 @@ final class PartitionDeliveryWorkerTest {
     }
 
     @Test
-    void slowFailedInvocationIsRetriedWithinTwoMinutes() {
+    void checkForCrashedDeliveriesDoesNotDelayRetryOfSlowFunction() {
         env.subscribe();
         env.answer(values -> {
             env.log.passes(Duration.ofMinutes(3));
-            // The subscriber function has now run for 3 minutes, so the delivery may look crashed. Run the periodic
-            // check that restarts crashed deliveries. The function then fails, and its retry must still be on time.
+            // While the slow function is still running, run the periodic check that restarts crashed deliveries. This
+            // check must not delay the retry that follows the failure.
             env.process.subscriptions().wakeDue(lost -> {});
             return failed();
         });
@@ -168,7 +168,7 @@ final class PartitionDeliveryWorkerTest {
     }
 
     @Test
-    void deliveryWaitsAfterTooManyConsecutiveDeadLetters() {
+    void deliveryIsBlockedAfterTenDeadLettersInARow() {
         env.subscribe();
         env.answer(values -> failed());
         env.append(0, IntStream.range(0, 30).mapToObj(Integer::toString).toArray(String[]::new));
@@ -244,7 +244,7 @@ final class PartitionDeliveryWorkerTest {
     }
 
     @Test
-    void oversizedRecordIsSkippedEvenAfterManyDeadLettersInARow() {
+    void oversizedRecordDoesNotBlockDeliveryEvenAtTheDeadLetterLimit() {
         env.subscribe();
         env.answer(values -> DeliveryEnvironment.failed());
         env.append(0, "1", "2", "3", "4", "5", "6", "7", "8", "9", "10");

@@ -44,7 +44,7 @@ final class LogSegmentTest {
     }
 
     @Test
-    void segmentObjectKeyHasTheExpectedFormat() {
+    void objectKeyContainsTopicIdPartitionObjectIdAndBaseOffset() {
         String key = SEGMENT.objectKey(PARTITION);
 
         assertThat(key)

@@ -19,7 +19,7 @@ final class ObjectIdTest {
     private static final ObjectId ID = new ObjectId(StoredItemExample.bytes("018bcfe569c8f6f7f8f9fafbfcfdfeff"));
 
     @Test
-    void objectKeyIsBuiltFromObjectId() {
+    void objectKeyConsistsOfHexPrefixAndUlid() {
         assertThat(ID.timeMs()).isEqualTo(1_700_000_000_456L);
         assertThat(ID.ulid()).isEqualTo("01hf7yate8yvvzhyftzfyfvzqz");
         assertThat(ID.objectKey()).isEqualTo("data/ff/01hf7yate8yvvzhyftzfyfvzqz");

@@ -34,7 +34,7 @@ final class OrphanSweepCursorTest {
     }
 
     @Test
-    void onlyANewCursorIsAtTheStartOfTheSweep() {
+    void isAtBeginningIsFalseOnceTheSweepHasMadeProgress() {
         OrphanSweepCursor begin = OrphanSweepCursor.begin(Instant.EPOCH);
 
         assertThat(begin.isAtBeginning()).isTrue();

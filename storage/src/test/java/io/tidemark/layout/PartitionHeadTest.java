@@ -71,7 +71,7 @@ final class PartitionHeadTest {
     }
 
     @Test
-    void idempotentProducerIsFoundByItsId() {
+    void knownProducerReturnsStoredStateOrEmptyForUnknownId() {
         assertThat(HEAD.knownProducer(900)).contains(THREE_BATCHES);
         assertThat(HEAD.knownProducer(901)).isEmpty();
         assertThat(PartitionHead.producer(900)).isEqualTo(AttributePath.of("px", "A4Q"));
@@ -96,7 +96,7 @@ final class PartitionHeadTest {
     }
 
     @Test
-    void headInPreReleaseFormatIsRejected() {
+    void headWithOldFormatVersion1IsRejected() {
         assertThatThrownBy(() -> PartitionHead.decode(GOLDEN.key(), GOLDEN.with("v", ItemValue.of(1))))
                 .isInstanceOf(UnreadableItemException.class)
                 .hasMessageContaining("before the first release")

@@ -43,7 +43,7 @@ final class PendingTopicPurgeTest {
     }
 
     @Test
-    void oneQueryCoversAllTopicsThatAwaitCleanup() {
+    void rangeQueryIncludesTheKeyOfEveryPendingPurge() {
         ItemRangeQuery range = PendingTopicPurge.range(5);
 
         assertThat(PendingTopicPurge.key(CREATING.topic()).partitionKey()).isEqualTo(range.partition());

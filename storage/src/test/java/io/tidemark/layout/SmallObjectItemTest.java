@@ -46,7 +46,7 @@ final class SmallObjectItemTest {
     /** DynamoDB charges one write unit for each 1,024 bytes. */
     @ParameterizedTest
     @CsvSource({"900, 1", "4000, 4"})
-    void itemOfSmallObjectCostsExpectedWriteUnits(int contentBytes, int writeUnits) {
+    void objectOf900BytesCostsOneWriteUnitAnd4000BytesCostFour(int contentBytes, int writeUnits) {
         ItemKey key = SmallObjectItem.key(OBJECT_KEY.replace("ae", "ff").replace("zne", "zqz"))
                 .orElseThrow();
 
@@ -55,7 +55,7 @@ final class SmallObjectItemTest {
     }
 
     @Test
-    void objectListingQueriesOnlyDynamoDbPartitionsInTheRequestedRange() {
+    void listingAKeyRangeQueriesOnlyTheShardsThatOverlapIt() {
         assertThat(SmallObjectItem.between("data/", "data/~", 9)).hasSize(16);
         assertThat(SmallObjectItem.between("", "~", 9)).isEqualTo(SmallObjectItem.between("data/", "data/~", 9));
         assertThat(SmallObjectItem.between("segments/", "segments/~", 9)).isEmpty();

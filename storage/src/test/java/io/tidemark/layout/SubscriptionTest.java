@@ -89,7 +89,7 @@ final class SubscriptionTest {
     }
 
     @Test
-    void storedDeliveryPositionWithMissingOrInvalidAttributeIsRejected() {
+    void storedCursorWithMissingOrInvalidAttributeIsRejected() {
         StoredItemExample golden = StoredItemExample.read("subscription-cursor.txt");
         for (String attribute : List.of(
                 "v",
@@ -116,7 +116,7 @@ final class SubscriptionTest {
     }
 
     @Test
-    void subscriptionKeysAreNotMistakenForPartitionHeadKeys() {
+    void partitionOfIsEmptyForKeysOfSubscriptionsAndCursors() {
         assertThat(PartitionHead.partitionOf(PartitionHead.key(PARTITION.partition())))
                 .contains(PARTITION.partition());
         assertThat(PartitionHead.partitionOf(SubscriptionCursor.key(PARTITION))).isEmpty();

@@ -25,7 +25,7 @@ final class TimeIndexEntryTest {
     }
 
     @Test
-    void indexEntryIsUsableOnlyIfItSkipsNoMatchingRecord() {
+    void entryAllowsSkippingOnlyIfAllSkippedRecordsHaveLowerTimestamps() {
         TimeIndexEntry entry = new TimeIndexEntry(1_000, 70, 500, 20);
 
         assertThat(entry.allowsSearchFromOffset(500, 30)).isFalse();
@@ -59,7 +59,7 @@ final class TimeIndexEntryTest {
     }
 
     @Test
-    void queryOfOldTimeIndexVersionsSkipsTheCurrentVersion() {
+    void queriesForOtherVersionsCoverAllIndexVersionsExceptTheGivenOne() {
         List<ItemRangeQuery> ranges = TimeIndexEntry.ofOtherVersions(PARTITION, 10, 7);
 
         for (long other : List.of(0L, 1L, 2L, 9L, 11L, 19L, 100L, 101L, 1_000L, Long.MAX_VALUE)) {

@@ -94,7 +94,7 @@ final class TransactionItemTest {
 
     @ParameterizedTest
     @CsvSource({"transaction-ongoing.txt, 60123", "transaction-empty.txt,", "transaction-prepare-commit.txt,"})
-    void onlyOpenTransactionHasATimeout(String file, Long afterMs) {
+    void deadlineIsStartPlusTimeoutAndEmptyIfNoTransactionIsOpen(String file, Long afterMs) {
         assertThat(read(file).deadline())
                 .isEqualTo(Optional.ofNullable(afterMs).map(ms -> Instant.ofEpochMilli(1_700_000_000_000L + ms)));
     }

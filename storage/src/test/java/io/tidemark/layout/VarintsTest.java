@@ -54,7 +54,7 @@ final class VarintsTest {
     }
 
     @Test
-    void encodedNumberAboveIntRangeIsRejected() {
+    void getUnsignedIntRejectsNumberAboveIntegerMax() {
         assertThat(Varints.getUnsignedInt(buffer("ffffffff07"))).isEqualTo(Integer.MAX_VALUE);
         assertThatThrownBy(() -> Varints.getUnsignedInt(buffer("8080808008")))
                 .isInstanceOf(UnreadableItemException.class);

@@ -82,7 +82,7 @@ final class DeleteRecordsTest {
     }
 
     @Test
-    void deleteRecordsSucceedsAfterAnotherProcessAddsDeleteToCleanupPolicy() {
+    void deleteRecordsSeesCleanupPolicyChangedByAnotherProcess() {
         value(process.topics().create(new NewTopic("policy", Optional.of(1), Map.of("cleanup.policy", "compact"))));
         assertRefused(deleteOf("policy"), KafkaError.POLICY_VIOLATION);
         value(env.process()
@@ -94,7 +94,7 @@ final class DeleteRecordsTest {
     }
 
     @Test
-    void maxTimestampIsKeptIfAPageIsOnlyPartlyDeleted() {
+    void deletingPartOfAPageKeepsTheMaxTimestampInTheHead() {
         append(16);
 
         delete(process, 15);
@@ -103,7 +103,7 @@ final class DeleteRecordsTest {
     }
 
     @Test
-    void maxTimestampIsResetIfAllPagesAreDeleted() {
+    void deletingAllPagesClearsTheirMaxTimestampInTheHead() {
         append(20);
 
         delete(process, 16);

@@ -48,7 +48,7 @@ final class FetchTest {
     }
 
     @Test
-    void fetchReturnsBaseOffsetsAndWatermarks() {
+    void fetchReturnsPartitionOffsetsAndSetsBaseOffsetInBatchBytes() {
         append(3, 2);
 
         FetchedBatches fetched = fetched(0);
@@ -93,8 +93,8 @@ final class FetchTest {
         }
         int twoPages = 32 * fetched(0, 1).sizeBytes();
 
-        // A fetch estimates how many pages it needs, and reads 4 extra because pages differ in size. So fetching 2
-        // pages of data reads 2 + 4 more items than fetching 1 byte.
+        // Compared with a fetch of 1 byte, this fetch reads 6 more items: 2 pages for its data, and 4 spare pages. A
+        // fetch reads spare pages because it can only estimate how much data a page lists.
         assertThat(itemReads(1, twoPages).returned() - itemReads(1, 1).returned())
                 .isEqualTo(2 + 4);
         assertThat(fetched(15, Integer.MIN_VALUE).batches()).hasSize(1);

@@ -72,8 +72,8 @@ final class ListOffsetsTest {
     }
 
     /**
-     * Deletes the record with the largest timestamp. The segment's metadata still has this timestamp as its maximum.
-     * The lookup must return the largest timestamp of the remaining records.
+     * After DeleteRecords removes the record with the largest timestamp, the segment still lists that timestamp as its
+     * maximum. The lookup must return the largest timestamp of the remaining records.
      */
     @Test
     void lookupOfMaxTimestampIgnoresDeletedRecord() {

@@ -97,8 +97,8 @@ final class ReadCommittedDuringMaintenanceTest {
      * Tests a race between two maintenance runs. The first run deletes the data below the log start offset. Meanwhile,
      * the second run merges a page with an aborted record into a segment.
      *
-     * <p>That record is still in the log, and a separate item says that its transaction was aborted. The first run must
-     * not delete this item. Otherwise consumers would see the record.
+     * <p>The aborted record is not below the log start, so the item that marks it as aborted must stay. Otherwise
+     * consumers would see the record. The risk is that the first run misses the record during the merge.
      */
     @Test
     void abortedRecordStaysHiddenIfMergeRunsWhileOldItemsAreDeleted() {

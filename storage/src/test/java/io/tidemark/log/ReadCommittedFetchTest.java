@@ -149,7 +149,7 @@ final class ReadCommittedFetchTest {
     }
 
     @Test
-    void fetchOmitsAbortedTransactionIfItsMarkerIsMissing() {
+    void fetchOmitsAbortedTransactionWhoseMarkerIsNoLongerInTheLog() {
         append("a");
         append("b");
         io.tidemark.layout.AbortedTransaction gone = new io.tidemark.layout.AbortedTransaction(1, 9, 0, 2);

@@ -113,7 +113,7 @@ class TimestampLookupTest {
 
     @ParameterizedTest
     @EnumSource(names = {"TAIL", "PAGE"})
-    void lookupReturnsFirstBatchAtOrAfterTimestamp(TailPageOrSegment location) {
+    void lookupReturnsFirstRecordAtOrAfterTimestamp(TailPageOrSegment location) {
         log.append(100, 0);
         log.append(150, 0, 0);
         log.append(200);
@@ -194,7 +194,7 @@ class TimestampLookupTest {
 
     @ParameterizedTest
     @EnumSource(names = {"TAIL", "PAGE"})
-    void lookupFindsOnlyNewRecordsAfterAllRecordsWereDeleted(TailPageOrSegment location) {
+    void lookupAfterDeletingAllRecordsFindsOnlyRecordsAppendedLater(TailPageOrSegment location) {
         log.append(1000, 2000);
         moveTo(location);
         long end = log.append(0, batch(CompressionCodec.UNCOMPRESSED, 3000)) + 1;

@@ -43,7 +43,7 @@ final class CompactionCostTest {
         assertThat(after.get(0).object()).isNotEqualTo(before.get(0).object());
         assertThat(after.subList(1, before.size())).isEqualTo(before.subList(1, before.size()));
         long sizeBytes = before.stream().mapToLong(LogSegment::sizeBytes).sum() + dirty.sizeBytes();
-        // The dirty segment is read twice: once to collect its keys, and once to compact it.
+        // Every segment is read once to compact it. The new (dirty) segment is read once more, to collect its keys.
         assertThat(cost.objectReads().bytes()).isEqualTo(sizeBytes + dirty.sizeBytes());
         assertThat(cost.objectReads().gets()).isLessThanOrEqualTo(2L * after.size() + 2);
         assertThat(cost.objectWrites().bytes()).isEqualTo(after.get(0).sizeBytes());

@@ -145,8 +145,8 @@ final class CompactionCrashTest {
     }
 
     /**
-     * While a lookup by timestamp is running, compaction removes the matching record, because a newer one has the same
-     * key. The lookup must return one of these two records. It must not report that no record matches.
+     * While a lookup by timestamp is running, a newer record with the same key arrives, and compaction removes the
+     * matching record. The lookup must return the old or the new record, never "no match".
      */
     @Test
     void lookupFindsNewerRecordIfCompactionRemovesTheMatch() {
@@ -200,8 +200,8 @@ final class CompactionCrashTest {
     }
 
     /**
-     * Checks that no record is missing or wrong. The full audit of the stores is slow, so it runs only for every fourth
-     * {@code callIndex}.
+     * Checks that no record is missing or wrong. For every fourth {@code callIndex}, also runs the slow consistency
+     * check (audit) of all stored items and objects.
      *
      * @param callIndex index of the store call at which the test injected a crash or concurrent change
      */
@@ -261,7 +261,7 @@ final class CompactionCrashTest {
             compacted.append("k" + random.nextInt(KEYS) + value + "@" + random.nextInt(1_000));
         }
         compacted.passes(CompactedTopicEnvironment.DAY.plusHours(1));
-        // Run the daily sweep now, so that the maintenance run under test skips it.
+        // Run the daily orphan sweep now. The maintenance run under test then skips it, and makes fewer store calls.
         compacted.swept();
         return compacted;
     }

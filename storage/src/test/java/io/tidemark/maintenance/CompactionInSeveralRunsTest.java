@@ -113,7 +113,10 @@ final class CompactionInSeveralRunsTest {
         compacted.assertSound("by the schedule");
     }
 
-    /** The records and the marker are in different segments, which two separate maintenance runs compact. */
+    /**
+     * A transaction's record and its commit marker are in different segments, and each run compacts one segment. The
+     * later run must remember that the record still exists, and must not schedule the marker for deletion.
+     */
     @Test
     void transactionMarkerIsKeptWhileItsRecordsExist() {
         CompactedTopicEnvironment compacted = RandomCompactedLog.env(21);

@@ -82,7 +82,7 @@ final class CompactionOfTransactionsTest {
     }
 
     @Test
-    void markerExpiresAfterAllRecordsOfItsTransactionAreRemoved() {
+    void markerIsRemovedOnlyAfterAllRecordsOfItsTransactionAreGone() {
         CompactedTopicEnvironment compacted = env(4);
         compacted.append("k=a@100");
         compacted.appendIn(FIRST, "k=undone@101");
@@ -154,8 +154,8 @@ final class CompactionOfTransactionsTest {
     }
 
     /**
-     * Checks that no data is missing or damaged. A READ_COMMITTED consumer must get the newest committed record of each
-     * key, and no aborted records.
+     * Checks that no data is missing or damaged. Below the last stable offset, a READ_COMMITTED consumer must get the
+     * newest committed record of each key. It must get no aborted records.
      */
     static void check(CompactedTopicEnvironment compacted, String where) {
         compacted.assertSound(where);

@@ -64,8 +64,8 @@ final class ConcurrentChangeDuringMaintenanceTest {
     }
 
     /**
-     * Checks that concurrent appends do not make maintenance skip a step because of a write conflict. Only sealing may
-     * be skipped, because an append can seal the same tail first.
+     * Concurrent appends must not cause write conflicts that make maintenance skip a step. The one exception is the
+     * step that moves the tail into a page (sealing), because appends also do that.
      */
     @ParameterizedTest
     @EnumSource(

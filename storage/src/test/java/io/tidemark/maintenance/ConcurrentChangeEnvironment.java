@@ -100,8 +100,8 @@ final class ConcurrentChangeEnvironment extends SweepEnvironment {
     }
 
     /**
-     * Checks that the audit finds no error, and that no record is missing. Lookups by timestamp must give the same
-     * results as a search through all records.
+     * Checks that the stored items and objects are consistent, and that no record is missing. Lookups by timestamp must
+     * give the same results as a search through all records.
      */
     void assertSound(String where) {
         assertAudited(where);
@@ -123,7 +123,10 @@ final class ConcurrentChangeEnvironment extends SweepEnvironment {
         }
     }
 
-    /** Returns the lowest offset that must still exist. Compaction may remove all but the newest record of each key. */
+    /**
+     * Returns the lowest offset that must still exist. The test uses its keys in turn, so compaction may remove all but
+     * the last {@link #KEYS} records.
+     */
     private long firstRequiredOffset(PartitionHead.Offsets offsets) {
         return topic.config().isCompacted() ? Math.max(offsets.low(), offsets.high() - KEYS) : offsets.low();
     }

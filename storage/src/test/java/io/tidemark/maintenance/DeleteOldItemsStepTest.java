@@ -29,7 +29,8 @@ final class DeleteOldItemsStepTest {
 
         StoreUsage cost = log.costOf(new DeleteOldItemsStep(log.items()));
 
-        // The number of reads depends on the number of deleted segments, not on the size of the log.
+        // The step reads about 3 items for each deleted segment, however long the log is. It deletes each segment with
+        // its time-index entry, and also the entry that points to the new log start.
         assertThat(cost.itemReads().returned()).isLessThanOrEqualTo(3L * removed + 4);
         assertThat(cost.itemWrites().deletes()).isEqualTo(2L * removed + 1);
         assertThat(offsets(log)).isEqualTo(LogWithStoreCallCounter.begins(removed + 1, PARTS));
@@ -53,7 +54,8 @@ final class DeleteOldItemsStepTest {
 
         StoreUsage cost = log.costOf(new DeleteOldItemsStep(log.items()));
 
-        // The cleanup may read the 2 merged pages, 3 time-index entries, and the first item that it must keep.
+        // The step may read the 2 merged pages and the first page that it keeps. It also runs one time-index query,
+        // which returns one entry more than the number of deleted pages: 3.
         assertThat(cost.itemReads().returned()).isLessThanOrEqualTo(2 + 3 + 1);
         assertThat(offsets(log)).isEqualTo(LogWithStoreCallCounter.begins(1, PARTS));
     }
@@ -79,7 +81,7 @@ final class DeleteOldItemsStepTest {
     }
 
     @Test
-    void cleanupRemovesIndexEntryWrittenAfterItsPageWasDeleted() {
+    void obsoleteIndexEntryFromDelayedWriteIsRemovedWithTheNextDeletedPage() {
         LogWithStoreCallCounter log = new LogWithStoreCallCounter(0, 5);
         log.set(LogStartUpdateBuilder.move(log.head(), LogWithStoreCallCounter.begin(5)));
         log.env.run(new DeleteOldItemsStep(log.items()), log.head());

@@ -32,9 +32,9 @@ final class ExpiredMaintenanceRunTest {
     void maintenanceStopsWritingToPartitionsAfterItsTimeLimit(MaintenanceStepConflict conflict) {
         Paused whole = new Paused(conflict, Integer.MAX_VALUE);
         assertThat(whole.run().done()).containsEntry(conflict.step, ConcurrentChangeEnvironment.PARTITIONS);
-        // A maintenance run has a time limit. Each iteration below freezes one run until that limit has passed. The
-        // first run freezes at its 2nd read of the clock, the next run at its 3rd, and so on. All partitions are
-        // handled alike, so it is enough to cover the clock reads for one partition, plus a few.
+        // Each iteration freezes one maintenance run at a different read of the clock, until its time limit has passed.
+        // Read 1 only sets the start time, so begin with read 2. All partitions are handled alike, so stop a few reads
+        // after those of the first partition.
         int last = whole.readings / ConcurrentChangeEnvironment.PARTITIONS + 4;
         int tooLate = 0;
         for (int at = 2; at <= last; at++) {

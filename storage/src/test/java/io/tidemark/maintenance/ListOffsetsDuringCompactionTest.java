@@ -51,8 +51,8 @@ final class ListOffsetsDuringCompactionTest {
     }
 
     /**
-     * An open transaction blocks compaction. During a lookup by timestamp, the transaction ends, and compaction removes
-     * the matching record. The lookup must return the removed record or a later match.
+     * An open transaction blocks compaction. During a lookup by timestamp, the transaction commits, and compaction
+     * removes the matching record. The lookup must return the result from before or from after these changes.
      */
     @Test
     void timeLookupSucceedsDuringTransactionCommitAndCompaction() {
@@ -95,7 +95,7 @@ final class ListOffsetsDuringCompactionTest {
     }
 
     @Test
-    void readCommittedLookupOfEarliestOffsetOmitsTimestampUntilCommit() {
+    void readCommittedEarliestOffsetHasNoTimestampWhileItsRecordIsUncommitted() {
         CompactedTopicEnvironment compacted = new CompactedTopicEnvironment(6);
         compacted.appendIn(FIRST, "k=undecided@102");
 

@@ -24,8 +24,8 @@ final class LogIteratorTest {
     private final ConcurrentChangeEnvironment env = new ConcurrentChangeEnvironment();
 
     /**
-     * Appends a page of old records, a page of new records, and a tail of old records. The old records are past their
-     * retention time.
+     * Appends a page of expired records, a page of new records, and a tail of expired records. Retention may delete
+     * only the first page, because it must stop at the new records.
      */
     private MaintenanceStepInput appendThreeParts() {
         env.append(ConcurrentChangeEnvironment.CONTESTED, PAGE, 11);
@@ -45,7 +45,7 @@ final class LogIteratorTest {
     }
 
     @Test
-    void retentionFailsIfPagesWereMergedConcurrently() {
+    void retentionThrowsAndDeletesNothingIfItsHeadIsStaleAfterAMerge() {
         MaintenanceStepInput seen = appendThreeParts();
         anotherRunMerges(seen);
 
@@ -61,7 +61,7 @@ final class LogIteratorTest {
     }
 
     @Test
-    void timeIndexRebuildFailsIfPagesWereMergedConcurrently() {
+    void timeIndexRebuildThrowsIfItsHeadIsStaleAfterAMerge() {
         MaintenanceStepInput seen = appendThreeParts();
         anotherRunMerges(seen);
 

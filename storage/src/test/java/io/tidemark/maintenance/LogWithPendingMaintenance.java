@@ -20,7 +20,7 @@ final class LogWithPendingMaintenance {
     static final int BATCHES_A_SEGMENT = 16;
     static final int PAGED_BATCHES = 36;
 
-    /** The first offset that is not deleted: the second record of the second segment. */
+    /** The log start offset. The first segment is deleted, and so is the first record of the next segment. */
     static final long LOG_START = RECORDS_A_BATCH * BATCHES_A_SEGMENT + 1;
 
     /** The first offset that is stored in pages. All earlier batches were merged into two segments. */
@@ -50,8 +50,10 @@ final class LogWithPendingMaintenance {
     }
 
     /**
-     * Appends batches with unordered timestamps. The sixth batch of the log gets the largest timestamp, but lies below
-     * {@link #LOG_START}. This tests that lookups ignore the timestamps of deleted records.
+     * Appends batches with unordered timestamps, from about {@code daysAgo} days ago.
+     *
+     * <p>One record in the log's sixth batch gets the largest timestamp of all. The constructor deletes that record, so
+     * tests can check that lookups ignore it.
      */
     private void append(int count, int daysAgo) {
         long fromMs = SweepEnvironment.START.minus(Duration.ofDays(daysAgo)).toEpochMilli();

@@ -77,7 +77,7 @@ final class LogWithStoreCallCounter {
         env.update(update);
     }
 
-    /** Moves the log start to the segment or page with this index, counted from 0. Deletes no data. */
+    /** Moves the log start to the segment or page with this index, counted from 0. Earlier ones stay in the store. */
     void moveLow(int part) {
         set(ItemUpdate.builder().set(PartitionHead.LOW, ItemValue.of(begin(part))));
     }

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class LookupDuringMaintenanceTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void maintenanceSealsReindexesMergesAndSweepsTheTestLog(boolean expires) {
+    void oneMaintenanceRunDoesAllPendingWorkOfTheTestLog(boolean expires) {
         LogWithPendingMaintenance log = new LogWithPendingMaintenance(expires);
 
         MaintenanceReport report = log.run(new FaultInjector());
@@ -68,8 +68,10 @@ final class LookupDuringMaintenanceTest {
     }
 
     /**
-     * Maintenance can write to the store between any two reads of a lookup. This test holds back each maintenance
-     * write, starts a lookup, and applies the write before the lookup's n-th read. It does so for every n.
+     * Maintenance can write to the store between any two reads of a lookup. So this test pauses maintenance before each
+     * write, and starts a lookup. The write then happens just before the lookup's n-th read, for every n.
+     *
+     * @param expires whether retention also deletes records
      */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})

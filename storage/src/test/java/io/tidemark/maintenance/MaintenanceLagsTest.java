@@ -33,7 +33,7 @@ final class MaintenanceLagsTest {
     }
 
     @Test
-    void timeSinceLastMaintenanceIsExactWithoutRestart() {
+    void timeSinceLastMaintenanceIsExactIfTheProcessKeepsRunning() {
         assertThat(tick(maintenance).sinceLastRun()).isEmpty();
         env.passes(MINUTE);
         assertThat(tick(maintenance).sinceLastRun()).contains(MINUTE);

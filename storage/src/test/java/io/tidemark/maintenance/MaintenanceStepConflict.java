@@ -142,8 +142,8 @@ enum MaintenanceStepConflict {
     }
 
     /**
-     * Creates three partitions that need the maintenance step under test, such as a merge. The steps that run before it
-     * find nothing to do.
+     * Creates three partitions that all need the maintenance step under test, such as a merge. Earlier steps have
+     * nothing to do. Tests cause a conflict in one partition, and check that the other two are still maintained.
      */
     ConcurrentChangeEnvironment prepared() {
         ConcurrentChangeEnvironment env =

@@ -52,8 +52,8 @@ final class MaintenanceStepConflictTest {
                 assertThat(skipped.topic()).isEqualTo("orders");
                 assertThat(skipped.partition()).isEqualTo(ConcurrentChangeEnvironment.CONTESTED);
             });
-            // Maintenance skips a step if another process changes its data. The test's change can also affect earlier
-            // steps. So the tested step must be the last skipped step, but need not be the only one.
+            // The concurrent change can also make maintenance skip steps that run before the step under test. So check
+            // only the last skipped step.
             assertThat(report.skipped())
                     .as(where)
                     .last()
@@ -102,8 +102,9 @@ final class MaintenanceStepConflictTest {
     }
 
     /**
-     * Runs {@code test} once for each store call after a maintenance step's read, up to and including its commit. The
-     * test gets the index of the call, so that it can inject a conflicting change just before it.
+     * Runs {@code test} once for each moment at which a conflict can happen. A maintenance step reads its input, makes
+     * more store calls, and commits. {@code test} gets the index of one call after the read, up to and including the
+     * commit. It should inject its change or failure just before that call.
      */
     private static void eachCallBeforeTheCommit(MaintenanceStepConflict conflict, IntConsumer test) {
         ConcurrentChangeEnvironment dry = conflict.prepared();
@@ -145,9 +146,8 @@ final class MaintenanceStepConflictTest {
     }
 
     /**
-     * Returns the head's fields that must stay unchanged when a maintenance step gives up after a conflict. Omits
-     * {@code objectCutoffMs}, the oldest upload time that the head accepts for an append. The sweep can update that
-     * field independently of the step.
+     * Returns the fields of the head that a skipped maintenance step must not change. Omits {@code objectCutoffMs},
+     * because the sweep may change that field in the same maintenance run.
      */
     private static List<Object> withoutObjectCutoff(PartitionHead head) {
         return List.of(head.offsets(), head.sealedMax(), head.tail(), head.producers(), head.sizeBytes());

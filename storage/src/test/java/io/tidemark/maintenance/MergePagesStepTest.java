@@ -183,8 +183,9 @@ final class MergePagesStepTest {
     }
 
     /**
-     * The test writes two pages of 16 offsets each. The segment size is the size of both pages plus {@code spareBytes}.
-     * If the pages leave room in the segment, nothing is merged yet.
+     * Writes two new pages of 16 offsets each, and merges. The segment size is the size of both pages plus
+     * {@code spareBytes}. With -1, only the first page fits and is merged. With 0, both are merged. With 1, the segment
+     * is not full yet, so nothing is merged.
      */
     @ParameterizedTest
     @CsvSource({"-1, 16", "0, 32", "1, 0"})

@@ -100,7 +100,7 @@ final class OffloadIdleProducersStepTest {
     }
 
     @Test
-    void idempotencyKeyIsMovedOutOfTheHeadEvenIfRecentlyUsed() {
+    void producerOfAnIdempotencyKeyIsMovedOutOfTheHeadEvenIfNotIdle() {
         long producerId = IdempotencyKey.idAndSequence(heads.partition.topic(), "payment 9")
                 .producerId();
         setProducer(producerId, heads.now());
@@ -224,12 +224,12 @@ final class OffloadIdleProducersStepTest {
 
     /**
      * An append is delayed on its way to the store. Meanwhile its transaction ends, and maintenance moves the
-     * producer's state from the head into a separate item.
+     * producer's state from the head into a separate item. When the append finally arrives, it must have no effect.
      */
     @Test
     void delayedAppendIsRejectedAfterItsTransactionHasEnded() {
-        // When an append gets no response, Tidemark cancels it with another head update, and then retries. So the head
-        // updates alternate: append, cancel, append, cancel. Delay only the appends.
+        // Delay every attempt to append, so that Tidemark sees an error. After each such error, Tidemark cancels the
+        // attempt with a second head update, and then retries. So only the 1st, 3rd, 5th, ... updates are appends.
         AtomicInteger updates = new AtomicInteger();
         FaultInjector faults = new FaultInjector()
                 .loseIf(call -> call.isHeadUpdate() && updates.getAndIncrement() % 2 == 0

@@ -43,7 +43,7 @@ final class PartitionWithWorkStaysQueuedTest {
     }
 
     @Test
-    void compactionIsRescheduledUntilMinCompactionLagHasPassed() {
+    void recordsTooYoungToCompactAreCompactedByALaterScheduledRun() {
         CompactedTopicEnvironment compacted = new CompactedTopicEnvironment(
                 42, "min.compaction.lag.ms", Long.toString(LAG.toMillis()), "min.cleanable.dirty.ratio", "0");
         compacted.append("k=a@100", "k=b@101");

@@ -68,7 +68,7 @@ final class PendingMaintenanceEnvironment extends SweepEnvironment {
     }
 
     /**
-     * Checks that the audit finds no error, and that no record is missing. Lookups by timestamp must give the same
+     * Checks that the stored data is consistent, and that no record is missing. Lookups by timestamp must give the same
      * results as a search through all records.
      */
     void assertSound(String where) {

@@ -30,8 +30,10 @@ final class RandomCompactedLog {
     }
 
     /**
-     * Creates a log with {@code clean} compacted segments, followed by {@code dirty} segments that are not compacted
-     * yet. No transaction is open.
+     * Creates a log that begins with compacted segments and ends with uncompacted ones. No transaction is open.
+     *
+     * @param clean minimum number of compacted segments
+     * @param dirty minimum number of segments that are not compacted yet
      */
     static CompactedTopicEnvironment filled(long seed, int clean, int dirty) {
         RandomCompactedLog segments = new RandomCompactedLog(new Random(seed), env(seed));

@@ -59,8 +59,8 @@ final class RebuildTimeIndexStepTest {
     private static MaintenanceStepResult runWithTimeFor(LogWithStoreCallCounter log, int parts) {
         Instant end = log.env.now().plusSeconds(1);
         int[] readings = {0};
-        // Make the time index rebuild time out after the given number of pages. It reads the clock once at its start
-        // and once per page. So this clock counts its readings, and then jumps to the rebuild's deadline.
+        // The rebuild reads the clock once at its start, and once before each page. This clock stands still for the
+        // start and the given number of pages. After that, it returns the deadline.
         Clock clock = clock(() -> readings[0]++ > parts ? end : log.env.now());
         MaintenanceStepInput job =
                 new MaintenanceStepInput(log.env.topic, log.env.partition, log.head(), log.env.now(), end);
@@ -124,8 +124,8 @@ final class RebuildTimeIndexStepTest {
      * Deleting the record with the largest timestamp triggers a rebuild of the time index. During that rebuild, this
      * test also deletes the record with the next largest timestamp. That requires a second rebuild.
      *
-     * <p>Maintenance detects such a deletion by reading the pages of deleted records. So it must read them again after
-     * the first rebuild, before it removes them.
+     * <p>The second rebuild must start before maintenance removes the page of that record. Without the page,
+     * maintenance could not see which timestamp was deleted.
      */
     @Test
     void timeIndexIsRebuiltAgainIfRecordsAreDeletedDuringRebuild() {
@@ -171,7 +171,7 @@ final class RebuildTimeIndexStepTest {
     }
 
     @Test
-    void checkForOutdatedTimeIndexReadsOnlyItemsBelowLogStart() {
+    void decidingWhetherToRebuildReadsOnlySegmentsAndPagesBelowLogStart() {
         LogWithStoreCallCounter log = new LogWithStoreCallCounter(150, 150);
         log.moveLow(4);
 
@@ -182,7 +182,7 @@ final class RebuildTimeIndexStepTest {
     }
 
     @Test
-    void rebuiltIndexListsEachPageThatRaisesTheMaxTimestamp() {
+    void rebuiltIndexListsEveryRemainingPageIfTimestampsIncrease() {
         LogWithStoreCallCounter log = logWithLargestTimestampFirst();
         log.moveLow(1);
 
@@ -223,7 +223,7 @@ final class RebuildTimeIndexStepTest {
         LogWithStoreCallCounter log = logWithLargestTimestampFirst();
         log.moveLow(1);
         int runs = 0;
-        // Each attempt to rebuild the time index times out after three pages. The next one resumes at the third page.
+        // Each attempt times out after three pages. The next attempt reads the last of them again, and two new pages.
         while (runWithTimeFor(log, 3) instanceof MaintenanceStepResult.Unfinished) {
             runs++;
             assertThat(runs).isLessThan(PARTS);
@@ -257,9 +257,8 @@ final class RebuildTimeIndexStepTest {
     }
 
     /**
-     * The time index lists a page only if it has a larger timestamp than all earlier pages. So a rebuild remembers the
-     * largest timestamp so far. Here a rebuild is interrupted, and then all records are deleted. The rebuild must
-     * forget that timestamp and start over. Otherwise it could skip new pages with smaller timestamps.
+     * A rebuild is interrupted, and then all records are deleted. The next rebuild must start over, and ignore the
+     * index entries of the deleted records. Otherwise it would not index new pages with smaller timestamps than theirs.
      */
     @Test
     void interruptedTimeIndexRebuildRestartsIfAllRecordsWereDeleted() {
@@ -278,7 +277,7 @@ final class RebuildTimeIndexStepTest {
                         SweepEnvironment.START.toEpochMilli(), 2, LogWithStoreCallCounter.begin(PARTS + 2)));
     }
 
-    /** Old versions of the time index remain if maintenance crashes right after switching to a new version. */
+    /** Crashed rebuilds can leave old versions of the time index behind. The next rebuild must delete them all. */
     @Test
     void rebuildDeletesAllOldVersionsOfTheTimeIndex() {
         LogWithStoreCallCounter log = logWithLargestTimestampFirst();

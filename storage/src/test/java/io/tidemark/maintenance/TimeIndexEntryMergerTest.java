@@ -95,7 +95,7 @@ final class TimeIndexEntryMergerTest {
     }
 
     @Test
-    void mergingASingleTimeIndexEntryWritesNothing() {
+    void timeIndexIsUnchangedIfTheMergedPagesHaveOnlyOneEntry() {
         lose(FIRST);
         lose(FIRST + 1);
 

@@ -113,7 +113,8 @@ final class TopicAndObjectCleanupTest {
     }
 
     /**
-     * Race: the sweep collects the referenced objects, a new topic gets a record, and then the sweep deletes orphans.
+     * A new topic gets a record after the sweep has listed the objects in use. The sweep must not delete the record's
+     * object. The parameters say how many hours the clocks of the sweep and the writer are ahead.
      */
     @ParameterizedTest
     @CsvSource({"24, 0", "-24, 0", "0, 24", "0, -24", "24, -24"})
@@ -135,7 +136,8 @@ final class TopicAndObjectCleanupTest {
     }
 
     /**
-     * Race: the sweep collects the referenced objects, a merge writes a segment, and then the sweep deletes orphans.
+     * A merge writes a segment after the sweep has listed the objects in use. The sweep must not delete that segment,
+     * even if the clock of the merge is wrong by {@code hours}.
      */
     @ParameterizedTest
     @ValueSource(ints = {0, -48, 48})

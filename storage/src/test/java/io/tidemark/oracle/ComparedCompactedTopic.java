@@ -179,8 +179,8 @@ final class ComparedCompactedTopic {
     }
 
     /**
-     * Returns a batch as text, so that tests can compare it. Shows only whether a delete horizon is set, because Kafka
-     * and Tidemark use different clocks.
+     * Returns a batch as text, so that tests can compare it. The text says whether the batch has a delete horizon (the
+     * time when its tombstones expire). It omits the time itself, because Kafka and Tidemark use different clocks.
      */
     private static String shape(StoredBatch batch) {
         String records = batch.records().stream()

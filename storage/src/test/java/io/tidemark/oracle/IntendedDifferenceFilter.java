@@ -18,12 +18,11 @@ final class IntendedDifferenceFilter {
     private IntendedDifferenceFilter() {}
 
     /**
-     * Returns the ListOffsets result that a test must expect from Tidemark. This is the Kafka broker's result, except
-     * where Tidemark differs on purpose.
+     * Returns the ListOffsets result that a test must expect from Tidemark.
      *
      * @param timestamp the timestamp in the request
-     * @param broker the broker's result
-     * @param intended the result to expect if Tidemark differs
+     * @param broker the Kafka broker's result, which is normally returned
+     * @param intended the result that is returned instead, if Tidemark differs from Kafka on purpose for this request
      */
     static ListOffsetsOutcome corrected(
             long timestamp, ListOffsetsOutcome broker, ListOffsetsOutcome intended, long logStartOffset) {

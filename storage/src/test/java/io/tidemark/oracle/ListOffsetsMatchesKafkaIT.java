@@ -57,7 +57,7 @@ class ListOffsetsMatchesKafkaIT {
 
     @Tag("D02")
     @Test
-    void emptyLogReturnsZeroForEarliestPendingUpload_differsFromKafka() {
+    void earliestPendingUploadLookupInEmptyLogReturnsOffsetZero_differsFromKafka() {
         String topic = both.topic();
         assertThat(both.broker().listOffset(topic, EARLIEST_PENDING_UPLOAD)).isEqualTo(ListOffsetsOutcome.NO_MATCH);
         assertThat(both.tidemark().listOffset(topic, EARLIEST_PENDING_UPLOAD)).isEqualTo(ListOffsetsOutcome.of(0, -1));
@@ -84,7 +84,7 @@ class ListOffsetsMatchesKafkaIT {
 
     @Tag("D07")
     @Test
-    void partitionListedTwiceGetsTwoErrors_differsFromKafka() {
+    void partitionListedTwiceInARequestGetsOneErrorPerEntry_differsFromKafka() {
         String topic = both.topic();
         ListOffsetsOutcome invalid = ListOffsetsOutcome.refused(Errors.INVALID_REQUEST);
         ListOffsetsOutcome unknown = ListOffsetsOutcome.refused(Errors.UNKNOWN_TOPIC_OR_PARTITION);
@@ -99,7 +99,7 @@ class ListOffsetsMatchesKafkaIT {
 
     @Tag("D08")
     @Test
-    void timestampIsValidatedBeforeTheTopicIsLookedUp() {
+    void invalidTimestampErrorHasPriorityOverUnknownTopicError() {
         assertThat(both.listOffset("nowhere", LATEST))
                 .isEqualTo(ListOffsetsOutcome.refused(Errors.UNKNOWN_TOPIC_OR_PARTITION));
         assertThat(both.listOffset("nowhere", -9)).isEqualTo(ListOffsetsOutcome.refused(Errors.UNSUPPORTED_VERSION));
@@ -196,7 +196,7 @@ class ListOffsetsMatchesKafkaIT {
 
     @Tag("D21")
     @Test
-    void lookupByAppendTimeReturnsTheFirstRecordOfABatch() {
+    void lookupOnLogAppendTimeTopicReturnsFirstRecordOfTheMatchingBatch() {
         String topic = both.topic("message.timestamp.type", "LogAppendTime");
         long first = both.produce(topic, RawBatch.of(100, 200).bytes()).logAppendTimeMs();
         assertThat(both.listOffset(topic, 100)).isEqualTo(ListOffsetsOutcome.of(0, first));
@@ -238,9 +238,9 @@ class ListOffsetsMatchesKafkaIT {
 
     @Tag("D27")
     @Test
-    void timestampLookupContinuesPastDeletedRecords_differsFromKafka() {
-        // Kafka searches only one segment, so it misses a match in the next one. To show this, give each batch its own
-        // segment: two batches of 800 kB do not fit into 1 MiB.
+    void lookupSearchesLaterSegmentsIfTheFirstMatchWasDeleted_differsFromKafka() {
+        // Kafka searches only the first segment whose largest timestamp is high enough, even if that record is deleted.
+        // Give each batch its own segment: a batch has two records of 400 kB, so only one batch fits into 1 MiB.
         String topic = both.topic("segment.bytes", "1048576");
         String large = "v".repeat(400_000);
         for (long[] times : new long[][] {{100, 500}, {200, 300}, {400, 600}}) {

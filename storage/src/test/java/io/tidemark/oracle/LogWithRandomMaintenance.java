@@ -25,8 +25,8 @@ import org.apache.kafka.common.protocol.Errors;
  * Tidemark log that runs random maintenance between requests, to test that maintenance changes no response.
  *
  * <p>There is one exception: ListOffsets reports merged records as moved to tiered storage (KIP-405). So a merge
- * changes the last tiered offset and the first local offset. This class checks that the two are consistent, and then
- * answers as if nothing was merged.
+ * changes the last tiered offset and the first local offset. This class only checks that the local records begin where
+ * the tiered records end. Then it answers as if nothing was merged.
  */
 final class LogWithRandomMaintenance implements ComparedLog {
     /** The maintenance steps to choose from at random. The sweep runs separately. */

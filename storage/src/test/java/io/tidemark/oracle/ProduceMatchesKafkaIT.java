@@ -71,7 +71,7 @@ class ProduceMatchesKafkaIT {
     }
 
     @Test
-    void batchFollowedByManyZeroBytesIsRejectedAsCorrupt() {
+    void batchFollowedBy80ZeroBytesIsRejectedAsCorrupt() {
         Bytes sent = Bytes.concat(List.of(RawBatch.of(2).bytes(), Bytes.wrap(new byte[80])));
         rejects(both.topic(), sent, Errors.CORRUPT_MESSAGE);
     }

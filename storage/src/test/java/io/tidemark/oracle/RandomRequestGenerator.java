@@ -55,8 +55,8 @@ final class RandomRequestGenerator {
     }
 
     /**
-     * Returns topic configs that make Kafka keep all records in one segment. Kafka's lookup by timestamp searches only
-     * one segment, so it could otherwise miss records.
+     * Returns topic configs that make Kafka keep all records in one segment. With several segments, Kafka's lookup by
+     * timestamp can miss a record that Tidemark finds. The reason is that Kafka searches only one of the segments.
      */
     Map<String, String> configs() {
         return Map.of(

@@ -34,7 +34,7 @@ class RandomRequestsTest {
      */
     @ParameterizedTest
     @ValueSource(longs = {5007, 5012, 5139, 5242})
-    void seedsThatOnceFoundABugNowPass(long seed) {
+    void idempotentProducerGetsCorrectResponsesDespiteStoreFailures(long seed) {
         assertThatNoException().isThrownBy(() -> new RandomRequestsWithFaultsCheck(seed).run());
     }
 }

@@ -147,7 +147,7 @@ final class RandomTransactionalProducer {
      * Sends a batch with one random mistake: a wrong epoch, a wrong sequence number or no transactional flag. Chooses
      * only mistakes for which Kafka and Tidemark must give the same response.
      *
-     * <p>The flag is left out only during a transaction. If none is open, that choice sends a valid batch instead.
+     * <p>If no transaction is open, sometimes sends a valid batch instead.
      */
     RequestWithAnswers writeInvalidBatch(long... timestampsMs) {
         return switch (random.nextInt(3)) {

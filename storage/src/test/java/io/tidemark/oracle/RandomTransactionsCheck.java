@@ -113,8 +113,8 @@ final class RandomTransactionsCheck {
                     shape(both.compared().fetch(topic, 0, offset, sizeBytes), false));
         }
         // ListOffsets timestamps: -1 = latest, -2 = earliest, -3 = max timestamp.
-        // After DeleteRecords, compare only the earliest offset. Other lookups can then return a deleted offset in
-        // Kafka, but not in Tidemark.
+        // If this test uses DeleteRecords, compare only the earliest offset. Other lookups can differ on purpose: Kafka
+        // may return the offset of a deleted record, but Tidemark never does.
         for (long target : deletes ? new long[] {-2} : new long[] {-1, -2, -3, 0, time(), time()}) {
             same("offset at " + target, broker.listCommitted(topic, target), tidemark.listCommitted(topic, target));
             ListOffsetsOutcome unused = both.listOffset(topic, target);

@@ -103,7 +103,7 @@ class TopicCreationMatchesKafkaIT {
 
     @Tag("D93")
     @Test
-    void topicNameWithDotUnderscoreCollisionIsRejected() {
+    void topicNameThatDiffersFromAnotherOnlyInDotVersusUnderscoreIsRejected() {
         assertThat(both.createTopic("collides.with_me", 1, Map.of())).isEqualTo(Errors.NONE);
         for (String other : List.of("collides_with.me", "collides.with.me", "collides_with_me")) {
             assertThat(both.createTopic(other, 1, Map.of())).isEqualTo(Errors.INVALID_TOPIC_EXCEPTION);

@@ -79,7 +79,7 @@ class TransactionReadsMatchKafkaIT {
 
     @Tag("D36")
     @Test
-    void onlyFetchesUpToTheAbortMarkerListTheAbortedTransaction() {
+    void fetchListsAnAbortedTransactionUnlessItStartsAfterTheAbortMarker() {
         String topic = openTransactionBetweenPlainBatches();
         ProducerEpoch aborted = both.current();
         both.end(topic, false);

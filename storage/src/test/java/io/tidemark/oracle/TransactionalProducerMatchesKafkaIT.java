@@ -50,7 +50,7 @@ class TransactionalProducerMatchesKafkaIT {
 
     @Tag("D68")
     @Test
-    void initProducerIdReturnsANewIdOnlyForValidRequests() {
+    void initProducerIdReturnsANewIdOrRejectsInvalidParameters() {
         answers("new id, epoch 0", side -> side.describe(init(side, Optional.empty(), 0, NONE, NONE)));
         answers("new id, epoch 0", side -> side.describe(init(side, Optional.empty(), TIMEOUT_MS, NONE, NONE)));
         answers("INVALID_TRANSACTION_TIMEOUT", side -> side.describe(init(side, Optional.of(id), 0, NONE, NONE)));
@@ -80,7 +80,7 @@ class TransactionalProducerMatchesKafkaIT {
     }
 
     @Test
-    void initProducerIdAcceptsPreviousEpochAfterCommit() {
+    void initProducerIdWithEpochOfJustCommittedTransactionReturnsCurrentEpoch() {
         begins("new id, epoch 0");
         sends(Errors.NONE, 0, 0);
         ends("same id, epoch 1", 0, true);
@@ -111,9 +111,9 @@ class TransactionalProducerMatchesKafkaIT {
         sends(Errors.NONE, 0, 1);
         sends(Errors.NONE, 0, 0);
         ends("same id, epoch 1", 0, true);
-        // The commit raised the producer epoch from 0 to 1, but the broker finishes it asynchronously. Only then does
-        // it reject epoch 0. So first send a batch with epoch 1, which is retried until the commit has finished. That
-        // batch has a wrong sequence number, so it is not stored.
+        // Goal: check that the old epoch 0 is now rejected. The broker rejects it only after it has finished the commit
+        // in the background. To wait for that, first send a batch with epoch 1, which sends() retries until then. That
+        // batch has a wrong sequence number, so that it is not stored.
         sends(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, 1, 2);
         sends(Errors.INVALID_PRODUCER_EPOCH, 0, 2);
         sends(Errors.NONE, 1, 0);
@@ -155,7 +155,7 @@ class TransactionalProducerMatchesKafkaIT {
     }
 
     @Test
-    void sequenceOfFirstBatchIsCheckedBeforeItsEpoch_differsFromKafka() {
+    void firstBatchWithWrongEpochAndSequenceGetsSequenceError_differsFromKafka() {
         begins("new id, epoch 0");
         differ(
                 "INVALID_PRODUCER_EPOCH",

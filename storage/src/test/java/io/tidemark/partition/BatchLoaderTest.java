@@ -49,7 +49,7 @@ final class BatchLoaderTest {
     }
 
     @Test
-    void batchThatIsShorterThanItsReferenceIsReportedAsDamaged() {
+    void batchThatIsShorterThanItsByteRangeIsReportedAsDamaged() {
         Bytes batch = RawBatchBuilder.plain("r", 1);
         BatchSource source = new BatchSource.Stored("object", 0, ContentKind.BATCH);
         BatchByteRange tooLong = new BatchByteRange(source, batch.size() + 1, 0, 0, 1);

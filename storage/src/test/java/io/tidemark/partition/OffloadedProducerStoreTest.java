@@ -73,7 +73,7 @@ final class OffloadedProducerStoreTest {
     }
 
     @Test
-    void slowUpdateOfProducerItemDoesNotOverwriteNewerState() {
+    void slowSecondMoveOfProducerStateDoesNotOverwriteNewerState() {
         append(0);
         offloadAll(StoreInterceptor.NONE);
         append(1);
@@ -90,11 +90,12 @@ final class OffloadedProducerStoreTest {
     }
 
     /**
-     * The state of idle producers moves from the head into separate items. The head stores an offset that is above the
-     * last batch of each moved producer. A slow move must not lower this offset after another process has raised it.
+     * The head's {@code offloadedBelow} must stay above the last batch of every producer that was moved out of the
+     * head. Appends use this offset to detect stale producer state. Here another process raises it to 100 during a slow
+     * move.
      */
     @Test
-    void slowMoveOfProducerStateKeepsHigherOffsetInTheHead() {
+    void slowMoveOfProducerStateDoesNotLowerOffloadedBelow() {
         append(0);
         ItemUpdate raise = ItemUpdate.builder()
                 .set(PartitionHead.OFFLOADED_BELOW, ItemValue.of(100))
@@ -109,7 +110,7 @@ final class OffloadedProducerStoreTest {
 
     /**
      * During a slow append, another process appends the same batch, and moves the producer's state out of the partition
-     * head.
+     * head. The slow append must not store the batch a second time.
      */
     @Test
     void duplicateIsDetectedAfterProducerStateMovesOutOfTheHead() {
@@ -125,8 +126,8 @@ final class OffloadedProducerStoreTest {
     }
 
     /**
-     * During a slow append, another process appends the same batch and commits the transaction. It then moves the
-     * producer's state out of the partition head.
+     * During a slow append, another process appends the same batch and commits the transaction. That process then moves
+     * the producer's state out of the partition head. The slow append must be rejected.
      */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})

@@ -48,7 +48,8 @@ final class ParallelCallsTest {
     }
 
     /**
-     * The calls run in groups of 3. The calling thread runs one call of each group itself, so the executor gets only 2.
+     * The 7 calls run in groups of 3. The calling thread runs one call of each group itself. So the executor gets 2
+     * tasks for each full group.
      */
     @Test
     void callsAboveTheConcurrencyLimitWaitForEarlierCalls() {

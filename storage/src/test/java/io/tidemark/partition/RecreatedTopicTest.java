@@ -27,8 +27,8 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests a process whose topic cache is stale, because another process has deleted and recreated the topic. Only its
- * first request may fail.
+ * Tests a process whose topic cache is stale, because another process has deleted and recreated the topic. The stale
+ * cache may cause at most one failed request.
  */
 final class RecreatedTopicTest {
     private static final long LATEST = -1;
@@ -72,7 +72,7 @@ final class RecreatedTopicTest {
     }
 
     @Test
-    void recreatingATopicUpdatesTheTopicCache() {
+    void processThatRecreatesATopicCanUseItAtOnce() {
         value(list(process, 0, LATEST));
         value(env.process().topics().delete(TopicEnvironment.TOPIC));
         value(process.topics().create(new NewTopic(TopicEnvironment.TOPIC.value(), Optional.of(1), Map.of())));

@@ -112,7 +112,7 @@ final class TailSealerTest {
     }
 
     @Test
-    void pageOfCrashedSealIsReusedEvenIfTailHasGrown() {
+    void sealReusesShorterPageThatACrashLeftBehind() {
         append(300);
         PartitionHead shorter = env.head(0);
         append(100);
@@ -130,7 +130,7 @@ final class TailSealerTest {
     }
 
     @Test
-    void sealingAfterCrashWritesMissingTimeIndexEntry() {
+    void sealAddsTimeIndexEntryIfACrashLeftOnlyThePage() {
         append(300);
         PartitionHead shorter = env.head(0);
         append(500);
@@ -144,7 +144,7 @@ final class TailSealerTest {
     }
 
     @Test
-    void sealerWithStaleHeadReusesLongerPageOfCrashedSeal() {
+    void sealReusesLongerPageThatACrashLeftBehind() {
         append(300);
         PartitionHead shorter = env.head(0);
         append(100);
@@ -204,7 +204,7 @@ final class TailSealerTest {
     }
 
     @Test
-    void timeIndexStaysCorrectIfRecordsAreDeletedAfterSealingCrashed() {
+    void timeIndexMatchesTheLogAfterCrashedSealAndDeleteRecords() {
         append(900);
         seal.seal(partition, env.head(0));
         append(500);
@@ -221,7 +221,7 @@ final class TailSealerTest {
     }
 
     @Test
-    void deletingABatchDoesNotLowerTheStoredMaxTimestamp() {
+    void deletingASealedBatchDoesNotLowerTheMaxTimestampInTheHead() {
         append(900);
         append(500);
         PartitionHead seen = env.head(0);

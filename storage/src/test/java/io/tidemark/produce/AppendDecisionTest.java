@@ -77,7 +77,7 @@ final class AppendDecisionTest {
     }
 
     @Test
-    void appendLoadsProducerStateThatWasEvictedFromTheHead() {
+    void appendLoadsProducerStateThatWasMovedOutOfTheHead() {
         PartitionHead offloaded = head(Map.of(), 601, OpenTransactions.NONE);
         PendingBatch batch = batch(4, 15);
         assertThat(decide(offloaded, batch)).isEqualTo(Prerequisite.OFFLOADED_STATE);
@@ -94,7 +94,7 @@ final class AppendDecisionTest {
     }
 
     @Test
-    void newProducerNeedsNoExtraReadIfNoProducerWasEvicted() {
+    void newProducerNeedsNoExtraReadIfNoProducerWasMovedOutOfTheHead() {
         assertThat(change(decide(head(Map.of()), batch(0, 40))).before()).isEmpty();
     }
 
@@ -129,7 +129,7 @@ final class AppendDecisionTest {
     }
 
     @Test
-    void secondBatchContinuesTheOpenTransaction() {
+    void secondBatchOfATransactionDoesNotBeginANewTransaction() {
         ProducerState first = new ProducerState((short) 0, 3, 0, List.of(new Batch(3, 900)));
         OpenTransactions open = new OpenTransactions(Map.of(TRANSACTION, 900L), Map.of());
 
@@ -165,7 +165,7 @@ final class AppendDecisionTest {
     }
 
     @Test
-    void newProducerMustWaitIfHeadHasTooManyProducers() {
+    void newProducerInFullHeadRequiresMovingOtherProducersOut() {
         Map<Long, ProducerState> producers = new HashMap<>();
         for (long id = 1_000; id < 1_000 + AppendDecision.MAX_PRODUCERS; id++) {
             producers.put(id, KNOWN);

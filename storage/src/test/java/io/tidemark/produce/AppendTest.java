@@ -177,7 +177,7 @@ final class AppendTest {
     }
 
     @Test
-    void batchIsUploadedAgainIfTheSweepMayHaveDeletedIt() {
+    void batchIsUploadedAgainIfTheSweepMayHaveDeletedItsObject() {
         FaultInjector risen = new FaultInjector()
                 .beforeFirst(StoreCall::isHeadUpdate, () -> raiseObjectCutoff(TopicEnvironment.START_MS + 1));
         Tidemark process = env.process(risen);
@@ -193,7 +193,7 @@ final class AppendTest {
     }
 
     @Test
-    void fullPartitionHeadRejectsAppendsUntilAPageIsWritten() {
+    void appendToAFullTailFailsUntilTheTailCanBeSealed() {
         FaultInjector gate = new FaultInjector().fail(call -> call.kind() == Kind.PUT);
         Tidemark process = env.process(gate);
         for (int i = 0; i < AppendDecision.MAX_TAIL_LENGTH; i++) {
@@ -285,7 +285,7 @@ final class AppendTest {
     }
 
     /**
-     * Makes partition 0 reject batches that were uploaded before the given time. The sweep does the same before it
+     * Makes partition 0 reject objects that were created before the cutoff time. The sweep does the same before it
      * deletes old unused objects, so that no append refers to a deleted object.
      */
     private void raiseObjectCutoff(long objectCutoffMs) {

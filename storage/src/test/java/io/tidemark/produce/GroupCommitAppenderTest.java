@@ -68,10 +68,8 @@ final class GroupCommitAppenderTest {
     }
 
     /**
-     * Checks that each batch is stored exactly once, even if the response to a head update is lost.
-     *
-     * <p>Appends take a different code path if objects are stored on this machine instead of in S3. One thread then
-     * both stores and appends the batches of several requests. This test covers that path.
+     * With local storage, one thread both stores and appends the batches of several requests. This code path must also
+     * store each batch exactly once if the response to a head update is lost.
      */
     @ParameterizedTest
     @EnumSource(Loss.class)
@@ -96,7 +94,7 @@ final class GroupCommitAppenderTest {
     }
 
     @Test
-    void batchIsUploadedAgainIfGarbageCollectedBeforeItsAppend() throws InterruptedException {
+    void waitingBatchIsUploadedAgainIfTheSweepDeletesItsObject() throws InterruptedException {
         faults.beforeFirst(call -> faults.count(Kind.PUT_OBJECT) == 2, () -> time.sleep(SLOW_CALL.dividedBy(2)));
         beforeSecondUpdate(() -> env.maintain(
                 StoreInterceptor.NONE,
@@ -211,7 +209,7 @@ final class GroupCommitAppenderTest {
     }
 
     @Test
-    void transactionGetsCorrectStartOffsetInAGroupCommit() throws InterruptedException {
+    void transactionInAGroupCommitStartsAtTheOffsetOfItsFirstBatch() throws InterruptedException {
         ProducerEpoch producer =
                 value(process.initProducer(InitProducerIdParameters.begin(Optional.of("t"), Duration.ofMinutes(1))));
         Bytes first = transactional(idAndSequence(producer.producerId(), producer.epoch(), 0), "c", 5);

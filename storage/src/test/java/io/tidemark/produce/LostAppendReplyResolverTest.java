@@ -54,7 +54,7 @@ final class LostAppendReplyResolverTest {
     }
 
     @Test
-    void delayedAppendIsRejectedOnceReportedAsNotAppended() {
+    void delayedAppendFailsAfterResolverHasReportedItAsNotAppended() {
         appendOthers(40);
 
         assertThat(find(0)).isEqualTo(new Result.NotAppended());

@@ -31,8 +31,8 @@ final class LostReplyTest {
     private static final Bytes IDEMPOTENT = idempotent(idAndSequence(7, 0, 1), "own", 700);
 
     /**
-     * Numbers of batches that the partition has before the tested append. With 15 or 31, the tested append fills the
-     * tail, so it also seals a page.
+     * Numbers of batches that the partition has before the tested append. Every 16th append also seals the tail into a
+     * page. The values 15 and 31 cover that case.
      */
     private static final List<Integer> BATCHES_BEFORE = List.of(1, 15, 31, 40);
 
@@ -61,9 +61,9 @@ final class LostReplyTest {
     }
 
     @Test
-    void timedOutAppendIsInvalidatedBeforeItIsRetried() {
-        // An append that timed out could still take effect later. To prevent that, Tidemark increments a counter in the
-        // head, so that the conditional update of that append fails. The assertions call this increment "fence".
+    void timedOutAppendIsCancelledBeforeItIsRetried() {
+        // An append that timed out could still take effect later. So Tidemark cancels it with another head update,
+        // called "fence" below. The fence increments a counter that the append requires to be unchanged.
         for (Bytes batch : List.of(PLAIN, IDEMPOTENT)) {
             assertThat(updates(batch, Loss.NO_EFFECT)).as("append, retry").isEqualTo(2);
             assertThat(updates(batch, Loss.LOST_REPLY))

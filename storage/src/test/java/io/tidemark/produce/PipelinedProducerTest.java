@@ -98,8 +98,8 @@ final class PipelinedProducerTest {
     }
 
     /**
-     * A producer sends three batches. The upload of the first is slow, and the upload of the second fails. The third
-     * must not be appended before the first.
+     * A producer sends three batches. The upload of the first is slow, and the upload of the second fails. Although the
+     * second has ended, the third must not be appended before the first.
      */
     @Test
     void laterBatchCannotOvertakeABatchThatIsStillUploading() {

@@ -129,7 +129,7 @@ final class ProduceDeadlineTest {
     }
 
     @Test
-    void tailLengthMetricIsResetWhenItIsRead() {
+    void longestTailMetricIsResetWhenItIsRead() {
         Tidemark process = env.process();
         assertThat(process.takeSealLag()).isZero();
         for (int i = 0; i < 3; i++) {

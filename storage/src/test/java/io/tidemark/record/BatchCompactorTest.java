@@ -39,7 +39,7 @@ final class BatchCompactorTest {
 
     @ParameterizedTest
     @EnumSource(CompressionCodec.class)
-    void compactedBatchHasCorrectRecordsAndHeader(CompressionCodec codec) {
+    void compactionRemovesRecordsButKeepsOffsetsProducerAndCodec(CompressionCodec codec) {
         StoredBatch batch = batch(codec, 100, 900, 200, 150);
 
         StoredBatch kept =

@@ -31,7 +31,7 @@ class BatchRecordsValidatorTest {
     }
 
     @Test
-    void batchThatAlreadyHasLogAppendTimeIsRejected() {
+    void clientBatchWithTimestampTypeLogAppendTimeIsRejected() {
         Bytes raw = HandmadeBatchBuilder.at(RAW, 100, 200)
                 .set(MAX_TIMESTAMP, NOW_MS)
                 .orAttributes(0x08)

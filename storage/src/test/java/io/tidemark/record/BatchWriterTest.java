@@ -48,7 +48,7 @@ class BatchWriterTest {
     }
 
     @Test
-    void writerRejectsInvalidArguments() {
+    void writerRejectsEmptyBatchAndTransactionalBatchWithoutProducer() {
         assertThatThrownBy(() -> BatchWriter.write(List.of(), CompressionCodec.GZIP, Optional.empty(), false))
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> BatchWriter.write(RECORDS, CompressionCodec.GZIP, Optional.empty(), true))

@@ -56,7 +56,7 @@ class DamagedBatchValidationTest {
 
     @ParameterizedTest
     @EnumSource(CompressionCodec.class)
-    void batchWithFlippedBitIsRejectedUnlessItCanBeDecoded(CompressionCodec codec) {
+    void batchWithFlippedBitIsEitherRejectedOrFullyReadable(CompressionCodec codec) {
         Bytes raw =
                 HandmadeBatchBuilder.at(codec, 100, 300, 200).producer(3, 1, 5).build();
         for (int bit = 0; bit < raw.size() * 8; bit++) {
@@ -67,7 +67,7 @@ class DamagedBatchValidationTest {
 
     @ParameterizedTest
     @EnumSource(CompressionCodec.class)
-    void batchWithRandomDamageIsRejectedUnlessItCanBeDecoded(CompressionCodec codec) {
+    void batchWithRandomDamageIsEitherRejectedOrFullyReadable(CompressionCodec codec) {
         Bytes raw = HandmadeBatchBuilder.at(codec, 100, 300, 200, 50, 70).build();
         for (int i = 0; i < 1000; i++) {
             SplittableRandom random = new SplittableRandom(SEED + i);

@@ -236,7 +236,7 @@ class StoredBatchTest {
 
     @ParameterizedTest
     @ValueSource(longs = {0, 5000, 1L << 40})
-    void onlyBaseOffsetAndLeaderEpochAreRewrittenOnFetch(long baseOffset) {
+    void bytesForClientDifferOnlyInBaseOffsetAndLeaderEpoch(long baseOffset) {
         Bytes raw = HandmadeBatchBuilder.at(CompressionCodec.GZIP, 100, 200)
                 .set(LEADER_EPOCH, 8)
                 .build();

@@ -220,8 +220,8 @@ public final class FaultInjector implements StoreInterceptor {
     }
 
     /**
-     * Lets the test decide when delayed store calls take effect. A delayed call throws at once, like a request that
-     * times out but arrives later. For each such call, {@code scheduler} gets a task that performs the real store call.
+     * Lets the test decide when the store calls that fail with {@link Loss#LATE} or {@link Loss#VERY_LATE} take effect.
+     * For each such call, {@code scheduler} gets a task that performs the real store call.
      */
     public FaultInjector delayWith(Consumer<Supplier<?>> scheduler) {
         delayer = late -> scheduler.accept(late.action());
@@ -315,8 +315,8 @@ public final class FaultInjector implements StoreInterceptor {
             try {
                 Object unused = call.action().get();
             } catch (StoreUnavailableException lostAgain) {
-                // Tests can chain several FaultInjectors, so the next one may fail this delayed store call again.
-                // Ignore that: the caller already got an exception when it made the call.
+                // A second FaultInjector between this one and the store has failed the delayed call. Ignore that: the
+                // caller already got an exception when it made the call.
             }
         }
     }

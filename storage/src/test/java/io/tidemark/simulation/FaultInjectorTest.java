@@ -31,7 +31,7 @@ final class FaultInjectorTest {
     }
 
     @Test
-    void failedReadAlwaysReportsThatItChangedNothing() {
+    void injectedReadFailureIsAlwaysReportedAsHavingNoEffect() {
         assertThat(call(READ, CALLS)).containsOnlyKeys(Effect.NONE);
     }
 

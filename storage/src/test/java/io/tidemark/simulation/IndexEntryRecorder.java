@@ -14,8 +14,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
 /**
- * Item store that remembers each time-index entry that was ever written, even if it was replaced later. So a test can
- * check all of them at its end. Thread-safe.
+ * Item store that remembers every write to the time index, which is the index for lookups by timestamp. So a test can
+ * check all index entries at its end, even those that were replaced. Thread-safe.
  */
 public final class IndexEntryRecorder extends ForwardingItemStore {
     private final ItemStore items;

@@ -24,8 +24,8 @@ public record StoreCall(Kind kind, String key) {
     }
 
     /**
-     * Creates the {@code StoreCall} for an access to a DynamoDB item. Small objects are stored as items, too. An access
-     * to such an item counts as an object call: for example, GET becomes GET_OBJECT.
+     * Describes a call that reads or writes the item with this key. If the item holds a small object, the call counts
+     * as an object call. For example, GET becomes GET_OBJECT.
      */
     static StoreCall of(Kind kind, ItemKey key) {
         boolean isObject = key.partitionKey().startsWith("D#");

@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Snapshot of a partition's head, batch references and time index, for assertions in tests. {@link #read} expects all
- * pages from offset 0 on, so call it before maintenance deletes any page.
+ * Snapshot of a partition, for assertions. Contains the head, all batch references, and the index for lookups by
+ * timestamp. {@link #read} fails if a page is missing, so call it before maintenance deletes old pages.
  */
 public record StoredPartition(
         PartitionHead head, List<BatchReferenceWithOffset> batches, List<TimeIndexEntry> entries) {
@@ -70,8 +70,8 @@ public record StoredPartition(
     }
 
     /**
-     * Asserts that the head's maximum timestamp for sealed batches is not too low. Otherwise a lookup by timestamp
-     * could miss a batch.
+     * Checks the maximum timestamp that the head stores for all batches in pages. None of these batches may have a
+     * higher timestamp, unless it is deleted. Otherwise a lookup by timestamp could miss that batch.
      */
     public void assertMaximumCovers() {
         long sealed = head.offsets().sealed();

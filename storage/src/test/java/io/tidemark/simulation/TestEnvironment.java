@@ -77,7 +77,10 @@ public class TestEnvironment {
         this.environment = new RuntimeEnvironment(clock, random, pause -> {}, executor);
     }
 
-    /** Item store whose {@code now} returns the same time to all processes, even if their clocks are skewed. */
+    /**
+     * Item store with its own clock, like DynamoDB. All processes get the same time from {@code now}, even if their own
+     * clocks are wrong.
+     */
     private static final class SharedClockItemStore extends ForwardingItemStore {
         private final Clock clock;
 

@@ -70,7 +70,11 @@ public final class TransactionWritingProcess {
         return new ProducerTransaction(producer, 1);
     }
 
-    /** Appends one record as part of a transaction. The number {@code sequence} is also the timestamp of the record. */
+    /**
+     * Appends one record as part of a transaction.
+     *
+     * @param sequence the producer's sequence number for this record; also used as the record's timestamp
+     */
     public ResultOrError<BatchAppendResult> write(int partition, ProducerEpoch transaction, int sequence) {
         return produce(
                 partition,

@@ -97,7 +97,7 @@ interface ItemConditionContract extends ItemStoreTestMethods {
     }
 
     @Test
-    default void comparisonWithMissingAttributeOrItemIsFalse() {
+    default void conditionOnAValueIsFalseIfTheAttributeOrTheItemDoesNotExist() {
         given(key("i"), SAMPLE);
         for (ItemCondition condition : FALSE_FOR_MISSING_PATHS) {
             assertThat(items().update(key("i"), marking(condition)))
@@ -124,7 +124,7 @@ interface ItemConditionContract extends ItemStoreTestMethods {
     }
 
     @Test
-    default void failedConditionTakesPrecedenceOverInvalidUpdateAction() {
+    default void updateWithFalseConditionAndInvalidActionReportsOnlyTheCondition() {
         given(key("i"), SAMPLE);
         ItemUpdate misfit = ItemUpdate.builder()
                 .when(absent(AttributePath.of("n")))

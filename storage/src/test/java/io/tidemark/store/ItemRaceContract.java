@@ -67,7 +67,7 @@ interface ItemRaceContract extends ItemStoreTestMethods {
     }
 
     @Test
-    default void concurrentListAppendsDoNotExceedMaximumSize() throws Exception {
+    default void concurrentAppendsWithALengthConditionNeverMakeTheListTooLong() throws Exception {
         int bound = THREADS / 2;
         given(key("i"), item(Map.of("tail", ItemValue.Sequence.EMPTY)));
         List<Boolean> won = ConcurrentRunner.run(THREADS, thread -> {

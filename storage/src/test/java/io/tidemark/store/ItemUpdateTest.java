@@ -26,7 +26,7 @@ class ItemUpdateTest {
     }
 
     @Test
-    void oneUpdateMayReadAndChangeTheSameAttribute() {
+    void updateThatReadsAndChangesTheSameAttributeIsAccepted() {
         ItemUpdate update = ItemUpdate.builder()
                 .add(AttributePath.of("high"), 1)
                 .setFrom(AttributePath.of("m", "k"), AttributePath.of("high"), 0)

@@ -203,7 +203,7 @@ public abstract class ObjectStoreContract {
     }
 
     @Test
-    void concurrentPutsAndDeletesInOneDirectorySucceed() throws Exception {
+    void concurrentPutsAndDeletesOfKeysWithTheSamePrefixSucceed() throws Exception {
         List<Boolean> created = ConcurrentRunner.run(16, thread -> {
             boolean all = true;
             for (int round = 0; round < 20; round++) {

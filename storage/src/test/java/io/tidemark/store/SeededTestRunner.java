@@ -14,8 +14,8 @@ public final class SeededTestRunner {
     public static final boolean THOROUGH = Boolean.getBoolean("tidemark.thorough");
 
     /**
-     * Step size for tests that repeat an operation, each time with a fault at a later store call. CI tries every call.
-     * Local runs try calls 1, 4, 7 and so on, to save time.
+     * Some tests repeat an operation, each time with the fault at a later store call. This is the distance between
+     * these calls. CI tries every call. Local runs try calls 1, 4, 7 and so on, to save time.
      */
     public static final int CALL_STEP = THOROUGH ? 1 : 3;
 

@@ -99,9 +99,8 @@ final class DeletedTopicPurgeTest {
     }
 
     /**
-     * A purge request tells maintenance to delete a topic's data. Deleting a topic stores one. Creating a topic also
-     * stores one, to clean up if the creation fails. After a crash, the request can remain although the topic exists.
-     * Maintenance must then keep the data.
+     * A purge request tells maintenance to delete a topic's data. A crash while a topic is created or deleted can leave
+     * such a request, although the topic exists. Maintenance must then keep the data.
      */
     @Test
     void requestToPurgeALiveTopicIsDiscardedAfterOneHour() {
@@ -198,7 +197,7 @@ final class DeletedTopicPurgeTest {
     }
 
     @Test
-    void requestToPurgeATopicAgainSurvivesTheRunningPurge() {
+    void purgeRequestStoredDuringARunningPurgeIsKept() {
         Topic topic = filled("orders");
         env.process().topics().delete(topic.name());
         purge();

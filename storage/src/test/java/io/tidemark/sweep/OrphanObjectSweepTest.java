@@ -294,7 +294,7 @@ final class OrphanObjectSweepTest {
     }
 
     @Test
-    void sweepRejectsCursorWrittenByANewerRelease() {
+    void sweepDeletesNothingIfANewerReleaseSavedTheSweepProgress() {
         String garbage = env.garbage(DAY);
         env.items().put(OrphanSweepCursor.key(), new Item(Map.of("v", ItemValue.of(3))), List.of());
 

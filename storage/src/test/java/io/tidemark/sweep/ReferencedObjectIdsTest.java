@@ -27,7 +27,7 @@ final class ReferencedObjectIdsTest {
     }
 
     @Test
-    void addingAnObjectIdAgainNeedsNoMemory() {
+    void addingTheSameIdsManyTimesDoesNotFillTheSet() {
         ReferencedObjectIds marks = new ReferencedObjectIds(4, 0, ObjectId.PREFIX_COUNT);
         List<ObjectId> three = ids(3);
         for (int i = 0; i < 100; i++) {
@@ -39,7 +39,7 @@ final class ReferencedObjectIdsTest {
     }
 
     @Test
-    void fewerS3KeyPrefixesAreTrackedIfThereAreTooManyObjects() {
+    void fullSetDropsTheIdsOfItsHighestKeyPrefixes() {
         ReferencedObjectIds marks = new ReferencedObjectIds(1_000, 0, ObjectId.PREFIX_COUNT);
         List<ObjectId> marked = ids(5_000);
         marked.forEach(marks::add);
@@ -50,7 +50,7 @@ final class ReferencedObjectIdsTest {
     }
 
     @Test
-    void objectsAreTrackedOnlyIfTheirS3KeyPrefixIsInRange() {
+    void setCoversOnlyObjectsWithinItsRangeOfKeyPrefixes() {
         ReferencedObjectIds marks = new ReferencedObjectIds(10, 3, 5);
         for (int prefixNumber = 2; prefixNumber <= 5; prefixNumber++) {
             marks.add(withPrefix(prefixNumber));

@@ -22,8 +22,9 @@ final class TopicPurgePlanTest {
     /**
      * Tests what maintenance does with a stored request to delete the items of a topic.
      *
-     * <p>Columns: why the request was stored; state of the topic; age of the request in ms; expected action. The state
-     * {@code other} means that the topic is gone, and a different topic now has its name.
+     * <p>Columns: last operation on the topic; state of the topic; age of the request in ms; expected action. The state
+     * {@code other} means that the topic is gone, and a different topic now has its name. 3600000 ms is one hour, the
+     * time that maintenance waits for running operations.
      */
     @ParameterizedTest
     @CsvSource({

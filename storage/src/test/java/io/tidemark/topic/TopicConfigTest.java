@@ -32,7 +32,7 @@ final class TopicConfigTest {
     }
 
     @Test
-    void topicConfigDeterminesHowBatchesAreValidated() {
+    void timestampCompressionAndSizeConfigsAreCopiedToBatchValidationSettings() {
         TopicConfig config = config(Map.of(
                 "message.timestamp.type", " LogAppendTime",
                 "message.timestamp.before.max.ms", "11",
@@ -97,7 +97,7 @@ final class TopicConfigTest {
     }
 
     @Test
-    void configValuesAreKeptVerbatimButDescribeConfigsNormalizesThem() {
+    void configValuesAreStoredAsSentButDescribedInNormalizedForm() {
         TopicConfig config = config(Map.of("retention.ms", " +5 ", "cleanup.policy", "delete ,delete"));
 
         assertThat(config.overrides()).isEqualTo(Map.of("retention.ms", " +5 ", "cleanup.policy", "delete ,delete"));

@@ -140,7 +140,7 @@ final class ExpiredTransactionCleanerTest {
     }
 
     @Test
-    void newTransactionWaitsForMarkersOfThePreviousTransaction() {
+    void newTransactionIsRefusedUntilThePreviousOneHasAllItsMarkers() {
         TestTransactionalProducer client = TestTransactionalProducer.started(process);
         value(client.send(0, "a"));
         FaultInjector marker = new FaultInjector().fail(StoreCall::isHeadUpdate);
@@ -202,7 +202,7 @@ final class ExpiredTransactionCleanerTest {
     }
 
     @Test
-    void sweepReschedulesTimeoutCheckIfItIsDueLongAfterTheTimeout() {
+    void sweepAddsATimeoutCheckIfTheExistingCheckIsScheduledTooLate() {
         TestTransactionalProducer dead = TestTransactionalProducer.started(process);
         value(dead.send(0, "a"));
         queued().forEach(entry -> env.items().delete(entry.key(), List.of()));
@@ -223,7 +223,7 @@ final class ExpiredTransactionCleanerTest {
      * the delay, and sees nothing to abort. The next maintenance run must abort the transaction.
      */
     @Test
-    void transactionIsAbortedIfItTimesOutWhileBeingCreated() {
+    void transactionIsAbortedIfItTimesOutBeforeItsStateIsStored() {
         TestTransactionalProducer client = TestTransactionalProducer.started(process);
         FaultInjector faults = new FaultInjector()
                 .beforeFirst(

@@ -120,7 +120,7 @@ final class OlderClientTest {
     }
 
     @Test
-    void delayedBatchIsNotAppendedToTheNextTransaction() {
+    void delayedBatchOfACommittedTransactionDoesNotJoinTheNextOne() {
         client.sendIn(0, "a");
         OlderTransactionalProducer next = client.on(process);
         FaultInjector overtaken = new FaultInjector().beforeFirst(StoreCall::isHeadUpdate, () -> {
@@ -164,7 +164,7 @@ final class OlderClientTest {
     }
 
     @Test
-    void newProducerInAPartitionMayBeginWithAnySequence() {
+    void firstBatchOfAProducerInAPartitionMayHaveAnySequenceNumber() {
         client.continueAt(57);
         client.sendIn(0, "a");
         client.sendIn(0, "b");

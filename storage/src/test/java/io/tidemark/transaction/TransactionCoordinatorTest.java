@@ -186,7 +186,10 @@ final class TransactionCoordinatorTest {
                         List.of());
     }
 
-    /** The expected counts {@code headUpdates} and {@code abortedItems} are per transaction and partition. */
+    /**
+     * Columns: commit (true) or abort; expected head updates; expected new items that record an abort. Both counts are
+     * for one transaction in one partition.
+     */
     @ParameterizedTest
     @CsvSource({"true, 2, 0", "false, 3, 1"})
     void storeCallsPerTransactionDoNotGrowWithNumberOfTransactions(
@@ -219,7 +222,7 @@ final class TransactionCoordinatorTest {
     }
 
     @Test
-    void secondAppendInATransactionNeedsOnlyTwoStoreCalls() {
+    void secondAppendInATransactionOnlyWritesAnObjectAndUpdatesTheHead() {
         FaultInjector faults = new FaultInjector();
         TestTransactionalProducer client = TestTransactionalProducer.started(env.process(faults));
         value(client.send(0, "a"));

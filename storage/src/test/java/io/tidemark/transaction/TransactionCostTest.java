@@ -25,7 +25,10 @@ final class TransactionCostTest {
             Runnable::run);
     private final TestTransactionalProducer producer = TestTransactionalProducer.started(env.process());
 
-    /** Average DynamoDB write units: 2.25 for the batch, 3 for the transaction state, 1 for the commit marker. */
+    /**
+     * DynamoDB write units: 1 to store the batch, 1 to append it, and 1 for the commit marker. 3 more store the
+     * transaction's state: open, decided and complete. Sealing adds a fraction of a unit on average.
+     */
     @Test
     void committedTransactionCostsAboutSixWriteUnits() {
         assertThat(writeUnitsPerTransaction(true)).isBetween(6.0, 6.3);

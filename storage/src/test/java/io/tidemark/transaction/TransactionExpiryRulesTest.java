@@ -46,7 +46,7 @@ final class TransactionExpiryRulesTest {
     }
 
     @Test
-    void maintenanceIsDueWithinADayAfterTransactionalIdExpires() {
+    void expiryCheckIsScheduledAtMostOneDayAfterTransactionalIdExpires() {
         Instant check = TransactionExpiryRules.nextCheck(item(TransactionItemSamples.empty()));
 
         assertThat(Duration.between(NOW.minusSeconds(10).plus(Duration.ofDays(7)), check))

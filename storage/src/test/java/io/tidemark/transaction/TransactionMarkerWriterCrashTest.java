@@ -33,8 +33,8 @@ final class TransactionMarkerWriterCrashTest {
     private static final ProducerEpoch OPEN = transaction(8, 0);
 
     /**
-     * Returns the test cases: (store failure, commit or abort, number of batches in the tail). Only some cases use a
-     * tail that is long enough to fill a page, because creating it is slow.
+     * Returns the test cases. Each has a kind of store failure, commit or abort, and a tail length. The tail is short,
+     * or so full that the marker does not fit. Only two kinds of failure get a full tail, because filling it is slow.
      */
     static Stream<Arguments> ways() {
         return Stream.of(Loss.values())

@@ -130,7 +130,7 @@ final class TransactionMarkerWriterTest {
     }
 
     @Test
-    void firstBatchOfATransactionIsRejectedAfterConcurrentEndTxn() {
+    void firstBatchIsRejectedIfItsTransactionEndsDuringTheAppend() {
         for (boolean committed : List.of(true, false)) {
             TopicEnvironment fresh = TopicEnvironment.inMemory(1);
             AtomicBoolean ended = new AtomicBoolean();
@@ -152,7 +152,7 @@ final class TransactionMarkerWriterTest {
     }
 
     @Test
-    void secondBatchOfATransactionIsRejectedAfterConcurrentCommit() {
+    void secondBatchIsRejectedIfItsTransactionCommitsDuringTheAppend() {
         value(process.write(0, FIRST, 0));
         FaultInjector faults = new FaultInjector().beforeFirst(StoreCall::isHeadUpdate, () -> end(env, true));
         TransactionWritingProcess overtaken = new TransactionWritingProcess(env, faults);
@@ -163,7 +163,7 @@ final class TransactionMarkerWriterTest {
     }
 
     @Test
-    void eachAbortStoresTheResultingLastStableOffset() {
+    void abortItemContainsTheLastStableOffsetAfterTheAbort() {
         ProducerEpoch third = transaction(9, 0);
         value(process.write(0, FIRST, 0)); // offset 0
         value(process.write(0, OTHER, 0)); // offset 1
@@ -180,7 +180,7 @@ final class TransactionMarkerWriterTest {
     }
 
     @Test
-    void fullTailIsSealedBeforeWritingAMarker() {
+    void tailWithoutRoomForAMarkerIsSealedFirst() {
         TransactionWritingProcess unsealed = new TransactionWritingProcess(
                 env, new FaultInjector().fail(call -> call.key().contains(" B#")));
         for (int i = 0; i < BatchReferencePage.MAX_REFERENCES; i++) {
@@ -196,7 +196,7 @@ final class TransactionMarkerWriterTest {
     }
 
     @Test
-    void longTailIsSealedAfterWritingAMarker() {
+    void tailIsSealedIfAMarkerBringsItToTheSealingThreshold() {
         for (int i = 0; i < 15; i++) {
             value(process.write(0, FIRST, i));
         }

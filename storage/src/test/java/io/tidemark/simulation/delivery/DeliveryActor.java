@@ -9,8 +9,9 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * Simulated subscription worker that takes partitions from a queue and delivers their records. To imitate lost and
- * repeated invocations, it randomly drops or repeats queue entries. Used by one thread.
+ * Simulates the Lambda function that delivers records to a subscriber. The list {@code starts} holds the partitions
+ * that wait for delivery. Some entries are dropped or handled twice, to imitate lost and repeated Lambda invocations.
+ * Used by one thread.
  */
 record DeliveryActor(
         SimulatedProcess process, SimulatedFunction function, List<SubscribedPartition> starts, Random random)

@@ -79,8 +79,8 @@ final class DeliverySimulation {
     }
 
     /**
-     * Runs the simulation. Returns how often the subscriber was invoked for each partition, so that a test can compare
-     * two simulations.
+     * Runs the simulation, and returns {@link SimulatedFunction#calls}. A test uses this to check that the same seed
+     * gives the same result.
      */
     Map<Integer, Long> run() throws InterruptedException {
         List<SubscribedPartition> starts = new ArrayList<>();
@@ -109,7 +109,10 @@ final class DeliverySimulation {
         return new Random(random.nextLong());
     }
 
-    /** Delivers the remaining records by polling once a minute, as if all triggers from DynamoDB Streams were lost. */
+    /**
+     * Delivers the remaining records, as if all invocations triggered by DynamoDB Streams were lost. Only Tidemark's
+     * periodic check of subscriptions, which runs once a minute, starts these deliveries.
+     */
     private void deliverTheRest() {
         Tidemark process = env.process();
         value(process.subscriptions().resume(TopicEnvironment.TOPIC, NAME));

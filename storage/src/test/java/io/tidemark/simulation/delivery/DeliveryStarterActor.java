@@ -13,11 +13,11 @@ import java.util.Random;
 import java.util.function.Supplier;
 
 /**
- * Simulates the two triggers that start delivery to subscriptions: the DynamoDB stream and a periodic check. Used by
- * one thread.
+ * Simulates the two triggers that start a delivery to a subscriber. DynamoDB Streams reports changed partitions, and a
+ * periodic check restarts deliveries that have failed. Used by one thread.
  *
- * <p>A running delivery holds a lease, which keeps other processes from delivering the same records. This class also
- * advances the clock, so that some of these leases expire.
+ * <p>This class also advances the clock, so that some leases expire during a delivery. A lease is a lock with a
+ * timeout. It keeps other processes from delivering the same records.
  */
 record DeliveryStarterActor(
         SimulatedProcess process,
@@ -55,8 +55,7 @@ record DeliveryStarterActor(
             return true;
         }));
         if (done) {
-            // Remove only the simulated DynamoDB stream events that were handled above. Other threads may have added
-            // more meanwhile.
+            // Remove only the handled events. Other threads may have added new ones to the stream meanwhile.
             stream.subList(0, changed.size()).clear();
         }
     }

@@ -55,8 +55,8 @@ final class SimulatedFunction {
     }
 
     /**
-     * Notes that the subscription will seek to {@code offset}. Call this method before the seek. Otherwise the test
-     * reports the records that the seek skips as an error.
+     * Notes that a user is about to move the subscription to {@code offset}. Call this before the move, so that
+     * {@link #check} allows the records below that offset to be skipped.
      */
     void moved(int partition, long offset) {
         history.add(new DeliveryOrSeek.Moved(partition, offset));
@@ -97,11 +97,12 @@ final class SimulatedFunction {
     }
 
     /**
-     * Checks that the subscription skipped no record. It may deliver a record only if each earlier record was handled
-     * by the subscriber function, or was dead-lettered. Only a seek may skip records.
+     * Checks that the subscription delivered all records in order. A record is done when this function has handled it,
+     * or when it is in the dead-letter topic. Each delivery must start only after all earlier records are done. Records
+     * may be skipped only if a user moved the subscription to a later offset.
      *
      * @param committed offsets of all committed records, by partition
-     * @param dead offsets of all dead-lettered records, by partition
+     * @param dead offsets of all records that went to the dead-letter topic, by partition
      */
     void check(Map<Integer, List<Long>> committed, Map<Integer, Set<Long>> dead) {
         committed.forEach((partition, offsets) -> {
@@ -130,10 +131,7 @@ final class SimulatedFunction {
         });
     }
 
-    /**
-     * Counts the subscription's deliveries and seeks in each partition. A test uses these counts to compare two
-     * simulations.
-     */
+    /** Returns, for each partition, how often this function was called or a user moved the subscription's offset. */
     Map<Integer, Long> calls() {
         return history.stream()
                 .collect(Collectors.groupingBy(DeliveryOrSeek::partition, TreeMap::new, Collectors.counting()));

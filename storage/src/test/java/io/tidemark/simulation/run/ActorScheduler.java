@@ -75,7 +75,7 @@ public final class ActorScheduler {
     /**
      * Blocks the calling simulated client until the scheduler lets it run again.
      *
-     * @param stallSteps how many turns the other clients get first. The pause can end early if all clients are pausing.
+     * @param stallSteps minimum number of steps to wait. The wait can be shorter if no other client is ready to run.
      */
     public void awaitTurn(int stallSteps) {
         Turn turn = new Turn(currentActor.get(), step + stallSteps, false, new Semaphore(0));
@@ -87,8 +87,8 @@ public final class ActorScheduler {
     }
 
     /**
-     * Simulates a store call that arrives late. The simulated clients run one at a time, in turns. The call takes
-     * effect after {@code steps} more turns. Only the client that is running may call this method.
+     * Simulates a store call that arrives late: runs {@code request} after this number of scheduler steps. Only the
+     * simulated client that is running may call this method.
      */
     void later(int steps, Supplier<?> request) {
         late.add(new DelayedRequest(step + steps, request));
@@ -114,7 +114,7 @@ public final class ActorScheduler {
             awaitTurn(0);
             actions.run();
         } catch (ProcessCrash stopped) {
-            // The scheduler has stopped this simulated client, because another one has failed.
+            // Not a failure of this client: the scheduler throws this to stop all clients after the first failure.
         } catch (RuntimeException | Error failure) {
             failures.add(failure);
         }

@@ -86,7 +86,10 @@ final class IdempotentProducer implements Runnable {
         }
     }
 
-    /** Sends each queued batch once. Removes the acknowledged batches from the queue, up to the first failure. */
+    /**
+     * Sends each queued batch once, and removes the acknowledged batches from the queue. If a batch fails, it and all
+     * later batches stay in the queue.
+     */
     private void send(Queue<NewBatch> batches) {
         SimulatedProcess process = anyProcess();
         List<ProduceRequest> requests = batches.stream().map(NewBatch::request).toList();

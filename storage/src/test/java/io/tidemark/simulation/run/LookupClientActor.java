@@ -37,10 +37,10 @@ record LookupClientActor(
     }
 
     /**
-     * Saves the result of an offset lookup, to check it at the end of the simulation. The model keeps a numbered
-     * history of the log's states. The result must match a full scan of some state that existed during the lookup.
+     * Saves the result of an offset lookup, to check it at the end of the simulation. A full scan of the log, at some
+     * moment during the lookup, must give the same result.
      *
-     * @param mark number of the state in which the lookup started, from {@link PartitionSimulationModel#mark}
+     * @param mark the value that {@link PartitionSimulationModel#mark} returned just before the lookup
      */
     static void claim(PartitionSimulationModel model, int mark, long timestamp, OffsetLookupResult answer) {
         model.claimScan("lookup of " + timestamp, mark, answer, state -> scan(model, state, timestamp));

@@ -27,8 +27,8 @@ import java.util.Set;
 /**
  * Simulated client that randomly deletes records or runs maintenance.
  *
- * <p>It also provokes races between the sweep and appends in flight. The sweep deletes only old objects. So this client
- * advances the clock before each sweep, which makes newly uploaded objects look old.
+ * <p>It also provokes this race: an append has uploaded its object, and the sweep deletes the object before the append
+ * commits. The sweep deletes only old objects, so this client first advances the clock.
  */
 record MaintenanceActor(
         SimulatedProcess process,
@@ -78,7 +78,10 @@ record MaintenanceActor(
         }
     }
 
-    /** Moves the state of producers from the head into separate items, without waiting until they are idle. */
+    /**
+     * Moves the state of producers, such as their sequence numbers, from the head into separate items. Tidemark does
+     * this to keep the head small, usually only for idle producers. Here, active producers move too.
+     */
     private boolean offload(ItemStore items) {
         try {
             PartitionHeadStore heads = new PartitionHeadStore(items);

@@ -25,9 +25,8 @@ public final class ModelHistory<M> {
     }
 
     /**
-     * Returns the index of the log's newest expected state. Call this before a request, because the log can change
-     * while the request runs. Afterwards, pass the index to {@link #during} to get all states that the request may have
-     * seen.
+     * Returns the index of the model's current state. Call this before a request. Afterwards, pass the index to
+     * {@link #during} to get all states that the request may have seen.
      */
     public int mark() {
         return states.size() - 1;

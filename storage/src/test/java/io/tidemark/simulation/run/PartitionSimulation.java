@@ -44,12 +44,16 @@ final class PartitionSimulation {
         this.faults = new SimulatedProcess.FaultRates(oneIn, MAX_SKEW);
     }
 
-    /** Runs the simulation. Returns the final high watermark, so that a test can compare two simulations. */
+    /**
+     * Runs the simulation, and returns the final high watermark. A test uses this to check that the same seed gives the
+     * same result.
+     */
     long run() throws InterruptedException {
         for (int i = 0; i < 2; i++) {
             actors.add(new NonIdempotentProducer(process(), model, times, random(), "p" + i));
         }
-        // these clients use the same process, so their batches share objects and head updates
+        // These producers share one process. A process can store concurrent batches in one object, and commit them with
+        // one head update.
         SimulatedProcess shared = process();
         for (int i = 0; i < 4; i++) {
             actors.add(new NonIdempotentProducer(shared.newClient(), model, times, random(), "s" + i));

@@ -88,13 +88,13 @@ final class PartitionSimulationModel {
     }
 
     /**
-     * Saves a lookup's result, to be checked when the simulation ends. The log can change during a lookup. So the
-     * result must be correct for at least one state that the log had during the lookup.
+     * Saves a lookup's result, to check it when the simulation ends. The log can change during a lookup. So the result
+     * must be correct for at least one state that the log had during the lookup.
      *
      * @param question describes the lookup in the failure message
-     * @param startMark identifies the log state at the start of the lookup; get it from {@link #mark}
-     * @param answer the actual result
-     * @param scan computes the expected result for a given log state
+     * @param startMark the value that {@link #mark} returned just before the lookup
+     * @param answer the result that Tidemark returned
+     * @param scan computes the correct result for one state of the log, by reading all its records
      */
     void claimScan(String question, int startMark, Object answer, Function<LogBounds, Object> scan) {
         List<LogBounds> during = during(startMark);
@@ -130,8 +130,8 @@ final class PartitionSimulationModel {
     }
 
     /**
-     * Checks an entry of the time index against the stored batches. An entry makes a claim such as "offsets 10 to 19
-     * have no timestamp above 500". Time lookups rely on it to skip those offsets.
+     * Asserts that an entry of the index for lookups by timestamp is correct. An entry says, for example, "offsets 10
+     * to 19 have no timestamp above 500". Lookups rely on this to skip those offsets.
      */
     void assertTrue(TimeIndexEntry entry) {
         assertThat(batches)

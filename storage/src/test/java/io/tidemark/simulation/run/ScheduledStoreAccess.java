@@ -44,7 +44,7 @@ final class ScheduledStoreAccess implements StoreInterceptor, RuntimeEnvironment
         return failures;
     }
 
-    /** Yields to the other simulated threads instead of sleeping. */
+    /** Lets the other simulated clients run for a few steps. Ignores the duration, so that no real time passes. */
     @Override
     public void sleep(Duration duration) {
         if (!crashed) {

@@ -16,8 +16,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Client of a simulated Tidemark process that has random store failures and crashes. After a crash, the process
- * restarts with empty caches. Used by one thread.
+ * Gives one thread access to a simulated Tidemark process. The process's store calls fail at random, and sometimes it
+ * crashes. After a crash, it restarts with empty caches.
  */
 public final class SimulatedProcess {
     private final Host host;
@@ -79,13 +79,17 @@ public final class SimulatedProcess {
     }
 
     /**
-     * Runs a maintenance step in this process, and returns its result. Returns an empty result if the process crashed.
+     * Runs code that uses the item store directly, with the faults of this process. Returns its result, or an empty
+     * result if the process crashed.
      */
     public <T> Optional<T> maintain(Function<ItemStore, T> step) {
         return run(running -> step.apply(host.env.items(running.faults())));
     }
 
-    /** Runs maintenance with its clock set forward, so that new data looks old. Returns empty after a crash. */
+    /**
+     * Runs maintenance with its clock set forward. So steps that wait until data is old, such as merging, run now. The
+     * store's clock does not change. Returns an empty result if the process crashed.
+     */
     public <T> Optional<T> maintainAhead(Duration ahead, Function<MaintenanceRunner, T> steps) {
         return run(running -> {
             RuntimeEnvironment environment = running.environment();
@@ -104,14 +108,17 @@ public final class SimulatedProcess {
         return host.running.environment().clock().instant();
     }
 
-    /** Returns whether a store call failed anywhere in the process during this client's last operation. */
+    /**
+     * Returns whether the process crashed or had a failed store call during this client's last operation. Failed calls
+     * of other clients of the same process also count.
+     */
     public boolean wasFaulty() {
         return faulty;
     }
 
     /**
      * Returns an executor that simulates a busy thread pool. It runs about half of the tasks immediately, and never
-     * starts the others. The code under test must run those tasks itself.
+     * starts the others. This tests that Tidemark's calling thread runs the tasks that no pool thread has started.
      */
     Executor executor() {
         return host.executor();

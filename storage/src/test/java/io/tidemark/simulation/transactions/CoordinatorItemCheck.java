@@ -22,8 +22,8 @@ import java.util.Set;
  */
 final class CoordinatorItemCheck {
     /**
-     * The test expects maintenance to abort transactions that have timed out. It does not expect this until the
-     * transaction has been stored for this long, even if it times out sooner.
+     * Minimum time that maintenance gets to abort a transaction, counted from when the transaction was first stored.
+     * After a slow write, a transaction may already have timed out. Tidemark then schedules the abort a moment later.
      */
     private static final Duration ABORT_GRACE_PERIOD = Duration.ofSeconds(4);
 
@@ -37,7 +37,8 @@ final class CoordinatorItemCheck {
     /**
      * Validates the new state of a {@link TransactionItem}, and remembers it for later checks.
      *
-     * @return the transaction if its state is CompleteCommit or CompleteAbort; otherwise empty
+     * @return the transaction if it has ended (CompleteCommit or CompleteAbort), otherwise empty. The caller then
+     *     checks that it is not open in any partition.
      */
     Optional<ProducerTransaction> observe(TransactionItem item, Instant now) {
         ProducerEpoch next = item.next();
@@ -120,8 +121,8 @@ final class CoordinatorItemCheck {
     }
 
     /**
-     * Returns whether the producer has a newer epoch, and all transactions of the given epoch have ended. Batches with
-     * the given epoch must then be rejected.
+     * Returns whether this epoch is fenced by a newer one, and has no unfinished transaction. Tidemark must reject all
+     * batches with such an epoch.
      */
     boolean isEnded(ProducerEpoch producer) {
         return isOver(producer)

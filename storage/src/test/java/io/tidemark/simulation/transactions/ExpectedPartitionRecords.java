@@ -57,7 +57,8 @@ final class ExpectedPartitionRecords {
     /**
      * Validates a new version of the partition head, and adds its records and transactions to the expected state.
      *
-     * @return whether READ_COMMITTED consumers may now get more records
+     * @return true if a transaction has ended or the last stable offset has moved. Both can change the result of a
+     *     READ_COMMITTED fetch.
      */
     boolean observe(PartitionHead head) {
         TransactionalLogBounds last = now();
@@ -126,7 +127,8 @@ final class ExpectedPartitionRecords {
      * Remembers a new record, and checks that it was not stored before. Each record has a unique value,
      * {@code <producer>:<number>}.
      *
-     * @param ordered whether to check that each producer's records are stored in order
+     * @param ordered whether the number must be above the producer's previous one. Only idempotent and transactional
+     *     producers have this guarantee.
      */
     private void addRecord(StoredRecord found, boolean ordered) {
         String value = value(found);
@@ -156,7 +158,10 @@ final class ExpectedPartitionRecords {
         entries.add(new BatchOrMarker(offset, offset, Optional.of(transaction), List.of()));
     }
 
-    /** Checks that an ended transaction has its marker and, if aborted, its {@link AbortedTransaction} item. */
+    /**
+     * Checks that an ended transaction has its commit or abort marker. An aborted transaction must also have an
+     * {@link AbortedTransaction} item, which lets READ_COMMITTED consumers skip its records.
+     */
     private void checkReleased(ProducerTransaction transaction, long firstOffset) {
         assertThat(markers).as("%s has its marker", transaction).containsKey(transaction);
         if (!coordinator.decision(transaction).orElseThrow()) {
@@ -224,10 +229,7 @@ final class ExpectedPartitionRecords {
         assertThat(entry.transaction()).as("transaction of %s", value).isEqualTo(transaction);
     }
 
-    /**
-     * Returns the transactions that are open in this partition. READ_COMMITTED consumers must wait at their first
-     * record.
-     */
+    /** Returns the transactions that are open in this partition. */
     List<ProducerTransaction> open() {
         return List.copyOf(open.keySet());
     }

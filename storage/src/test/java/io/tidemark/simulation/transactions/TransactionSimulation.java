@@ -35,7 +35,10 @@ final class TransactionSimulation {
      */
     private static final int[] FAULTS_ONE_IN = {0, 80, 40, 15};
 
-    /** Maximum clock skew of a simulated process, in simulation steps. One step counts as {@link #stepMs} ms. */
+    /**
+     * The clock of a simulated process is wrong by at most this number times {@link #stepMs} ms. Keep it small:
+     * Tidemark's checks for transaction timeouts assume that clocks differ by at most one second.
+     */
     private static final int MAX_SKEW_STEPS = 8;
 
     private static final int MAX_PARTITIONS = 4;
@@ -43,15 +46,18 @@ final class TransactionSimulation {
     private static final int READ_ONE_IN = 4;
     private static final String FEW_BYTES = "2000";
     /**
-     * One simulated consumer is slow on purpose: it stalls on about 1 in 4 store calls. This gives maintenance time to
-     * move the data that the consumer is reading.
+     * One simulated consumer is slow on purpose: about 1 in this many of its store calls is delayed. So maintenance has
+     * time to seal or merge the batches that the consumer is reading.
      */
     private static final int FEW_CALLS = 4;
 
     private static final int MANY_CALLS = 40;
     private static final Duration MINUTE = Duration.ofMinutes(1);
 
-    /** Durations by which the simulated clock may jump forward. The longest jump makes idle producers expire. */
+    /**
+     * Durations by which the simulated clock may jump forward. After the longest jump, partitions forget their idle
+     * producers, because these expire after one day.
+     */
     private static final List<Duration> JUMPS =
             List.of(MINUTE, Duration.ofMinutes(20), Duration.ofHours(2), Duration.ofHours(25));
 
@@ -79,8 +85,8 @@ final class TransactionSimulation {
     }
 
     /**
-     * Runs the simulation. Returns the sum of the high watermarks of all partitions, so that a test can compare two
-     * simulations.
+     * Runs the simulation, and returns the sum of the high watermarks of all partitions. A test uses this to check that
+     * the same seed gives the same result.
      */
     long run() throws InterruptedException {
         if (random.nextInt(3) == 0) {
@@ -171,12 +177,13 @@ final class TransactionSimulation {
         env.clock().advance(Duration.ofMinutes(16));
         maintain(process);
         if (!jumps.isEmpty() && faults.oneIn() > 0) {
-            // Wait for the daily sweep, which requeues transactions that are missing from the maintenance queue.
+            // After a clock jump and a failed store call, a transaction can be missing from the maintenance queue. Wait
+            // for the daily sweep, which adds it again.
             passDays(process, 1);
         }
         assertNothingIsOpen();
         passDays(process, 5);
-        // Deletes the objects that became orphans during the last simulated day.
+        // The sweep runs only once a day. Run it again, to delete the objects that have become unused since then.
         MaintenanceRequest sweep = new MaintenanceRequest(MINUTE, Set.of(MaintenanceStepName.SWEEP), Set.of());
         assertThat(process.maintain(sweep).failed()).isEmpty();
         assertNothingIsOpen();

@@ -42,8 +42,8 @@ final class TransactionSimulationModel {
     /**
      * Creates a model of the records and transactions that the simulation should have stored.
      *
-     * @param readOneIn how often to check a partition with a READ_COMMITTED fetch after it has changed. For example, 4
-     *     means after one in four changes, chosen at random.
+     * @param readOneIn 4 means that the model checks about 1 in 4 changes of a partition with a READ_COMMITTED fetch.
+     *     Only changes that can affect such a fetch count.
      */
     TransactionSimulationModel(TopicEnvironment env, WrittenKeyRecorder written, Random random, int readOneIn) {
         this.env = env;

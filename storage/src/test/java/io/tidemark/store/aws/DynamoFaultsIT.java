@@ -81,7 +81,7 @@ class DynamoFaultsIT {
 
     @ParameterizedTest
     @MethodSource("quickFaults")
-    void failedConditionalWriteIsNotRetried(AwsConnectionFault fault) {
+    void conditionalWriteIsNotRetriedAfterANetworkOrServerError(AwsConnectionFault fault) {
         ItemKey key = new ItemKey("lost", "once/" + fault);
         PROXY.injectOnce("PutItem", fault);
         assertThatThrownBy(() -> items.put(key, counted(5), List.of(absent(AttributePath.of("v")))))

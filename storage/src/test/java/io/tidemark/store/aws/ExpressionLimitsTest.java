@@ -27,7 +27,10 @@ import java.util.Random;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Checks DynamoDB's limits for the largest updates of a partition head. Emulators do not check these limits. */
+/**
+ * DynamoDB limits the length of an expression and its number of operators, but emulators do not. Checks that a head
+ * update stays within these limits, even if it appends many batches.
+ */
 final class ExpressionLimitsTest {
     private static final int MAX_LENGTH = 4_096;
     private static final int MAX_OPERATORS = 300;
@@ -40,7 +43,7 @@ final class ExpressionLimitsTest {
     private long mostOperators;
 
     @Test
-    void headUpdateForManyTransactionsStaysWithinDynamoDbLimits() throws Exception {
+    void concurrentAppendsOfManyTransactionsStayWithinExpressionLimits() throws Exception {
         CheckedItemStore items = new CheckedItemStore();
         TopicEnvironment env = new TopicEnvironment(items, store.objects(), 1, new Random(3), Runnable::run);
         Tidemark process = new Tidemark(
@@ -68,8 +71,8 @@ final class ExpressionLimitsTest {
     }
 
     /**
-     * Item store that measures the DynamoDB expressions of each update. It delays head updates, so that batches queue
-     * up and are appended in one large update.
+     * Item store that measures the DynamoDB expressions of each update. It makes head updates slow, so that many
+     * batches have to wait. Tidemark then appends the waiting batches together, in one large update.
      */
     private final class CheckedItemStore extends ForwardingItemStore {
         CheckedItemStore() {

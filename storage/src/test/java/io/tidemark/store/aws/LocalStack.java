@@ -16,7 +16,7 @@ import org.testcontainers.localstack.LocalStackContainer;
  * run.
  */
 final class LocalStack {
-    /** Docker Compose file that names the LocalStack image. The tests use the same image. */
+    /** The tests read the name of the LocalStack image from this Docker Compose file. */
     private static final Path COMPOSE = Path.of("..", "localstack", "compose.yaml");
 
     private static final Pattern IMAGE = Pattern.compile("^ *image: (\\S+)$", Pattern.MULTILINE);

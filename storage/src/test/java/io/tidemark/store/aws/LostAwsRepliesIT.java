@@ -90,11 +90,13 @@ class LostAwsRepliesIT {
     }
 
     /**
-     * Returns how many head updates an append must send if its first update has this fault.
+     * Returns how many head updates an append sends if its first update has this fault. There are up to three:
      *
-     * <p>If the outcome of the first update is unknown, that update could still arrive late. So the writer sends one
-     * extra update, which makes the condition of the first one false. If the first update was not applied, the writer
-     * also sends a retry.
+     * <ol>
+     *   <li>The first update.
+     *   <li>If its outcome is unknown: an update that makes sure that the first one fails if it arrives late.
+     *   <li>If the first update was not applied: a retry.
+     * </ol>
      */
     private static int headUpdates(AwsConnectionFault fault) {
         int rejecting = fault == AwsConnectionFault.NONE || fault == AwsConnectionFault.THROTTLED ? 0 : 1;
@@ -103,7 +105,7 @@ class LostAwsRepliesIT {
     }
 
     @Test
-    void timedOutUpdateItemHasNoEffectIfItArrivesLate() {
+    void headUpdateThatArrivesAfterItsTimeoutDoesNotStoreTheRecordTwice() {
         LogWithLostRequests log = logWithOneBatch("late", WIRE.stores(AwsConnectionFault.LATE_REQUEST));
         PROXY.injectOnce("UpdateItem", AwsConnectionFault.LATE_REQUEST);
         assertThat(baseOffset(log.produce("second", 20, Optional.empty()))).isEqualTo(1);

@@ -18,15 +18,15 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that Tidemark's own count of store calls equals the number of requests that AWS (or an emulator) receives. The
- * same workload must give the same counts on the embedded store.
+ * Tidemark counts its store calls to report their cost. Checks that these counts equal the requests that the AWS SDK
+ * really sends. The same workload must give the same counts with the in-memory stores.
  */
 @NeedsAws
 class RequestCostOnAwsIT {
     private static final int APPENDS = 40;
 
     @Test
-    void meteredCallsMatchRequestsSentToAws() {
+    void storeCallsThatTidemarkCountsEqualTheRequestsSentToAws() {
         AwsSettings direct = AwsTestEndpoint.newStores();
         try (FaultProxy wire = new FaultProxy(direct.endpoint().orElseThrow());
                 AwsStores stores = AwsTestEndpoint.open(direct.withEndpoint(wire.uri()));

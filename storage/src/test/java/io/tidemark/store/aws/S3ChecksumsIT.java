@@ -38,8 +38,8 @@ class S3ChecksumsIT {
     }
 
     /**
-     * S3 rejects an upload in several parts unless the AWS SDK sends three things: 1. the checksum algorithm at the
-     * start, 2. a checksum with each part, 3. all these checksums at the end.
+     * S3 needs the checksum algorithm when a multipart upload starts, and a checksum with each part. The request that
+     * completes the upload must repeat all these checksums.
      */
     @Test
     void multipartUploadSendsChecksumsThatS3Requires() {

@@ -60,8 +60,8 @@ class S3FaultsIT {
         assertThat(WIRE.stores(fault).objects().putIfAbsent("put/" + fault, CONTENT))
                 .isTrue();
         PROXY.releaseLate();
-        // For faults that delay a call, this test uses an S3 client with a short timeout. So the retry may time out
-        // too, which causes a third request.
+        // Expect 1 request without a fault, and 2 with a fault: the first attempt and its retry. If the fault is a
+        // delay, the client has a short timeout. Then the retry may time out too, which causes a third request.
         assertThat(PROXY.sent("PutObject")).isBetween(fault == AwsConnectionFault.NONE ? 1 : 2, fault.isLate() ? 3 : 2);
         assertThat(objects.get("put/" + fault, 0, 99)).contains(CONTENT);
     }

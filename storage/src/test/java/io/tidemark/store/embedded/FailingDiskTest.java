@@ -56,7 +56,7 @@ class FailingDiskTest {
     }
 
     @Test
-    void itemWriteFailsIfTheObjectStoreCannotFsync() throws IOException {
+    void itemIsNotWrittenIfEarlierObjectsCannotBeSyncedToDisk() throws IOException {
         store.close();
         AtomicBoolean isFull = new AtomicBoolean(true);
         store = ItemStoreDiskRecorder.openStore(directory, () -> {

@@ -29,7 +29,10 @@ public final class ItemStoreDiskRecorder extends FilePathWrapper {
         FilePath.register(new ItemStoreDiskRecorder());
     }
 
-    /** The store's files: the database, the journal that makes it crash-safe, and the write-ahead log of items. */
+    /**
+     * The files of the item store. There are two journals: {@code DATABASE_JOURNAL} logs changed bytes of the database
+     * file, and {@code WRITES} logs changed items.
+     */
     enum StoreFile {
         DATABASE(""),
         DATABASE_JOURNAL(CrashSafeFileSystem.JOURNAL_SUFFIX),

@@ -101,9 +101,9 @@ class JournalTest {
     }
 
     /**
-     * After the journal (a write-ahead log) is cleared, new entries overwrite the same file. Here the power fails
-     * during such a write, before the file's first sector is overwritten. The cleared entry that was in that sector
-     * must not come back after a restart.
+     * After the journal (a write-ahead log) is cleared, new entries overwrite the old ones in the same file. Here the
+     * power fails during such a write, so the start of the file keeps its old bytes. The old entry at the start must
+     * not come back after a restart.
      */
     @Test
     void powerLossDuringOverwriteDoesNotRestoreClearedEntries() throws IOException {

@@ -108,7 +108,7 @@ class MeteredStoreTest {
     }
 
     @Test
-    void storeMeterCountsObjectRequestsAndBytes() {
+    void objectRequestsAndTheirBytesAreCounted() {
         objects.putIfAbsent("a", Bytes.utf8("0123456789"));
         objects.putIfAbsent("a", Bytes.utf8("012"));
         try (ObjectWriter writer = objects.write("b")) {
@@ -126,7 +126,7 @@ class MeteredStoreTest {
     }
 
     @Test
-    void storeMeterCountsAllConcurrentCalls() throws Exception {
+    void itemRequestsFromConcurrentThreadsAreAllCounted() throws Exception {
         ConcurrentRunner.run(16, thread -> {
             for (int i = 0; i < 100; i++) {
                 items.put(new ItemKey("p" + thread, "s"), Item.EMPTY, List.of());

@@ -129,7 +129,7 @@ class LocalObjectStoreTest extends ObjectStoreContract {
     }
 
     @Test
-    void freeSpaceCheckFailsIfTheDiskIsAlmostFull() throws IOException {
+    void checkFreeSpaceThrowsIfTheDiskIsAlmostFull() throws IOException {
         SmallObjectDiskStore.CapacityLimits limits = SmallObjectDiskStore.CapacityLimits.DEFAULT;
         try (LocalObjectStore full =
                 LocalObjectStore.open(directory.resolve("full"), diskFiles, limits, Long.MAX_VALUE)) {

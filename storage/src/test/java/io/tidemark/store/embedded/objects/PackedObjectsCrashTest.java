@@ -43,8 +43,8 @@ class PackedObjectsCrashTest {
     private final List<Map<String, Bytes>> states = new ArrayList<>(List.of(Map.of()));
 
     /**
-     * Lists the possible contents of the store after a crash, one entry for each put or delete. Failed calls have an
-     * entry too, because they may have reached the disk.
+     * Like {@link #states}, but as if each put had succeeded. A failed put may have reached the disk, so its object may
+     * exist after a crash.
      */
     private final List<Map<String, Bytes>> attempts = new ArrayList<>();
 
@@ -118,7 +118,10 @@ class PackedObjectsCrashTest {
         return files.events;
     }
 
-    /** Stores an object, and returns whether that succeeded. Injects an I/O error into about one put in four. */
+    /**
+     * Stores an object, and returns whether that succeeded. Picks a random number n below 12, and fails the n-th file
+     * operation of this put. Most puts need fewer operations, so they succeed.
+     */
     private boolean put(SmallObjectDiskStore store, String key, Bytes content, ObjectStoreDiskRecorder files) {
         int failing = random.nextInt(12);
         AtomicInteger count = new AtomicInteger();
@@ -163,8 +166,8 @@ class PackedObjectsCrashTest {
             }
         }
         for (Map.Entry<String, byte[]> file : contents.byFile.entrySet()) {
-            // A file that was created or deleted just before a crash may or may not exist afterwards. The test records
-            // such a file as empty. To cover both outcomes, restore empty files only half of the time.
+            // An empty file was just created, or was emptied to be deleted. After a real crash, such a file may or may
+            // not exist. To test both cases, restore it only half of the time.
             if (file.getValue().length > 0 || random.nextBoolean()) {
                 Files.write(crashed.resolve(file.getKey()), file.getValue());
             }

@@ -112,8 +112,8 @@ class SmallObjectDiskStoreTest {
     }
 
     /**
-     * Deleting objects 1 to 3 leaves their file mostly unused, so the store moves object 0 to a new file. Truncating
-     * the old file fails, so it keeps a stale copy of object 0.
+     * Deleting objects 1 to 3 leaves their file mostly unused, so the store copies object 0 to a new file. The store
+     * then fails to empty the old file. So a stale copy of object 0 stays on disk.
      */
     @Test
     void staleCopyDoesNotRestoreDeletedObjectOnRestart() throws IOException {
