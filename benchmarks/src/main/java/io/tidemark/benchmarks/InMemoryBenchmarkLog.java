@@ -30,8 +30,8 @@ import java.util.Optional;
  */
 final class InMemoryBenchmarkLog {
     /**
-     * Age of the first record when the log is created. Timestamps grow by one second with each append. They start far
-     * in the past, because the log rejects timestamps in the future.
+     * Age of the first record when the log is created. Each append adds one second to the timestamp, so timestamps grow
+     * faster than real time. They start far in the past, because the log rejects timestamps in the future.
      */
     private static final Duration HISTORY = Duration.ofDays(3_650);
 

@@ -14,8 +14,9 @@ import java.util.SplittableRandom;
  * Prints how many store requests and bytes a maintenance run, a lookup and a fetch need. These numbers are the same on
  * every machine.
  *
- * <p>To measure the heap usage of a merge instead, pass a new directory as argument. The log is stored there, so that
- * its data uses no heap. Use a small {@code -Xmx}: with a large heap, the result includes uncollected garbage.
+ * <p>With a new directory as argument, it instead prints the peak heap usage of merging batches into a segment. The log
+ * is stored in that directory, so that its data uses no heap. Use a small {@code -Xmx}: otherwise the peak includes
+ * uncollected garbage.
  */
 public final class MaintenanceCostReport {
     private static final Duration DAY_AND_HOUR = Duration.ofHours(25);

@@ -46,8 +46,9 @@ final class MeteredBenchmarkLog {
     private Duration passed = Duration.ZERO;
 
     /**
-     * Creates a log with this total number of partitions. Benchmarks use one topic, and a topic can have at most 1,000
-     * partitions. Any further partitions go to extra topics, which stay empty.
+     * Creates a log with this total number of partitions. The first 1,000 (the limit for one topic) belong to the topic
+     * that benchmarks use. The rest go to empty topics, to show whether idle partitions make maintenance more
+     * expensive.
      */
     MeteredBenchmarkLog(EmbeddedStore store, int partitions) {
         InstantSource system = Clock.systemUTC();
