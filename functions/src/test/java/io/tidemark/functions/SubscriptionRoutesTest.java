@@ -9,6 +9,7 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SubscriptionRoutesTest {
@@ -74,17 +75,20 @@ class SubscriptionRoutesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "{}",
-                "{\"timestamp\":\"yesterday\"}",
-                "{\"offset\":1}",
-                "{\"partition_id\":1}",
-                "{\"timestamp\":\"5\",\"partition_id\":1,\"offset\":1}"
-            })
-    void invalidSeekRequestReturns400(String body) {
+    @CsvSource(delimiter = '|', textBlock = """
+        {}                                            | timestamp is missing
+        {"timestamp":"yesterday"}                     | timestamp is not a time
+        {"offset":1}                                  | partition_id is missing
+        {"partition_id":1}                            | offset is missing
+        {"timestamp":"5","partition_id":1,"offset":1} | timestamp cannot be combined with partition_id or offset
+        """)
+    void invalidSeekRequestReturns400WithTheReason(String body, String reason) {
         put("");
-        assertThat(api.post(SUBSCRIPTION + ":seek", body).status()).isEqualTo(400);
+
+        var answer = api.post(SUBSCRIPTION + ":seek", body);
+
+        assertThat(answer.status()).isEqualTo(400);
+        assertThat(answer.json().path("message").asText()).contains(reason);
     }
 
     @ParameterizedTest

@@ -71,8 +71,10 @@ final class SubscriptionJson {
                         .orElseThrow(() -> body.invalid("timestamp", "is not a time: " + TimestampParser.EXPECTED)));
         Optional<Long> partition = body.number("partition_id", 0, Integer.MAX_VALUE);
         Optional<Long> offset = body.number("offset", 0, Long.MAX_VALUE);
-        if (timestampMs.isPresent() == (partition.isPresent() || offset.isPresent())) {
-            throw body.invalid("timestamp", "is missing: give either a time, or partition_id and offset");
+        boolean hasPosition = partition.isPresent() || offset.isPresent();
+        if (timestampMs.isPresent() == hasPosition) {
+            String problem = hasPosition ? "cannot be combined with partition_id or offset" : "is missing";
+            throw body.invalid("timestamp", problem + ": give either a time, or partition_id and offset");
         }
         if (timestampMs.isPresent()) {
             return new Seek(timestampMs, 0, 0);
