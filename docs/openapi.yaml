@@ -491,7 +491,7 @@ paths:
 
         With `Accept: text/event-stream`, a server (but not AWS Lambda) sends each record as an event, and then waits
         for new ones. The id of an event is its offset. A client that connects again with `Last-Event-ID` continues
-        there. With `limit`, the answer ends after so many records.
+        there. With `limit`, the answer ends after so many records. A server sends at most 64 such streams at a time.
       parameters:
         - name: offset
           in: query

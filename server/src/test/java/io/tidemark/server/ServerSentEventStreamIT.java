@@ -107,6 +107,27 @@ class ServerSentEventStreamIT {
     }
 
     @Test
+    void streamAboveTheLimitIsRejectedWithAnErrorThatNamesTheLimit() throws Exception {
+        try (LocalServer full = LocalServer.start(
+                ServerOptions.DEFAULT.withPort(0).withKafkaPort(0).withLocation(new DataLocation.Memory()))) {
+            new HttpApiClient(full.url()).post("/topics", "{\"topic_name\":\"g\"}");
+            URI records = full.url().resolve("/v3/clusters/local/topics/g/partitions/0/records?offset=latest");
+            HttpRequest request =
+                    HttpRequest.newBuilder(records).header("Accept", EVENTS).build();
+            for (int i = 0; i < 64; i++) {
+                assertThat(http.send(request, HttpResponse.BodyHandlers.ofLines())
+                                .statusCode())
+                        .isEqualTo(200);
+            }
+
+            HttpResponse<Stream<String>> rejected = http.send(request, HttpResponse.BodyHandlers.ofLines());
+
+            assertThat(rejected.statusCode()).isEqualTo(503);
+            assertThat(rejected.body()).singleElement().asString().contains("at most 64 event streams");
+        }
+    }
+
+    @Test
     void invalidStreamRequestReturnsAnError() throws Exception {
         produce("c", "tea");
 

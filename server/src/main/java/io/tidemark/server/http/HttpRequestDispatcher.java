@@ -7,6 +7,7 @@ import io.tidemark.server.lambda.LambdaInvokeApi;
 import io.tidemark.server.lambda.LambdaPayloadLimit;
 import io.tidemark.server.lambda.LocalApiGateway;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -106,22 +107,19 @@ public final class HttpRequestDispatcher implements AutoCloseable {
             }
         } catch (RejectedExecutionException e) {
             LOG.debug("rejected a request: too many long polls are waiting for records", e);
-            exchange.send(busy());
+            exchange.send(busy(MAX_LONG_POLLS, "requests that wait for records"));
         }
     }
 
-    private static HttpReply busy() {
-        return HttpReply.error(
-                        503,
-                        "The server is busy: it handles at most " + MAX_LONG_POLLS
-                                + " requests that wait for records at a time")
+    private static HttpReply busy(int limit, String limited) {
+        return HttpReply.error(503, "The server is busy: it handles at most " + limit + " " + limited + " at a time")
                 .with("Retry-After", "1");
     }
 
     private void stream(HttpRequest request, HttpExchange exchange) {
         CompletableFuture<?> unused = exchange.ended().thenRun(streams::decrementAndGet);
         if (streams.incrementAndGet() > MAX_STREAMS) {
-            exchange.send(busy());
+            exchange.send(busy(MAX_STREAMS, "event streams"));
             return;
         }
         ServerSentEventStream.Server server =
@@ -130,9 +128,9 @@ public final class HttpRequestDispatcher implements AutoCloseable {
     }
 
     private HttpReply answerForStream(HttpRequest request) {
-        AtomicReference<HttpReply> reply = new AtomicReference<>(busy());
+        AtomicReference<HttpReply> reply = new AtomicReference<>();
         largeCalls.run(Optional.empty(), () -> reply.set(answer(request)));
-        return reply.get();
+        return Objects.requireNonNull(reply.get());
     }
 
     RequestMetrics metrics() {
