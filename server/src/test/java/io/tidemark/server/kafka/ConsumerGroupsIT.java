@@ -29,6 +29,7 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.UnknownMemberIdException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -192,6 +193,27 @@ final class ConsumerGroupsIT {
 
             consumer.commitSync(Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(5)));
             assertThat(recordsOfGroups()).isEqualTo(before + 1);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"classic", "consumer"})
+    void repeatedCommitOfNonMemberIsRejectedOnceTheGroupHasMembers(String protocol) throws Exception {
+        produce("orders", 0, 1);
+        Map<TopicPartition, OffsetAndMetadata> start =
+                Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(0));
+        try (Admin admin = server.admin();
+                KafkaConsumer<String, String> consumer = member("shop", protocol)) {
+            admin.alterConsumerGroupOffsets("shop", start).all().get();
+            long before = recordsOfGroups();
+            admin.alterConsumerGroupOffsets("shop", start).all().get();
+            assertThat(recordsOfGroups()).isEqualTo(before);
+
+            consumer.subscribe(List.of("orders"));
+            assertThat(read(consumer, 1)).hasSize(1);
+
+            assertThatThrownBy(admin.alterConsumerGroupOffsets("shop", start).all()::get)
+                    .hasCauseInstanceOf(UnknownMemberIdException.class);
         }
     }
 

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
@@ -54,8 +55,8 @@ final class UnchangedOffsetCommitFilter {
     }
 
     /**
-     * Returns a success response if a current group member repeats a recently stored offset commit. Returns empty if
-     * the coordinator must handle the commit.
+     * Returns a success response if the commit repeats a recently stored one, and its sender may still commit. Returns
+     * empty if the coordinator must handle the commit.
      */
     CompletableFuture<Optional<OffsetCommitResponseData>> answer(
             GroupCoordinator coordinator, RequestContext context, OffsetCommitRequestData commit) {
@@ -65,11 +66,24 @@ final class UnchangedOffsetCommitFilter {
         if (!isRecent) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        return isMember(coordinator, context, commit)
+        // Admin tools and consumers that choose their own partitions commit without joining the group. Kafka allows
+        // this only while the group has no members.
+        CompletableFuture<Boolean> mayCommit = commit.generationIdOrMemberEpoch() == NO_GENERATION
+                ? isEmptyGroup(coordinator, context, commit.groupId())
+                : isMember(coordinator, context, commit);
+        return mayCommit
                 .thenCombine(
                         committed(coordinator, context, commit),
-                        (isMember, committed) -> isMember && committed.equals(offsets(commit)))
+                        (isAllowed, committed) -> isAllowed && committed.equals(offsets(commit)))
                 .thenApply(changesNothing -> changesNothing ? Optional.of(success(commit)) : Optional.empty());
+    }
+
+    /** Returns whether the group has no members. Always returns false for a group with the new consumer protocol. */
+    private static CompletableFuture<Boolean> isEmptyGroup(
+            GroupCoordinator coordinator, RequestContext context, String groupId) {
+        return coordinator
+                .describeGroups(context, List.of(groupId))
+                .thenApply(groups -> GroupState.parse(groups.get(0).groupState()) == GroupState.EMPTY);
     }
 
     /**
@@ -78,8 +92,7 @@ final class UnchangedOffsetCommitFilter {
      */
     private CompletableFuture<Boolean> isMember(
             GroupCoordinator coordinator, RequestContext context, OffsetCommitRequestData commit) {
-        boolean isSimple = commit.generationIdOrMemberEpoch() == NO_GENERATION;
-        if (isSimple || modernMembers.get(commit.memberId()).isPresent()) {
+        if (modernMembers.get(commit.memberId()).isPresent()) {
             return CompletableFuture.completedFuture(true);
         }
         HeartbeatRequestData heartbeat = new HeartbeatRequestData()
