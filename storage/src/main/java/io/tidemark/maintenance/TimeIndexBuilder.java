@@ -7,6 +7,7 @@ import io.tidemark.layout.TimeIndexEntry;
 import io.tidemark.partition.LogIterator;
 import io.tidemark.store.ItemCondition;
 import io.tidemark.store.ItemIterator;
+import io.tidemark.store.ItemQueryResult;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ItemValue;
@@ -20,6 +21,8 @@ import java.util.function.BooleanSupplier;
  * interrupted, the next one continues where it has stopped. Used by one thread.
  */
 final class TimeIndexBuilder {
+    private static final int ENTRIES_PER_QUERY = 100;
+
     private final ItemStore items;
     private final PartitionId partition;
     private final long oldVersion;
@@ -48,14 +51,21 @@ final class TimeIndexBuilder {
 
     /**
      * Returns the last entry that an earlier, interrupted run wrote to the new time index. Indexing resumes at that
-     * entry. Returns empty if there is none, or if its offset is not between the log start and the tail. Indexing then
-     * begins at the log start.
+     * entry. Skips entries whose offset is not between the log start and the tail. If no entry is left, indexing begins
+     * at the log start.
      */
     private Optional<TimeIndexEntry> highestEntry(PartitionHead head) {
-        return ItemIterator.first(items, TimeIndexEntry.atOrBelow(partition, newVersion, Long.MAX_VALUE, 1))
-                .map(found -> TimeIndexEntry.decode(found.key(), found.item()))
-                .filter(entry -> entry.offset() > head.offsets().low()
-                        && entry.offset() < head.offsets().sealed());
+        ItemIterator highestFirst = new ItemIterator(
+                items, TimeIndexEntry.atOrBelow(partition, newVersion, Long.MAX_VALUE, ENTRIES_PER_QUERY));
+        while (highestFirst.hasNext()) {
+            ItemQueryResult.ItemWithKey found = highestFirst.next();
+            TimeIndexEntry entry = TimeIndexEntry.decode(found.key(), found.item());
+            if (entry.offset() > head.offsets().low()
+                    && entry.offset() < head.offsets().sealed()) {
+                return Optional.of(entry);
+            }
+        }
+        return Optional.empty();
     }
 
     /**

@@ -233,6 +233,27 @@ final class RebuildTimeIndexStepTest {
         assertThat(log.entries(2)).isEqualTo(expected(1, PARTS + 1, LogWithStoreCallCounter.begin(1)));
     }
 
+    /** The first run writes an entry with a far future timestamp. Then the page of that entry is deleted too. */
+    @Test
+    void timeIndexRebuildResumesDespiteAnOldEntryWithALargerTimestamp() {
+        LogWithStoreCallCounter log = new LogWithStoreCallCounter(0, 0);
+        log.page(SweepEnvironment.START.plus(FAR).toEpochMilli());
+        log.page(SweepEnvironment.START.plus(FAR).toEpochMilli() - 1);
+        for (int i = 2; i < PARTS; i++) {
+            log.page(LogWithStoreCallCounter.timestampMs(i));
+        }
+        log.moveLow(1);
+        runWithTimeFor(log, 1);
+        log.moveLow(2);
+
+        for (int runs = 0; runWithTimeFor(log, 3) instanceof MaintenanceStepResult.Unfinished; runs++) {
+            assertThat(runs).isLessThan(PARTS);
+        }
+
+        assertThat(log.head().sealedMax().maxTimestampMs()).isEqualTo(LogWithStoreCallCounter.timestampMs(PARTS - 1));
+        assertThat(log.entries(2)).containsAll(expected(2, PARTS, LogWithStoreCallCounter.begin(2)));
+    }
+
     @Test
     void interruptedTimeIndexRebuildRestartsIfIndexedRecordsWereDeleted() {
         LogWithStoreCallCounter log = logWithLargestTimestampFirst();
