@@ -30,10 +30,6 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
     private static final int OK = 200;
     private static final int UNAVAILABLE = 503;
 
-    private final HttpClient http = HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(CONNECT_TIMEOUT)
-            .build();
     private final String clusterId;
     private final Duration timeout;
     /** Actions that {@link #close} runs to cancel the HTTP calls in progress, one for each call. */
@@ -55,7 +51,8 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
                 .header("Content-Type", "application/json")
                 .POST(HttpRequest.BodyPublishers.ofByteArray(event))
                 .build();
-        CompletableFuture<HttpResponse<byte[]>> call = http.sendAsync(request, HttpResponse.BodyHandlers.ofByteArray());
+        CompletableFuture<HttpResponse<byte[]>> call =
+                LazyClient.HTTP.sendAsync(request, HttpResponse.BodyHandlers.ofByteArray());
         Runnable cancellation = () -> call.cancel(true);
         cancellations.add(cancellation);
         try {
@@ -110,5 +107,13 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
             return new Answer.Failed(Optional.empty(), error.orElse("HTTP status " + status));
         }
         return LambdaKafkaEventCodec.answer(response.body(), records);
+    }
+
+    /** Creates the HTTP client at the first delivery. It loads TLS certificates, which would slow the server's start. */
+    private static final class LazyClient {
+        private static final HttpClient HTTP = HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .connectTimeout(CONNECT_TIMEOUT)
+                .build();
     }
 }
