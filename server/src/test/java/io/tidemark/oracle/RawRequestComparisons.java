@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Tests that send the same requests to a Kafka broker and to Tidemark's server, and compare the responses. They run as
- * a part of {@link KafkaComparisonsOverNetworkIT}, to share its broker.
+ * a part of {@link NetworkComparisons}, to share its broker.
  */
 abstract class RawRequestComparisons {
     private static final Set<Errors> NOT_READY = Set.of(

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
  * Repeats the tests that compare Tidemark with a Kafka broker. Here, Tidemark receives the same network requests as the
  * broker. In the original tests, it receives method calls.
  */
-class KafkaComparisonsOverNetworkIT {
+public abstract class NetworkComparisons {
     private static final List<AutoCloseable> OPEN = new ArrayList<>();
 
     @AfterEach
