@@ -176,6 +176,19 @@
         <configuration>
           <!-- These tests run long enough for the optimizing JIT compiler. Limited inlining makes it cheaper. -->
           <argLine>@{argLine} ${test.jvm} -XX:FreqInlineSize=35 -XX:InlineSmallCode=1000</argLine>
+          <forkCount>1</forkCount>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <forkCount>1</forkCount>
+          <!-- These tests often wait for the Kafka broker or an emulator, so four classes run at the same time. -->
+          <systemPropertyVariables>
+            <junit.jupiter.execution.parallel.config.fixed.parallelism>4</junit.jupiter.execution.parallel.config.fixed.parallelism>
+            <junit.jupiter.execution.parallel.config.fixed.max-pool-size>4</junit.jupiter.execution.parallel.config.fixed.max-pool-size>
+          </systemPropertyVariables>
         </configuration>
       </plugin>
     </plugins>

@@ -9,7 +9,10 @@ import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 
-/** Captures the log messages of Tidemark's classes until this object is closed, so that a test can check them. */
+/**
+ * Captures the log messages of Tidemark's classes until this object is closed, so that a test can check them. The test
+ * class must be {@code @Isolated}. Otherwise it also gets the messages of other tests that run at the same time.
+ */
 final class CapturedLogMessages implements AutoCloseable {
     private final Logger logger = Logger.getLogger("io.tidemark");
     private final List<String> lines = new ArrayList<>();

@@ -41,6 +41,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.logging.Level;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -48,6 +49,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Tests that a conflict or store failure while aborting one expired transaction does not stop other aborts. Each test
  * has three expired transactions, and injects the problem into the second one.
  */
+@Isolated("captures the log")
 final class EndTransactionsConflictTest {
     private static final int TRANSACTIONS = 3;
     private static final int CONTESTED = 1;

@@ -14,10 +14,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.logging.Level;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Tests {@link LogIterator}, including logs in which a page is missing because of a concurrent merge or damaged data.
  */
+@Isolated("captures the log")
 final class LogIteratorTest {
     private static final int PAGE = ConcurrentChangeEnvironment.PAGE;
 

@@ -13,8 +13,10 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.logging.Level;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Tests two metrics of maintenance: the time since its previous run, and the age of the oldest unmerged batch. */
+@Isolated("captures the log")
 final class MaintenanceLagsTest {
     private static final Duration MINUTE = Duration.ofMinutes(1);
     private static final Duration HOUR = Duration.ofHours(1);

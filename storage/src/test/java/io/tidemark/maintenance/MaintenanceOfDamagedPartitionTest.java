@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.logging.Level;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Runs maintenance while one partition has damaged data. Maintenance must still handle the other partitions, and must
  * not delete any data because of the damage.
  */
+@Isolated("captures the log")
 final class MaintenanceOfDamagedPartitionTest {
     private static final int SEGMENT_END = ConcurrentChangeEnvironment.PAGE;
     private static final int BYTE_OF_THE_RECORDS = 65;

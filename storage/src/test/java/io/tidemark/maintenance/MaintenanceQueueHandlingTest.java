@@ -26,6 +26,7 @@ import java.util.concurrent.Executors;
 import java.util.logging.Level;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests how a maintenance run handles the entries of its queue. In some tests, entries are damaged, or partitions are
  * slow or fail.
  */
+@Isolated("captures the log")
 final class MaintenanceQueueHandlingTest {
     private static final int PARTITIONS = 40;
     private static final int READ_AT_ONCE = 100;

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.IntConsumer;
 import java.util.logging.Level;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Injects a concurrent change or a store failure between the read and the commit of a maintenance step. The partition
  * must stay intact, and a later maintenance run must complete the step.
  */
+@Isolated("captures the log")
 final class MaintenanceStepConflictTest {
     private static final int OTHERS = ConcurrentChangeEnvironment.PARTITIONS - 1;
 

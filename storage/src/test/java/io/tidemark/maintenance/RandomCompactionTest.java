@@ -23,6 +23,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Runs random appends, deletions and maintenance runs on a compacted partition. Maintenance runs can overlap, fail or
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  *
  * <p>{@link SeededTestRunner} explains how to repeat a failed sequence, and how to run more of them.
  */
+@ResourceLock(SilencedLogger.LOCK)
 final class RandomCompactionTest {
     private static final int STEPS = 60;
     private static final int CHECK_EVERY = 6;

@@ -12,6 +12,9 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * thousands of log lines on purpose.
  */
 public final class SilencedLogger implements BeforeAllCallback, AfterAllCallback {
+    /** The JUnit {@code @ResourceLock} that test classes need if they silence the same logger. */
+    public static final String LOCK = "silenced logger";
+
     /**
      * This reference keeps the logger from being garbage collected during the tests. Otherwise Java would create a new
      * logger with the same name, which is not turned off.

@@ -6,11 +6,13 @@ import io.tidemark.store.SeededTestRunner;
 import io.tidemark.store.SilencedLogger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Runs random simulations of transactions, with producers, consumers and maintenance. To repeat a failed simulation,
  * see {@link SeededTestRunner}.
  */
+@ResourceLock(SilencedLogger.LOCK)
 final class TransactionSimulationTest {
     /** Turns off Tidemark's log messages, because thousands of store calls fail here on purpose. */
     @RegisterExtension

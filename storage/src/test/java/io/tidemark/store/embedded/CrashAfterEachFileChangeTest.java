@@ -21,11 +21,13 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Checks that a crash never loses an acknowledged write. First records every file change that a store makes. Then
  * reopens the store with the files as they were after each change.
  */
+@ResourceLock(ItemStoreDiskRecorder.LOCK)
 class CrashAfterEachFileChangeTest {
     private static final int UPDATES = 180;
     private static final int KEYS = 9;

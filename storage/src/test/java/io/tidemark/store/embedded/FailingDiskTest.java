@@ -22,10 +22,12 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that the item store reports errors on a full or broken disk, and loses no acknowledged write. */
+@ResourceLock(ItemStoreDiskRecorder.LOCK)
 class FailingDiskTest {
     private static final ItemKey KEY = new ItemKey("p", "s");
     private static final ItemKey OTHER = new ItemKey("p", "other");

@@ -20,6 +20,9 @@ import org.h2.store.fs.FilePathWrapper;
  * Several threads may write to that store. For the object store, see {@code ObjectStoreDiskRecorder}.
  */
 public final class ItemStoreDiskRecorder extends FilePathWrapper {
+    /** The JUnit {@code @ResourceLock} that each test class needs to use this recorder. */
+    static final String LOCK = "item store disk recorder";
+
     private static final int SMALL_JOURNAL_BYTES = 60_000;
     private static final String SCHEME = "recorded";
     private static final String FILE_NAME = "items.mv";

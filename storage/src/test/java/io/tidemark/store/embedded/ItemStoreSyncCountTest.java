@@ -17,8 +17,10 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Checks that the embedded item store needs few fsyncs for many writes, and that its file stays small. */
+@ResourceLock(ItemStoreDiskRecorder.LOCK)
 class ItemStoreSyncCountTest {
     private static final ItemKey HEAD = new ItemKey("p", "H");
     private static final long MIB = 1024 * 1024;
