@@ -34,8 +34,8 @@ import io.tidemark.produce.ProduceRequest;
 import io.tidemark.produce.RecordAppendResult;
 import io.tidemark.produce.RecordProduceService;
 import io.tidemark.producer.ProducerEpoch;
+import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
-import io.tidemark.record.WriteStartDeadline;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.RuntimeEnvironment;
@@ -290,7 +290,7 @@ public final class Tidemark {
      *     added, and the existing ones get OPERATION_NOT_ATTEMPTED.
      */
     public List<ResultOrError<TopicPartition>> addToTransaction(
-            String transactionalId, ProducerEpoch producer, List<TopicPartition> added, WriteStartDeadline deadline) {
+            String transactionalId, ProducerEpoch producer, List<TopicPartition> added, RequestDeadline deadline) {
         return addPartitions.add(transactionalId, producer, added, deadline);
     }
 

@@ -4,7 +4,7 @@ import io.tidemark.delivery.SubscriberInvoker;
 import io.tidemark.delivery.SubscriptionService;
 import io.tidemark.functions.delivery.HttpSubscriberInvoker;
 import io.tidemark.functions.delivery.SubscriberInvocationConfig;
-import io.tidemark.record.WriteStartDeadline;
+import io.tidemark.record.RequestDeadline;
 import io.tidemark.server.lambda.LocalLambdaFunction;
 import io.tidemark.server.lambda.ScheduledFunctionInvoker;
 import io.tidemark.store.ItemStore;
@@ -95,7 +95,7 @@ final class LocalSubscriptionDelivery implements AutoCloseable {
     }
 
     private void deliver(SubscribedPartition partition) {
-        WriteStartDeadline deadline = WriteStartDeadline.whileWanted(() -> !threads.isShutdown());
+        RequestDeadline deadline = RequestDeadline.whileWanted(() -> !threads.isShutdown());
         run(() -> subscriptions.orElseThrow().deliver(partition, invoker, deadline));
     }
 

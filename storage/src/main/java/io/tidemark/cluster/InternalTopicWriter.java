@@ -13,8 +13,8 @@ import io.tidemark.produce.ProduceRequest;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.producer.ProducerTransaction;
 import io.tidemark.record.KafkaError;
+import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
-import io.tidemark.record.WriteStartDeadline;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.ItemCondition;
 import io.tidemark.store.ItemUpdate;
@@ -102,7 +102,7 @@ public final class InternalTopicWriter {
             String transactionalId,
             ProducerEpoch producer,
             boolean addIfMissing,
-            WriteStartDeadline deadline) {
+            RequestDeadline deadline) {
         return PartitionErrorConverter.guard(
                 partition,
                 () -> partitions
@@ -122,7 +122,7 @@ public final class InternalTopicWriter {
     public ResultOrError<BatchAppendResult> append(
             PartitionBatch batch, Optional<String> transactionalId, boolean adds, ProduceRequest.Leader leader) {
         ProduceRequest request =
-                new ProduceRequest(transactionalId, List.of(batch), adds, WriteStartDeadline.NONE, Optional.of(leader));
+                new ProduceRequest(transactionalId, List.of(batch), adds, RequestDeadline.NONE, Optional.of(leader));
         return append.produce(request).get(0);
     }
 }

@@ -16,8 +16,8 @@ import io.tidemark.log.PartitionFetcher;
 import io.tidemark.partition.TopicPartitionLookup;
 import io.tidemark.partition.TopicPartitionLookup.ResolvedPartition;
 import io.tidemark.produce.BatchAppendResult;
+import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
-import io.tidemark.record.WriteStartDeadline;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.subscription.SubscriptionStore;
@@ -76,7 +76,7 @@ final class PartitionDeliveryWorker {
      *
      * @param deadline no invocation of the subscribed function starts after this time
      */
-    void run(SubscribedPartition id, SubscriberInvoker invoker, WriteStartDeadline deadline) {
+    void run(SubscribedPartition id, SubscriberInvoker invoker, RequestDeadline deadline) {
         // Read the cursor (the stored delivery position) first, and the subscription second. A subscription is created
         // before its cursors, so a cursor without a subscription is then safe to delete. With the reads swapped, a new
         // subscription could appear between them, and we would delete its valid cursor.
@@ -121,7 +121,7 @@ final class PartitionDeliveryWorker {
         private final Subscription subscription;
         private final ResolvedPartition partition;
         private final SubscriberInvoker invoker;
-        private final WriteStartDeadline deadline;
+        private final RequestDeadline deadline;
         private final DeliveryRetryPolicy rules;
         private final long holder = environment.random().nextLong();
         private Optional<FetchedBatches> ahead = Optional.empty();
@@ -131,7 +131,7 @@ final class PartitionDeliveryWorker {
                 Subscription subscription,
                 ResolvedPartition partition,
                 SubscriberInvoker invoker,
-                WriteStartDeadline deadline) {
+                RequestDeadline deadline) {
             this.id = id;
             this.subscription = subscription;
             this.partition = partition;

@@ -17,8 +17,8 @@ import io.tidemark.partition.TopicPartitionLookup;
 import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.ProduceRequest;
 import io.tidemark.record.KafkaError;
+import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
-import io.tidemark.record.WriteStartDeadline;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.subscription.SubscriptionStore;
@@ -319,7 +319,7 @@ public final class SubscriptionService {
      *
      * @param deadline no new invocation starts after this time
      */
-    public void deliver(SubscribedPartition partition, SubscriberInvoker invoker, WriteStartDeadline deadline) {
+    public void deliver(SubscribedPartition partition, SubscriberInvoker invoker, RequestDeadline deadline) {
         delivery.run(partition, invoker, deadline);
     }
 }

@@ -1,6 +1,6 @@
 package io.tidemark.maintenance;
 
-import io.tidemark.record.WriteStartDeadline;
+import io.tidemark.record.RequestDeadline;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.ForwardingItemStore;
 import io.tidemark.store.Item;
@@ -18,9 +18,9 @@ import java.util.List;
  */
 final class DeadlineEnforcingItemStore extends ForwardingItemStore {
     private final Clock clock;
-    private final WriteStartDeadline deadline;
+    private final RequestDeadline deadline;
 
-    DeadlineEnforcingItemStore(ItemStore items, Clock clock, WriteStartDeadline deadline) {
+    DeadlineEnforcingItemStore(ItemStore items, Clock clock, RequestDeadline deadline) {
         super(items);
         this.clock = clock;
         this.deadline = deadline;

@@ -1,6 +1,6 @@
 package io.tidemark.maintenance;
 
-import io.tidemark.record.WriteStartDeadline;
+import io.tidemark.record.RequestDeadline;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -49,8 +49,8 @@ final class MaintenanceTimeLimits {
      * Returns the time after which this maintenance run must not write to partitions. By then, the data that the run
      * has read may be stale.
      */
-    WriteStartDeadline writeDeadline() {
-        return new WriteStartDeadline(start.plus(MaintenanceRunner.MAX_RUN_TIME));
+    RequestDeadline writeDeadline() {
+        return new RequestDeadline(start.plus(MaintenanceRunner.MAX_RUN_TIME));
     }
 
     boolean isOverForPartitions() {

@@ -10,9 +10,9 @@ import io.tidemark.producer.ProducerState;
 import io.tidemark.producer.ProducerTransaction;
 import io.tidemark.producer.TransactionalBatchRules;
 import io.tidemark.record.KafkaErrorDetails;
+import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.record.ValidatedBatch;
-import io.tidemark.record.WriteStartDeadline;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.TopicPartition;
 import java.util.List;
@@ -52,7 +52,7 @@ final class PendingBatch {
     record Client(
             Optional<String> transactionalId,
             boolean addsPartitions,
-            WriteStartDeadline deadline,
+            RequestDeadline deadline,
             Optional<ProduceRequest.Leader> leader) {}
 
     /**
@@ -130,7 +130,7 @@ final class PendingBatch {
         return client.addsPartitions();
     }
 
-    WriteStartDeadline deadline() {
+    RequestDeadline deadline() {
         return client.deadline();
     }
 

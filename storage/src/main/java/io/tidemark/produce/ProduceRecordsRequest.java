@@ -2,7 +2,7 @@ package io.tidemark.produce;
 
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.ProducerIdAndSequence;
-import io.tidemark.record.WriteStartDeadline;
+import io.tidemark.record.RequestDeadline;
 import io.tidemark.topic.TopicName;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +25,7 @@ public record ProduceRecordsRequest(
         Optional<ProducerIdAndSequence> producer,
         Optional<String> transactionalId,
         Optional<String> idempotencyKey,
-        WriteStartDeadline deadline) {
+        RequestDeadline deadline) {
 
     /**
      * A record and its partition.
@@ -51,11 +51,11 @@ public record ProduceRecordsRequest(
             List<RecordWithPartition> records,
             Optional<ProducerIdAndSequence> producer,
             Optional<String> transactionalId) {
-        this(topic, records, producer, transactionalId, Optional.empty(), WriteStartDeadline.NONE);
+        this(topic, records, producer, transactionalId, Optional.empty(), RequestDeadline.NONE);
     }
 
     /** Returns the same request with this deadline. */
-    public ProduceRecordsRequest within(WriteStartDeadline other) {
+    public ProduceRecordsRequest within(RequestDeadline other) {
         return new ProduceRecordsRequest(topic, records, producer, transactionalId, idempotencyKey, other);
     }
 

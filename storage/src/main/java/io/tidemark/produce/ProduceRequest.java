@@ -1,7 +1,7 @@
 package io.tidemark.produce;
 
 import io.tidemark.producer.ProducerTransaction;
-import io.tidemark.record.WriteStartDeadline;
+import io.tidemark.record.RequestDeadline;
 import java.util.List;
 import java.util.Optional;
 
@@ -19,7 +19,7 @@ public record ProduceRequest(
         Optional<String> transactionalId,
         List<PartitionBatch> batches,
         boolean addsPartitions,
-        WriteStartDeadline deadline,
+        RequestDeadline deadline,
         Optional<Leader> leader) {
     public ProduceRequest {
         batches = List.copyOf(batches);
@@ -42,17 +42,17 @@ public record ProduceRequest(
             Optional<String> transactionalId,
             List<PartitionBatch> batches,
             boolean addsPartitions,
-            WriteStartDeadline deadline) {
+            RequestDeadline deadline) {
         this(transactionalId, batches, addsPartitions, deadline, Optional.empty());
     }
 
     /** Creates a client request that needs no earlier AddPartitionsToTxn, as in Kafka 4.0. */
-    public ProduceRequest(Optional<String> transactionalId, List<PartitionBatch> batches, WriteStartDeadline deadline) {
+    public ProduceRequest(Optional<String> transactionalId, List<PartitionBatch> batches, RequestDeadline deadline) {
         this(transactionalId, batches, true, deadline);
     }
 
     /** Creates a request without a deadline. */
     public ProduceRequest(Optional<String> transactionalId, List<PartitionBatch> batches) {
-        this(transactionalId, batches, WriteStartDeadline.NONE);
+        this(transactionalId, batches, RequestDeadline.NONE);
     }
 }

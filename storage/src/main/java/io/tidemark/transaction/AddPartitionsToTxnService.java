@@ -6,8 +6,8 @@ import io.tidemark.partition.TopicPartitionLookup.ResolvedPartition;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.producer.ProducerTransaction;
 import io.tidemark.record.KafkaError;
+import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
-import io.tidemark.record.WriteStartDeadline;
 import io.tidemark.topic.TopicPartition;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +28,7 @@ public final class AddPartitionsToTxnService {
      * @return one result for each partition, in the order of the list
      */
     public List<ResultOrError<TopicPartition>> add(
-            String transactionalId, ProducerEpoch producer, List<TopicPartition> added, WriteStartDeadline deadline) {
+            String transactionalId, ProducerEpoch producer, List<TopicPartition> added, RequestDeadline deadline) {
         List<ResultOrError<ResolvedPartition>> answers = added.stream()
                 .map(partition -> PartitionErrorConverter.guard(partition, () -> partitions.findWritable(partition)))
                 .toList();

@@ -1,6 +1,6 @@
 package io.tidemark.transaction;
 
-import io.tidemark.record.WriteStartDeadline;
+import io.tidemark.record.RequestDeadline;
 
 /**
  * Request to commit or abort a transaction: Kafka's EndTxn. The values come from the client and are not
@@ -17,12 +17,12 @@ public record EndTransactionRequest(
         int producerEpoch,
         boolean committed,
         boolean newEpoch,
-        WriteStartDeadline deadline) {
+        RequestDeadline deadline) {
 
     /** Creates a request without a deadline. */
     public EndTransactionRequest(
             String transactionalId, long producerId, int producerEpoch, boolean committed, boolean newEpoch) {
-        this(transactionalId, producerId, producerEpoch, committed, newEpoch, WriteStartDeadline.NONE);
+        this(transactionalId, producerId, producerEpoch, committed, newEpoch, RequestDeadline.NONE);
     }
 
     /** Creates a request that also bumps the producer epoch, as clients since Kafka 4.0 expect. */

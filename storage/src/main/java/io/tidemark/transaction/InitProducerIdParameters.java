@@ -1,6 +1,6 @@
 package io.tidemark.transaction;
 
-import io.tidemark.record.WriteStartDeadline;
+import io.tidemark.record.RequestDeadline;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -18,7 +18,7 @@ public record InitProducerIdParameters(
         Duration timeout,
         Optional<Long> producerId,
         Optional<Integer> producerEpoch,
-        WriteStartDeadline deadline) {
+        RequestDeadline deadline) {
 
     /** Creates a request without a deadline. */
     public InitProducerIdParameters(
@@ -26,7 +26,7 @@ public record InitProducerIdParameters(
             Duration timeout,
             Optional<Long> producerId,
             Optional<Integer> producerEpoch) {
-        this(transactionalId, timeout, producerId, producerEpoch, WriteStartDeadline.NONE);
+        this(transactionalId, timeout, producerId, producerEpoch, RequestDeadline.NONE);
     }
 
     /** Returns the request of a new producer, which has no producer id yet. */

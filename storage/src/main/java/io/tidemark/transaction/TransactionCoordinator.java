@@ -9,8 +9,8 @@ import io.tidemark.producer.ProducerTransaction;
 import io.tidemark.producer.TransactionalId;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
+import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
-import io.tidemark.record.WriteStartDeadline;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.StoreUnavailableException;
@@ -112,7 +112,7 @@ public final class TransactionCoordinator {
     /** Adds partitions to the producer's transaction, without a deadline. */
     public ResultOrError<ProducerTransaction> addPartitions(
             String transactionalId, ProducerEpoch producer, List<ResolvedPartition> partitions, boolean adds) {
-        return addPartitions(transactionalId, producer, partitions, adds, WriteStartDeadline.NONE);
+        return addPartitions(transactionalId, producer, partitions, adds, RequestDeadline.NONE);
     }
 
     /**
@@ -129,7 +129,7 @@ public final class TransactionCoordinator {
             ProducerEpoch producer,
             List<ResolvedPartition> partitions,
             boolean adds,
-            WriteStartDeadline deadline) {
+            RequestDeadline deadline) {
         Instant now = environment.clock().instant();
         Set<PartitionInTransaction> added = partitions.stream()
                 .map(found -> new PartitionInTransaction(found.topic().name(), found.id()))

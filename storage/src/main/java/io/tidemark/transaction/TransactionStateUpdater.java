@@ -5,8 +5,8 @@ import io.tidemark.layout.TransactionState;
 import io.tidemark.producer.TransactionalId;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
+import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
-import io.tidemark.record.WriteStartDeadline;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.StoreUnavailableException;
 import java.time.Clock;
@@ -54,7 +54,7 @@ final class TransactionStateUpdater {
      */
     ResultOrError<TransactionItem> apply(
             TransactionalId id,
-            WriteStartDeadline deadline,
+            RequestDeadline deadline,
             Function<Optional<TransactionItem>, TransactionCoordinatorDecision> rule) {
         try {
             return tryToApply(id, deadline, rule);
@@ -76,7 +76,7 @@ final class TransactionStateUpdater {
      */
     private ResultOrError<TransactionItem> tryToApply(
             TransactionalId id,
-            WriteStartDeadline deadline,
+            RequestDeadline deadline,
             Function<Optional<TransactionItem>, TransactionCoordinatorDecision> rule) {
         Optional<TransactionItem> item = store.cached(id);
         boolean isFresh = item.isEmpty();

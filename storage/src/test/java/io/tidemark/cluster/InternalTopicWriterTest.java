@@ -13,8 +13,8 @@ import io.tidemark.produce.ProduceRequest;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.producer.ProducerTransaction;
 import io.tidemark.record.KafkaError;
+import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
-import io.tidemark.record.WriteStartDeadline;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.FaultInjector.Loss;
 import io.tidemark.simulation.StoreCall;
@@ -68,8 +68,8 @@ class InternalTopicWriterTest {
         for (long transaction = 0; transaction < 2; transaction++) {
             ProducerEpoch producer =
                     value(process.initProducer(InitProducerIdParameters.begin(Optional.of(ID), Duration.ofMinutes(1))));
-            ProducerTransaction joined = value(process.internalTopicWriter()
-                    .addToTransaction(OFFSETS, ID, producer, true, WriteStartDeadline.NONE));
+            ProducerTransaction joined = value(
+                    process.internalTopicWriter().addToTransaction(OFFSETS, ID, producer, true, RequestDeadline.NONE));
             for (long i = 0; i < 3; i++) {
                 // each transaction takes 4 offsets: three for its batches, and one for its marker
                 assertThat(value(append(process, producer, joined)).baseOffset())
@@ -92,8 +92,8 @@ class InternalTopicWriterTest {
             value(process.internalTopicWriter().becomeLeader(OFFSETS, Optional.empty(), "leader"));
             ProducerEpoch producer =
                     value(process.initProducer(InitProducerIdParameters.begin(Optional.of(ID), Duration.ofMinutes(1))));
-            ProducerTransaction joined = value(process.internalTopicWriter()
-                    .addToTransaction(OFFSETS, ID, producer, true, WriteStartDeadline.NONE));
+            ProducerTransaction joined = value(
+                    process.internalTopicWriter().addToTransaction(OFFSETS, ID, producer, true, RequestDeadline.NONE));
             gate.lose(StoreCall::isHeadUpdate, 1, loss);
 
             assertThat(value(append(process, producer, joined)).baseOffset()).isZero();

@@ -10,8 +10,8 @@ import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.CompressionCodec;
 import io.tidemark.record.NewRecord;
+import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.StoredRecord;
-import io.tidemark.record.WriteStartDeadline;
 import io.tidemark.simulation.ManualClock;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TopicEnvironment;
@@ -144,7 +144,7 @@ final class DeliveryEnvironment {
     }
 
     void run(SubscribedPartition partition) {
-        process.subscriptions().deliver(partition, this::call, WriteStartDeadline.NONE);
+        process.subscriptions().deliver(partition, this::call, RequestDeadline.NONE);
     }
 
     private Answer call(String name, List<DeliveredRecord> records) {

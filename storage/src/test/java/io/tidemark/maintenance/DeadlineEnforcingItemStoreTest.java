@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.layout.PartitionHead;
-import io.tidemark.record.WriteStartDeadline;
+import io.tidemark.record.RequestDeadline;
 import io.tidemark.store.AttributePath;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;
@@ -39,8 +39,7 @@ final class DeadlineEnforcingItemStoreTest {
     private final LogWithStoreCallCounter log = new LogWithStoreCallCounter(2, 0);
 
     private ItemStore at(Instant now) {
-        return new DeadlineEnforcingItemStore(
-                log.items(), Clock.fixed(now, ZoneOffset.UTC), new WriteStartDeadline(LAST));
+        return new DeadlineEnforcingItemStore(log.items(), Clock.fixed(now, ZoneOffset.UTC), new RequestDeadline(LAST));
     }
 
     @ParameterizedTest

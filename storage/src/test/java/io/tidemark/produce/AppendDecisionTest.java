@@ -17,8 +17,8 @@ import io.tidemark.producer.ProducerTransaction;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ProducerIdAndSequence;
+import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ValidatedBatch;
-import io.tidemark.record.WriteStartDeadline;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicId;
@@ -228,7 +228,7 @@ final class AppendDecisionTest {
                 new TopicPartition(name, 0),
                 new ResolvedPartition(topic, topic.partition(0)),
                 new ValidatedBatch(Bytes.utf8("content"), 3, 5, Optional.empty(), idAndSequence, transactional),
-                new PendingBatch.Client(Optional.empty(), true, WriteStartDeadline.NONE, Optional.empty()));
+                new PendingBatch.Client(Optional.empty(), true, RequestDeadline.NONE, Optional.empty()));
         batch.arrived(ARRIVED, Optional.empty());
         return batch;
     }

@@ -11,8 +11,8 @@ import io.tidemark.Tidemark;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.NewRecord;
+import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
-import io.tidemark.record.WriteStartDeadline;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.FaultInjector.Loss;
 import io.tidemark.simulation.StoreCall;
@@ -31,8 +31,8 @@ final class ProduceDeadlineTest {
     private static final Duration TIME = Duration.ofSeconds(1);
 
     private final TopicEnvironment env = TopicEnvironment.inMemory(1);
-    private final WriteStartDeadline deadline =
-            new WriteStartDeadline(env.clock().instant().plus(TIME));
+    private final RequestDeadline deadline =
+            new RequestDeadline(env.clock().instant().plus(TIME));
 
     @Test
     void produceSucceedsBeforeItsDeadline() {

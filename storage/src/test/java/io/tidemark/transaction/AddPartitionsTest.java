@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.Tidemark;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.record.KafkaError;
+import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
-import io.tidemark.record.WriteStartDeadline;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.topic.TopicPartition;
 import java.util.List;
@@ -52,7 +52,7 @@ final class AddPartitionsTest {
 
     @Test
     void addingPartitionsAfterTheDeadlineGetsARetriableError() {
-        WriteStartDeadline passed = WriteStartDeadline.whileWanted(() -> false);
+        RequestDeadline passed = RequestDeadline.whileWanted(() -> false);
 
         assertThat(process.addToTransaction(TestTransactionalProducer.ID, producer, List.of(partition(0)), passed))
                 .extracting(AddPartitionsTest::error)
@@ -60,7 +60,7 @@ final class AddPartitionsTest {
     }
 
     private List<ResultOrError<TopicPartition>> add(ProducerEpoch from, List<TopicPartition> partitions) {
-        return process.addToTransaction(TestTransactionalProducer.ID, from, partitions, WriteStartDeadline.NONE);
+        return process.addToTransaction(TestTransactionalProducer.ID, from, partitions, RequestDeadline.NONE);
     }
 
     private static KafkaError error(ResultOrError<TopicPartition> answer) {

@@ -10,8 +10,8 @@ import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
 import io.tidemark.producer.ProducerEpoch;
+import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
-import io.tidemark.record.WriteStartDeadline;
 import io.tidemark.simulation.RawBatchBuilder;
 import io.tidemark.simulation.ReadCommittedFilter;
 import io.tidemark.simulation.TopicEnvironment;
@@ -77,7 +77,7 @@ final class OlderTransactionalProducer {
 
     ResultOrError<TopicPartition> add(int partition) {
         return process.addToTransaction(
-                        ID, producer, List.of(TopicEnvironment.partition(partition)), WriteStartDeadline.NONE)
+                        ID, producer, List.of(TopicEnvironment.partition(partition)), RequestDeadline.NONE)
                 .get(0);
     }
 
@@ -102,7 +102,7 @@ final class OlderTransactionalProducer {
                         text,
                         timestamps));
         ResultOrError<BatchAppendResult> answer = process.produce(
-                        new ProduceRequest(Optional.of(ID), List.of(batch), false, WriteStartDeadline.NONE))
+                        new ProduceRequest(Optional.of(ID), List.of(batch), false, RequestDeadline.NONE))
                 .get(0);
         if (answer instanceof ResultOrError.Success) {
             sequences.put(partition, sequence + timestamps.length);

@@ -8,7 +8,7 @@ import io.tidemark.functions.HandlerDependencies;
 import io.tidemark.functions.delivery.StartDeliveryEvent;
 import io.tidemark.functions.invocation.FunctionInvocation;
 import io.tidemark.functions.invocation.InvocationMetric;
-import io.tidemark.record.WriteStartDeadline;
+import io.tidemark.record.RequestDeadline;
 import io.tidemark.topic.SubscribedPartition;
 import jakarta.inject.Inject;
 import jakarta.inject.Named;
@@ -45,7 +45,7 @@ public final class SubscriptionDeliveryHandler implements RequestHandler<Map<Str
             Instant lastCall = end.minus(SubscriberInvoker.CALL_TIMEOUT).minus(MARGIN);
             service.tidemark()
                     .subscriptions()
-                    .deliver(partition.get(), counted(invocation), new WriteStartDeadline(lastCall));
+                    .deliver(partition.get(), counted(invocation), new RequestDeadline(lastCall));
             return Map.of("records", invocation.count(InvocationMetric.RECORDS));
         });
     }

@@ -1,7 +1,7 @@
 package io.tidemark.functions.invocation;
 
+import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
-import io.tidemark.record.WriteStartDeadline;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -19,14 +19,14 @@ public final class FunctionInvocation {
     private final String function;
     private final String requestId;
     private final boolean coldStart;
-    private final WriteStartDeadline deadline;
+    private final RequestDeadline deadline;
     private final Clock clock;
     private final Map<InvocationMetric, Long> counts = new EnumMap<>(InvocationMetric.class);
     private final Map<String, Long> errors = new TreeMap<>();
     private boolean isIdle;
     private volatile Subject subject = new Subject("", Optional.empty(), Optional.empty());
 
-    FunctionInvocation(String function, String requestId, boolean coldStart, WriteStartDeadline deadline, Clock clock) {
+    FunctionInvocation(String function, String requestId, boolean coldStart, RequestDeadline deadline, Clock clock) {
         this.function = function;
         this.requestId = requestId;
         this.coldStart = coldStart;
@@ -59,7 +59,7 @@ public final class FunctionInvocation {
         return coldStart;
     }
 
-    public WriteStartDeadline deadline() {
+    public RequestDeadline deadline() {
         return deadline;
     }
 

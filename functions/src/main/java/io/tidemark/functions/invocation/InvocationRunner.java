@@ -1,7 +1,7 @@
 package io.tidemark.functions.invocation;
 
 import com.amazonaws.services.lambda.runtime.Context;
-import io.tidemark.record.WriteStartDeadline;
+import io.tidemark.record.RequestDeadline;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -43,7 +43,7 @@ public final class InvocationRunner {
                 function,
                 context.getAwsRequestId(),
                 cold.getAndSet(false),
-                new WriteStartDeadline(end.minus(commitMargin)),
+                new RequestDeadline(end.minus(commitMargin)),
                 clock);
         observer.started(invocation);
         try {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.functions.http.StrictJsonMapper;
-import io.tidemark.record.WriteStartDeadline;
+import io.tidemark.record.RequestDeadline;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Optional;
@@ -102,6 +102,6 @@ class JsonLogFormatterTest {
     }
 
     private static FunctionInvocation invocation() {
-        return new FunctionInvocation("produce", "request-7", true, WriteStartDeadline.NONE, Clock.systemUTC());
+        return new FunctionInvocation("produce", "request-7", true, RequestDeadline.NONE, Clock.systemUTC());
     }
 }

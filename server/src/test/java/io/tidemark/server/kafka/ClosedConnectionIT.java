@@ -9,7 +9,7 @@ import io.tidemark.layout.TransactionItem;
 import io.tidemark.oracle.OlderClientRequests;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.producer.TransactionalId;
-import io.tidemark.record.WriteStartDeadline;
+import io.tidemark.record.RequestDeadline;
 import io.tidemark.server.kafka.network.NetworkLimits;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreCall;
@@ -111,7 +111,7 @@ final class ClosedConnectionIT {
 
     private void openTransaction() {
         value(otherProcess
-                .addToTransaction(NAME, producer, List.of(PARTITION), WriteStartDeadline.NONE)
+                .addToTransaction(NAME, producer, List.of(PARTITION), RequestDeadline.NONE)
                 .get(0));
     }
 

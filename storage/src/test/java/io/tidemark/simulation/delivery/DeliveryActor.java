@@ -1,6 +1,6 @@
 package io.tidemark.simulation.delivery;
 
-import io.tidemark.record.WriteStartDeadline;
+import io.tidemark.record.RequestDeadline;
 import io.tidemark.simulation.run.SimulatedProcess;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.topic.SubscribedPartition;
@@ -39,7 +39,7 @@ record DeliveryActor(
     private void deliver(SubscribedPartition partition) {
         process.ask(log -> {
             try {
-                log.subscriptions().deliver(partition, function.calledBy(process), WriteStartDeadline.NONE);
+                log.subscriptions().deliver(partition, function.calledBy(process), RequestDeadline.NONE);
                 return true;
             } catch (StoreUnavailableException e) {
                 // Do not retry here. The simulation expects Tidemark's periodic check of subscriptions to restart the

@@ -10,8 +10,8 @@ import io.tidemark.layout.Subscription.Settings;
 import io.tidemark.layout.SubscriptionCursor.State;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.IsolationLevel;
+import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.StoredRecord;
-import io.tidemark.record.WriteStartDeadline;
 import io.tidemark.simulation.ReadCommittedFilter;
 import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.simulation.TopicEnvironment;
@@ -123,7 +123,7 @@ final class DeliverySimulation {
             List<SubscribedPartition> starts = new ArrayList<>();
             process.subscriptions().wakeDue(starts::add);
             starts.forEach(start -> process.subscriptions()
-                    .deliver(start, (name, records) -> function.handle(records), WriteStartDeadline.NONE));
+                    .deliver(start, (name, records) -> function.handle(records), RequestDeadline.NONE));
             if (minutes == MAX_MINUTES / 2 && status(process).state() == State.WAITING) {
                 // Too many consecutive failures have blocked the subscription. Resume it, as a user would.
                 value(process.subscriptions().resume(TopicEnvironment.TOPIC, NAME));

@@ -7,8 +7,8 @@ import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.record.KafkaError;
+import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
-import io.tidemark.record.WriteStartDeadline;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.simulation.run.SimulatedProcess;
 import io.tidemark.topic.TopicPartition;
@@ -176,7 +176,7 @@ final class TransactionalProducer implements Runnable {
                 partitions.stream().map(TopicEnvironment::partition).toList();
         for (int sends = 0; sends < MAX_SENDS; sends++) {
             Optional<ResultOrError<TopicPartition>> answer = process()
-                    .ask(log -> log.addToTransaction(transactionalId, transaction, names, WriteStartDeadline.NONE))
+                    .ask(log -> log.addToTransaction(transactionalId, transaction, names, RequestDeadline.NONE))
                     .map(answers -> answers.get(0));
             if (answer.isPresent() && answer.get() instanceof ResultOrError.Success) {
                 added.addAll(partitions);
@@ -235,7 +235,7 @@ final class TransactionalProducer implements Runnable {
                 request.add(new PartitionBatch(TopicEnvironment.partition(partition), batch.batch())));
         Optional<List<ResultOrError<BatchAppendResult>>> answers = process()
                 .ask(log -> log.produce(
-                        new ProduceRequest(Optional.of(transactionalId), request, !isOlder, WriteStartDeadline.NONE)));
+                        new ProduceRequest(Optional.of(transactionalId), request, !isOlder, RequestDeadline.NONE)));
         Map<Integer, ResultOrError<BatchAppendResult>> byPartition = new TreeMap<>();
         answers.ifPresent(success -> {
             for (int i = 0; i < success.size(); i++) {

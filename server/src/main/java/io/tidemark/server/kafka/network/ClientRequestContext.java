@@ -1,6 +1,6 @@
 package io.tidemark.server.kafka.network;
 
-import io.tidemark.record.WriteStartDeadline;
+import io.tidemark.record.RequestDeadline;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.errors.NotCoordinatorException;
 import org.apache.kafka.common.requests.RequestContext;
@@ -33,8 +33,8 @@ public record ClientRequestContext(RequestContext context, BooleanSupplier isOpe
      * Returns a check to run before each write. It has no time limit: it expires when {@link #mayChangeTransaction}
      * becomes false.
      */
-    public WriteStartDeadline transactionDeadline() {
-        return WriteStartDeadline.whileWanted(this::mayChangeTransaction);
+    public RequestDeadline transactionDeadline() {
+        return RequestDeadline.whileWanted(this::mayChangeTransaction);
     }
 
     /**

@@ -1,6 +1,6 @@
 package io.tidemark.server.kafka.network;
 
-import io.tidemark.record.WriteStartDeadline;
+import io.tidemark.record.RequestDeadline;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
@@ -68,7 +68,7 @@ public final class RequestHandlerRegistry {
      * @param handler must check the given deadline before each write. The deadline expires when the client disconnects.
      */
     public <R extends AbstractRequest> void addTransactional(
-            ApiKeys api, Class<R> type, BiFunction<R, WriteStartDeadline, AbstractResponse> handler) {
+            ApiKeys api, Class<R> type, BiFunction<R, RequestDeadline, AbstractResponse> handler) {
         add(
                 api,
                 type,

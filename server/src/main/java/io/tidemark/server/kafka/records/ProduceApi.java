@@ -7,8 +7,8 @@ import io.tidemark.record.Bytes;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.RecordError;
+import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
-import io.tidemark.record.WriteStartDeadline;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.server.kafka.network.KafkaReply;
 import io.tidemark.topic.TopicName;
@@ -67,8 +67,7 @@ public final class ProduceApi {
         checked.forEach(batch -> batch.map(batches::add));
         Optional<String> transactionalId = Optional.ofNullable(request.transactionalId());
         boolean addsPartitions = ProduceRequest.isTransactionV2Requested(request.version());
-        WriteStartDeadline deadline =
-                transactionalId.isPresent() ? source.transactionDeadline() : WriteStartDeadline.NONE;
+        RequestDeadline deadline = transactionalId.isPresent() ? source.transactionDeadline() : RequestDeadline.NONE;
         return new io.tidemark.produce.ProduceRequest(transactionalId, batches, addsPartitions, deadline);
     }
 

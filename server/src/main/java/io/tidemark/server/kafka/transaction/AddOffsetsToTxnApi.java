@@ -3,8 +3,8 @@ package io.tidemark.server.kafka.transaction;
 import io.tidemark.Tidemark;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.producer.ProducerTransaction;
+import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
-import io.tidemark.record.WriteStartDeadline;
 import io.tidemark.topic.TopicPartition;
 import java.util.function.Function;
 import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
@@ -33,7 +33,7 @@ public final class AddOffsetsToTxnApi {
         this.partitions = partitions;
     }
 
-    public AbstractResponse answer(AddOffsetsToTxnRequest request, WriteStartDeadline deadline) {
+    public AbstractResponse answer(AddOffsetsToTxnRequest request, RequestDeadline deadline) {
         AddOffsetsToTxnRequestData asked = request.data();
         ResultOrError<ProducerTransaction> added = tidemark.internalTopicWriter()
                 .addToTransaction(

@@ -3,8 +3,8 @@ package io.tidemark.server.kafka.transaction;
 import io.tidemark.Tidemark;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.record.KafkaError;
+import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
-import io.tidemark.record.WriteStartDeadline;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import java.util.ArrayList;
@@ -33,7 +33,7 @@ public final class AddPartitionsToTxnApi {
         this.tidemark = tidemark;
     }
 
-    public AbstractResponse answer(AddPartitionsToTxnRequest request, WriteStartDeadline deadline) {
+    public AbstractResponse answer(AddPartitionsToTxnRequest request, RequestDeadline deadline) {
         AddPartitionsToTxnRequestData asked = request.data();
         List<org.apache.kafka.common.TopicPartition> partitions =
                 AddPartitionsToTxnRequest.getPartitions(asked.v3AndBelowTopics());
@@ -50,7 +50,7 @@ public final class AddPartitionsToTxnApi {
     private List<ResultOrError<TopicPartition>> add(
             AddPartitionsToTxnRequestData asked,
             List<org.apache.kafka.common.TopicPartition> partitions,
-            WriteStartDeadline deadline) {
+            RequestDeadline deadline) {
         if (asked.v3AndBelowProducerId() < 0 || asked.v3AndBelowProducerEpoch() < 0) {
             return partitions.stream()
                     .map(partition -> ResultOrError.<TopicPartition>failure(

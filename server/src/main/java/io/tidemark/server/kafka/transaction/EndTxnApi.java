@@ -1,8 +1,8 @@
 package io.tidemark.server.kafka.transaction;
 
 import io.tidemark.Tidemark;
+import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
-import io.tidemark.record.WriteStartDeadline;
 import io.tidemark.transaction.EndTransactionRequest;
 import io.tidemark.transaction.EndTransactionResult;
 import org.apache.kafka.common.message.EndTxnResponseData;
@@ -24,7 +24,7 @@ public final class EndTxnApi {
         this.whenEnded = whenEnded;
     }
 
-    public AbstractResponse answer(EndTxnRequest request, WriteStartDeadline deadline) {
+    public AbstractResponse answer(EndTxnRequest request, RequestDeadline deadline) {
         ResultOrError<EndTransactionResult> ended = tidemark.endTransaction(new EndTransactionRequest(
                 request.data().transactionalId(),
                 request.data().producerId(),

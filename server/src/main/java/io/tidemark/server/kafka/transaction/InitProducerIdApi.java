@@ -2,8 +2,8 @@ package io.tidemark.server.kafka.transaction;
 
 import io.tidemark.Tidemark;
 import io.tidemark.producer.ProducerEpoch;
+import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
-import io.tidemark.record.WriteStartDeadline;
 import io.tidemark.transaction.InitProducerIdParameters;
 import java.time.Duration;
 import java.util.Optional;
@@ -23,7 +23,7 @@ public final class InitProducerIdApi {
         this.tidemark = tidemark;
     }
 
-    public AbstractResponse answer(InitProducerIdRequest request, WriteStartDeadline deadline) {
+    public AbstractResponse answer(InitProducerIdRequest request, RequestDeadline deadline) {
         InitProducerIdRequestData asked = request.data();
         ResultOrError<ProducerEpoch> answer = tidemark.initProducer(new InitProducerIdParameters(
                 Optional.ofNullable(asked.transactionalId()),

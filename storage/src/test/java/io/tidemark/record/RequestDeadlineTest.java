@@ -8,17 +8,17 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import org.junit.jupiter.api.Test;
 
-final class WriteStartDeadlineTest {
+final class RequestDeadlineTest {
     private static final Instant LAST = Instant.parse("2026-05-01T12:00:00Z");
 
-    private final WriteStartDeadline deadline = new WriteStartDeadline(LAST);
+    private final RequestDeadline deadline = new RequestDeadline(LAST);
 
     @Test
     void commitExactlyAtDeadlineIsAllowed() {
         assertThat(deadline.hasPassed(at(-1))).isFalse();
         assertThat(deadline.hasPassed(at(0))).isFalse();
         assertThat(deadline.hasPassed(at(1))).isTrue();
-        assertThat(WriteStartDeadline.NONE.hasPassed(at(1))).isFalse();
+        assertThat(RequestDeadline.NONE.hasPassed(at(1))).isFalse();
     }
 
     @Test
@@ -28,7 +28,7 @@ final class WriteStartDeadlineTest {
         assertThat(deadline.left(at(-499), wait)).isEqualTo(Duration.ofMillis(499));
         assertThat(deadline.left(at(0), wait)).isZero();
         assertThat(deadline.left(at(1), wait)).isZero();
-        assertThat(WriteStartDeadline.NONE.left(at(0), wait)).isEqualTo(wait);
+        assertThat(RequestDeadline.NONE.left(at(0), wait)).isEqualTo(wait);
     }
 
     private static Clock at(long ms) {

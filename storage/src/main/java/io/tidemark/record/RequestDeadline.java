@@ -11,12 +11,12 @@ import java.util.function.BooleanSupplier;
  *
  * @param isWanted returns false once the client has stopped waiting. The deadline then expires at once.
  */
-public record WriteStartDeadline(Instant lastBegin, BooleanSupplier isWanted) {
+public record RequestDeadline(Instant latestCommitStart, BooleanSupplier isWanted) {
     /** No deadline: commits may start at any time. */
-    public static final WriteStartDeadline NONE = new WriteStartDeadline(Instant.MAX);
+    public static final RequestDeadline NONE = new RequestDeadline(Instant.MAX);
 
-    public WriteStartDeadline(Instant lastBegin) {
-        this(lastBegin, () -> true);
+    public RequestDeadline(Instant latestCommitStart) {
+        this(latestCommitStart, () -> true);
     }
 
     /**
@@ -24,24 +24,24 @@ public record WriteStartDeadline(Instant lastBegin, BooleanSupplier isWanted) {
      *
      * @param isWanted returns whether the client is still waiting
      */
-    public static WriteStartDeadline whileWanted(BooleanSupplier isWanted) {
-        return new WriteStartDeadline(Instant.MAX, isWanted);
+    public static RequestDeadline whileWanted(BooleanSupplier isWanted) {
+        return new RequestDeadline(Instant.MAX, isWanted);
     }
 
     public boolean hasPassed(Clock clock) {
-        return !isWanted.getAsBoolean() || clock.instant().isAfter(lastBegin);
+        return !isWanted.getAsBoolean() || clock.instant().isAfter(latestCommitStart);
     }
 
     /**
-     * Returns the time until {@code lastBegin}, or zero if that time has passed. Ignores {@code isWanted}.
+     * Returns the time until {@code latestCommitStart}, or zero if that time has passed. Ignores {@code isWanted}.
      *
      * @param atMost upper limit for the result
      */
     public Duration left(Clock clock, Duration atMost) {
         Instant now = clock.instant();
-        if (!now.isBefore(lastBegin)) {
+        if (!now.isBefore(latestCommitStart)) {
             return Duration.ZERO;
         }
-        return now.plus(atMost).isAfter(lastBegin) ? Duration.between(now, lastBegin) : atMost;
+        return now.plus(atMost).isAfter(latestCommitStart) ? Duration.between(now, latestCommitStart) : atMost;
     }
 }
