@@ -92,7 +92,7 @@ public record PartitionHead(
      * @param fencingCounter incremented to make all in-flight appends fail, such as one that timed out but may still
      *     arrive
      * @param offloadedBelow keeps an append from mistaking an idle producer for a new one. The state of an idle
-     *     producer moves from the head to an {@link OffloadedProducerItem}. All moved producers wrote their last batch
+     *     producer moves from the head to an {@link IdleProducerItem}. All moved producers wrote their last batch
      *     below this offset; 0 if none was moved. The value tells an append whether it must read that item.
      * @param leaderToken only one server, the leader, may append to a partition of {@code __consumer_offsets}. Each new
      *     leader writes a unique token here, so that appends of the old leader fail. Empty for ordinary topics.

@@ -24,7 +24,7 @@
  * <tr><td>same</td><td>{@code S#<begin offset>}</td><td>{@link io.tidemark.layout.LogSegment}</td></tr>
  * <tr><td>same</td><td>{@code I<version>#<timestamp>}</td><td>{@link io.tidemark.layout.TimeIndexEntry}</td></tr>
  * <tr><td>same</td><td>{@code A#<marker offset>}</td><td>{@link io.tidemark.layout.AbortedTransaction}</td></tr>
- * <tr><td>same</td><td>{@code Y#<producer id>}</td><td>{@link io.tidemark.layout.OffloadedProducerItem}</td></tr>
+ * <tr><td>same</td><td>{@code Y#<producer id>}</td><td>{@link io.tidemark.layout.IdleProducerItem}</td></tr>
  * <tr><td>same</td><td>{@code C}</td><td>{@link io.tidemark.layout.CompactionCursor}</td></tr>
  * <tr><td>same</td><td>{@code V#<subscription>}</td><td>{@link io.tidemark.layout.SubscriptionCursor}</td></tr>
  * <tr><td>{@code V}</td><td>{@code <topic id>#<subscription>}</td>

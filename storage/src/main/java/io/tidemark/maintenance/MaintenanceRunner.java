@@ -115,7 +115,7 @@ public final class MaintenanceRunner {
                 new DeleteOldItemsStep(limited),
                 new MergePagesStep(limited, objects, environment, settings.mergeMaxAge()),
                 new CompactLogStep(new LogCompaction(limited, objects, environment, mapSizeBytes)),
-                new OffloadIdleProducersStep(limited, environment, nextReadsOfOffloaded));
+                new MoveIdleProducersOutOfHeadStep(limited, environment, nextReadsOfOffloaded));
     }
 
     private void runTransactions(

@@ -30,7 +30,7 @@ public final class TailWriter {
 
     private final PartitionHeadStore heads;
     private final TailSealer sealer;
-    private final OffloadedProducerStore offloadedProducers;
+    private final IdleProducerStore offloadedProducers;
     private final MaintenanceScheduler scheduler;
     private final RuntimeEnvironment environment;
     private final AtomicInteger longestTail = new AtomicInteger();
@@ -48,7 +48,7 @@ public final class TailWriter {
         this.sealsInBackground = sealsInBackground;
         this.heads = heads;
         this.sealer = new TailSealer(heads, environment.executor());
-        this.offloadedProducers = new OffloadedProducerStore(heads, environment.executor());
+        this.offloadedProducers = new IdleProducerStore(heads, environment.executor());
         this.scheduler = new MaintenanceScheduler(heads.items(), environment);
         this.environment = environment;
     }
@@ -57,7 +57,7 @@ public final class TailWriter {
         return heads;
     }
 
-    public OffloadedProducerStore offloadedProducers() {
+    public IdleProducerStore offloadedProducers() {
         return offloadedProducers;
     }
 

@@ -86,7 +86,7 @@ sealed interface AppendDecision {
         /** Read the head again, because the cached one may be stale. */
         NEWER_HEAD,
         /**
-         * Read the producer's {@link io.tidemark.layout.OffloadedProducerItem}. The producer is not in the head, so it
+         * Read the producer's {@link io.tidemark.layout.IdleProducerItem}. The producer is not in the head, so it
          * is either new, or its state was moved to that item.
          */
         OFFLOADED_STATE,

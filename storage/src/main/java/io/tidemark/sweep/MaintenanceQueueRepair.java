@@ -6,7 +6,7 @@ import io.tidemark.layout.PartitionMaintenanceTask;
 import io.tidemark.layout.TransactionItem;
 import io.tidemark.layout.TransactionMaintenanceTask;
 import io.tidemark.layout.UnreadableItemException;
-import io.tidemark.partition.OffloadedProducerStore;
+import io.tidemark.partition.IdleProducerStore;
 import io.tidemark.producer.TransactionalId;
 import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemQueryResult;
@@ -120,7 +120,7 @@ final class MaintenanceQueueRepair {
                 || Math.max(offsets.low(), offsets.merged()) < offsets.sealed()
                 || (config.isCompacted() && offsets.cleaned() < offsets.merged())
                 || (hasRetention && offsets.low() < offsets.high())
-                || OffloadedProducerStore.mayBecomeIdle(head)
+                || IdleProducerStore.hasTooManyProducers(head)
                 || head.fencing().offloadedBelow() > 0;
     }
 

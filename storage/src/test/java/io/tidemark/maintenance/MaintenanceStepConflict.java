@@ -5,7 +5,7 @@ import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.ProducerStateCodec;
-import io.tidemark.partition.OffloadedProducerStore;
+import io.tidemark.partition.IdleProducerStore;
 import io.tidemark.producer.ProducerState;
 import io.tidemark.record.Bytes;
 import io.tidemark.simulation.StoreCall;
@@ -113,14 +113,14 @@ enum MaintenanceStepConflict {
             MaintenanceStepName.PARK_PRODUCERS,
             (env, partition) -> {
                 env.append(partition, ConcurrentChangeEnvironment.PAGE, 1);
-                for (int id = 0; id < OffloadedProducerStore.OFFLOAD_IDLE_ABOVE; id++) {
+                for (int id = 0; id < IdleProducerStore.OFFLOAD_IDLE_ABOVE; id++) {
                     setProducer(env, partition, 1 + id, env.now().plus(Duration.ofMinutes(21)));
                 }
                 setProducer(env, partition, 0, env.now());
             },
             Duration.ofMinutes(21),
             env -> setProducer(env, ConcurrentChangeEnvironment.CONTESTED, 0, env.now()),
-            head -> head.producers().size() <= OffloadedProducerStore.OFFLOAD_IDLE_ABOVE);
+            head -> head.producers().size() <= IdleProducerStore.OFFLOAD_IDLE_ABOVE);
 
     final MaintenanceStepName step;
     private final BiConsumer<ConcurrentChangeEnvironment, Integer> work;

@@ -8,7 +8,7 @@ import io.tidemark.log.DeleteRecordsRequest;
 import io.tidemark.maintenance.MaintenanceReport;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.maintenance.MaintenanceStepName;
-import io.tidemark.partition.OffloadedProducerStore;
+import io.tidemark.partition.IdleProducerStore;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.TailSealer;
 import io.tidemark.record.ResultOrError;
@@ -86,7 +86,7 @@ record MaintenanceActor(
         try {
             PartitionHeadStore heads = new PartitionHeadStore(items);
             PartitionHead head = heads.read(partition).orElseThrow();
-            new OffloadedProducerStore(heads, process.executor(), 0).offloadAll(partition, head, process.now());
+            new IdleProducerStore(heads, process.executor(), 0).offloadAll(partition, head, process.now());
             return true;
         } catch (StoreUnavailableException e) {
             return false;

@@ -1,7 +1,7 @@
 package io.tidemark.partition;
 
+import io.tidemark.layout.IdleProducerItem;
 import io.tidemark.layout.ItemFormatVersion;
-import io.tidemark.layout.OffloadedProducerItem;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.ProducerStateCodec;
 import io.tidemark.producer.IdempotencyKey;
@@ -26,7 +26,7 @@ import java.util.concurrent.Executor;
 
 /**
  * Moves ("offloads") the state of each idle producer from the {@link PartitionHead} to its own item, an
- * {@link OffloadedProducerItem}. Otherwise the head would grow with every client restart. Thread-safe.
+ * {@link IdleProducerItem}. Otherwise the head would grow with every client restart. Thread-safe.
  *
  * <p>The producer's next append reads the state from that item. This allows a race: before the append commits, another
  * process appends for the same producer and offloads it again. The first append then has a stale state.
@@ -35,7 +35,7 @@ import java.util.concurrent.Executor;
  * append notes the high watermark before it reads the item. If {@code offloadedBelow} is later above that watermark, a
  * producer has appended and was offloaded in between. Then the append does not commit.
  */
-public final class OffloadedProducerStore {
+public final class IdleProducerStore {
     /** If the head holds more producers than this, the state of idle producers moves to separate items. */
     public static final int OFFLOAD_IDLE_ABOVE = 8;
 
@@ -62,7 +62,7 @@ public final class OffloadedProducerStore {
     private final ItemStore items;
     private final Executor executor;
 
-    public OffloadedProducerStore(PartitionHeadStore heads, Executor executor) {
+    public IdleProducerStore(PartitionHeadStore heads, Executor executor) {
         this(heads, executor, OFFLOAD_ANY_ABOVE);
     }
 
@@ -71,7 +71,7 @@ public final class OffloadedProducerStore {
      *
      * @param offloadAnyAbove if the head holds more producers than this, even active ones are moved into separate items
      */
-    public OffloadedProducerStore(PartitionHeadStore heads, Executor executor, int offloadAnyAbove) {
+    public IdleProducerStore(PartitionHeadStore heads, Executor executor, int offloadAnyAbove) {
         this.offloadAnyAbove = offloadAnyAbove;
         this.heads = heads;
         this.items = heads.items();
@@ -100,7 +100,7 @@ public final class OffloadedProducerStore {
      */
     public Optional<ConditionalWriteResult<PartitionHead>> offloadSome(
             PartitionId partition, PartitionHead head, Instant now) {
-        List<OffloadedProducerItem> idle = idle(head, now);
+        List<IdleProducerItem> idle = idle(head, now);
         if (idle.isEmpty()) {
             return Optional.empty();
         }
@@ -113,13 +113,12 @@ public final class OffloadedProducerStore {
      * item.
      */
     public Optional<ProducerState> read(PartitionId partition, long producerId) {
-        ItemKey key = OffloadedProducerItem.key(partition, producerId);
-        return items.get(key)
-                .map(item -> OffloadedProducerItem.decode(key, item).state());
+        ItemKey key = IdleProducerItem.key(partition, producerId);
+        return items.get(key).map(item -> IdleProducerItem.decode(key, item).state());
     }
 
     /** Returns whether the head holds so many producer states that the idle ones should move to separate items. */
-    public static boolean mayBecomeIdle(PartitionHead head) {
+    public static boolean hasTooManyProducers(PartitionHead head) {
         return head.producers().size()
                 > OFFLOAD_IDLE_ABOVE + head.transactions().open().size();
     }
@@ -128,7 +127,7 @@ public final class OffloadedProducerStore {
      * Chooses the producers whose state should move to separate items, to keep the head small. A producer with an open
      * transaction always stays in the head.
      */
-    private List<OffloadedProducerItem> idle(PartitionHead head, Instant now) {
+    private List<IdleProducerItem> idle(PartitionHead head, Instant now) {
         List<Map.Entry<Long, ProducerState>> longestIdleFirst = head.producers().entrySet().stream()
                 .filter(producer ->
                         head.transactions().openOf(producer.getKey()).isEmpty())
@@ -138,7 +137,7 @@ public final class OffloadedProducerStore {
                 .toList();
         Instant offloadedAt = now.truncatedTo(ChronoUnit.MILLIS);
         int left = head.producers().size();
-        List<OffloadedProducerItem> offloaded = new ArrayList<>();
+        List<IdleProducerItem> offloaded = new ArrayList<>();
         for (Map.Entry<Long, ProducerState> producer : longestIdleFirst) {
             int idleMinutes = rank(producer.getKey(), producer.getValue(), now);
             boolean leaves = left > offloadAnyAbove
@@ -147,7 +146,7 @@ public final class OffloadedProducerStore {
             if (!leaves || offloaded.size() == MAX_AT_ONCE) {
                 return offloaded;
             }
-            offloaded.add(new OffloadedProducerItem(producer.getKey(), producer.getValue(), offloadedAt));
+            offloaded.add(new IdleProducerItem(producer.getKey(), producer.getValue(), offloadedAt));
             left--;
         }
         return offloaded;
@@ -164,29 +163,29 @@ public final class OffloadedProducerStore {
     }
 
     /** Stores the item of a producer. Replaces an older state of the same producer, but never a newer one. */
-    private boolean put(PartitionId partition, OffloadedProducerItem producer) {
-        ItemKey key = OffloadedProducerItem.key(partition, producer.producerId());
+    private boolean put(PartitionId partition, IdleProducerItem producer) {
+        ItemKey key = IdleProducerItem.key(partition, producer.producerId());
         List<ItemCondition> conditions = List.of(ItemFormatVersion.absentCondition());
         while (true) {
             ConditionalWriteResult<Item> outcome = items.put(key, producer.encode(), conditions);
             if (outcome instanceof ConditionalWriteResult.Applied) {
                 return true;
             }
-            Optional<OffloadedProducerItem> stored = ((ConditionalWriteResult.ConditionFailed<Item>) outcome)
+            Optional<IdleProducerItem> stored = ((ConditionalWriteResult.ConditionFailed<Item>) outcome)
                     .current()
-                    .map(item -> OffloadedProducerItem.decode(key, item));
+                    .map(item -> IdleProducerItem.decode(key, item));
             if (stored.isPresent() && !stored.get().state().isOlderThan(producer.state())) {
                 return false;
             }
-            conditions = stored.map(OffloadedProducerItem::unchangedConditions)
+            conditions = stored.map(IdleProducerItem::unchangedConditions)
                     .orElseGet(() -> List.of(ItemFormatVersion.absentCondition()));
         }
     }
 
-    private static ItemUpdate removal(PartitionHead head, List<OffloadedProducerItem> producers) {
+    private static ItemUpdate removal(PartitionHead head, List<IdleProducerItem> producers) {
         ItemUpdate.Builder update = ItemUpdate.builder().when(ItemFormatVersion.currentCondition());
         long offloadedBelow = 0;
-        for (OffloadedProducerItem producer : producers) {
+        for (IdleProducerItem producer : producers) {
             long id = producer.producerId();
             update.when(ItemCondition.equal(
                             PartitionHead.producer(id), ItemValue.of(ProducerStateCodec.pack(producer.state()))))

@@ -38,16 +38,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests races in {@link OffloadedProducerStore}, which offloads idle producers from the partition head into
+ * Tests races in {@link IdleProducerStore}, which offloads idle producers from the partition head into
  * separate items. A second process concurrently offloads the same producers, or appends their batches.
  */
-final class OffloadedProducerStoreTest {
+final class IdleProducerStoreTest {
     private final TopicEnvironment env = TopicEnvironment.inMemory(1);
     private final PartitionId partition = env.topic().partition(0);
 
     @Test
     void manyIdleProducersAreMovedOutOfTheHeadInSeveralUpdates() {
-        int count = OffloadedProducerStore.MAX_AT_ONCE * 2 + 1;
+        int count = IdleProducerStore.MAX_AT_ONCE * 2 + 1;
         for (int id = 0; id < count; id++) {
             value(produce(env.process(), 0, idempotent(idAndSequence(id, 0, 0), "a", 1)));
         }
@@ -173,6 +173,6 @@ final class OffloadedProducerStoreTest {
 
     private void offloadAll(StoreInterceptor interceptor) {
         PartitionHeadStore heads = new PartitionHeadStore(env.items(interceptor));
-        new OffloadedProducerStore(heads, Runnable::run, 0).offloadAll(partition, env.head(0), env.now());
+        new IdleProducerStore(heads, Runnable::run, 0).offloadAll(partition, env.head(0), env.now());
     }
 }

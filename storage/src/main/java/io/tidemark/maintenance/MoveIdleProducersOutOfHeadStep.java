@@ -1,9 +1,9 @@
 package io.tidemark.maintenance;
 
 import io.tidemark.concurrent.LruCache;
-import io.tidemark.layout.OffloadedProducerItem;
+import io.tidemark.layout.IdleProducerItem;
 import io.tidemark.layout.PartitionHead;
-import io.tidemark.partition.OffloadedProducerStore;
+import io.tidemark.partition.IdleProducerStore;
 import io.tidemark.partition.ParallelCalls;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.store.ConditionalWriteResult;
@@ -20,9 +20,9 @@ import java.util.Optional;
 
 /**
  * Maintenance step that keeps the partition head small by moving idle producers out of it. Each producer's state moves
- * to its own item ({@link OffloadedProducerItem}), which is deleted after a day. Thread-safe.
+ * to its own item ({@link IdleProducerItem}), which is deleted after a day. Thread-safe.
  */
-final class OffloadIdleProducersStep implements MaintenanceStep {
+final class MoveIdleProducersOutOfHeadStep implements MaintenanceStep {
     /**
      * How long the state of a producer is kept after it was moved out of the head. Kafka forgets idle producers after
      * the same time ({@code producer.id.expiration.ms}).
@@ -38,19 +38,19 @@ final class OffloadIdleProducersStep implements MaintenanceStep {
     private final ItemStore items;
     private final RuntimeEnvironment environment;
     private final LruCache<PartitionId, Instant> nextReads;
-    private final OffloadedProducerStore offloadedProducers;
+    private final IdleProducerStore offloadedProducers;
 
     /**
      * Creates the step.
      *
      * @param nextReads time of each partition's next scan for expired producer states; shared by the whole process
      */
-    OffloadIdleProducersStep(
+    MoveIdleProducersOutOfHeadStep(
             ItemStore items, RuntimeEnvironment environment, LruCache<PartitionId, Instant> nextReads) {
         this.items = items;
         this.environment = environment;
         this.nextReads = nextReads;
-        this.offloadedProducers = new OffloadedProducerStore(new PartitionHeadStore(items), environment.executor());
+        this.offloadedProducers = new IdleProducerStore(new PartitionHeadStore(items), environment.executor());
     }
 
     @Override
@@ -69,8 +69,8 @@ final class OffloadIdleProducersStep implements MaintenanceStep {
         }
         PartitionHead head = job.head();
         Optional<Instant> nextExpiration = head.fencing().offloadedBelow() == 0 ? Optional.empty() : deleteExpired(job);
-        if (OffloadedProducerStore.mayBecomeIdle(head)) {
-            return MaintenanceStepResult.idleUntil(job.now().plus(OffloadedProducerStore.IDLE_TIME));
+        if (IdleProducerStore.hasTooManyProducers(head)) {
+            return MaintenanceStepResult.idleUntil(job.now().plus(IdleProducerStore.IDLE_TIME));
         }
         return nextExpiration.map(MaintenanceStepResult::idleUntil).orElseGet(MaintenanceStepResult::idle);
     }
@@ -100,11 +100,11 @@ final class OffloadIdleProducersStep implements MaintenanceStep {
      */
     private Optional<Instant> readAndDelete(MaintenanceStepInput job) {
         Optional<Instant> next = Optional.empty();
-        List<OffloadedProducerItem> expired = new ArrayList<>();
-        ItemIterator stored = new ItemIterator(items, OffloadedProducerItem.range(job.partition(), ITEMS_PER_QUERY));
+        List<IdleProducerItem> expired = new ArrayList<>();
+        ItemIterator stored = new ItemIterator(items, IdleProducerItem.range(job.partition(), ITEMS_PER_QUERY));
         while (stored.hasNext() && environment.clock().instant().isBefore(job.end())) {
             ItemQueryResult.ItemWithKey entry = stored.next();
-            OffloadedProducerItem producer = OffloadedProducerItem.decode(entry.key(), entry.item());
+            IdleProducerItem producer = IdleProducerItem.decode(entry.key(), entry.item());
             Instant expiration = producer.offloadedAt().plus(EXPIRATION);
             if (!expiration.isAfter(job.now())) {
                 expired.add(producer);
@@ -119,12 +119,12 @@ final class OffloadIdleProducersStep implements MaintenanceStep {
         return stored.hasNext() ? Optional.of(job.now()) : next;
     }
 
-    private void delete(PartitionId partition, List<OffloadedProducerItem> expired) {
+    private void delete(PartitionId partition, List<IdleProducerItem> expired) {
         ParallelCalls.map(
                 environment.executor(),
                 DELETES_AT_ONCE,
                 expired,
                 producer -> items.delete(
-                        OffloadedProducerItem.key(partition, producer.producerId()), producer.unchangedConditions()));
+                        IdleProducerItem.key(partition, producer.producerId()), producer.unchangedConditions()));
     }
 }

@@ -9,11 +9,11 @@ import static io.tidemark.simulation.TransactionWritingProcess.numbered;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.concurrent.LruCache;
-import io.tidemark.layout.OffloadedProducerItem;
+import io.tidemark.layout.IdleProducerItem;
 import io.tidemark.layout.OpenTransactions;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.ProducerStateCodec;
-import io.tidemark.partition.OffloadedProducerStore;
+import io.tidemark.partition.IdleProducerStore;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.TailWriter;
 import io.tidemark.partition.TopicCache;
@@ -57,16 +57,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how maintenance moves the state of idle producers from the partition head into separate items. */
-final class OffloadIdleProducersStepTest {
+final class MoveIdleProducersOutOfHeadStepTest {
     private final OnePartitionEnvironment heads = new OnePartitionEnvironment(61);
-    private final OffloadIdleProducersStep step = step(heads.items());
+    private final MoveIdleProducersOutOfHeadStep step = step(heads.items());
     private final TopicPartition partition = new TopicPartition(heads.topic.name(), 0);
     private final List<Supplier<?>> lateUpdates = new ArrayList<>();
 
-    private OffloadIdleProducersStep step(ItemStore items) {
+    private MoveIdleProducersOutOfHeadStep step(ItemStore items) {
         RuntimeEnvironment environment = new RuntimeEnvironment(
                 new ManualClock(heads.now().toEpochMilli()), new Random(1), pause -> {}, Runnable::run);
-        return new OffloadIdleProducersStep(items, environment, new LruCache<>(10));
+        return new MoveIdleProducersOutOfHeadStep(items, environment, new LruCache<>(10));
     }
 
     @Test
@@ -96,7 +96,7 @@ final class OffloadIdleProducersStepTest {
                         LongStream.range(count - left, count).boxed().toList());
         assertThat(outcome)
                 .as("the step runs again when the producers may be idle")
-                .isEqualTo(MaintenanceStepResult.idleUntil(heads.now().plus(OffloadedProducerStore.IDLE_TIME)));
+                .isEqualTo(MaintenanceStepResult.idleUntil(heads.now().plus(IdleProducerStore.IDLE_TIME)));
     }
 
     @Test
@@ -144,9 +144,10 @@ final class OffloadIdleProducersStepTest {
     void producerStateOutsideTheHeadIsDeletedAfterOneDay() {
         offloadAll(idempotent(idAndSequence(5, 0, 0), "a", 1));
         Instant offloadedAt = heads.now();
-        heads.passes(OffloadIdleProducersStep.EXPIRATION.minusHours(2));
+        heads.passes(MoveIdleProducersOutOfHeadStep.EXPIRATION.minusHours(2));
         assertThat(heads.runAll(step))
-                .isEqualTo(MaintenanceStepResult.idleUntil(offloadedAt.plus(OffloadIdleProducersStep.EXPIRATION)));
+                .isEqualTo(
+                        MaintenanceStepResult.idleUntil(offloadedAt.plus(MoveIdleProducersOutOfHeadStep.EXPIRATION)));
         assertThat(offloaded()).containsExactly(5L);
 
         heads.passes(Duration.ofHours(2));
@@ -158,7 +159,7 @@ final class OffloadIdleProducersStepTest {
     @Test
     void deletionOfExpiredProducersIsRescheduledIfTimeRunsOut() {
         offloadAll(idempotent(idAndSequence(5, 0, 0), "a", 1));
-        heads.passes(OffloadIdleProducersStep.EXPIRATION);
+        heads.passes(MoveIdleProducersOutOfHeadStep.EXPIRATION);
 
         MaintenanceStepResult result = step.run(
                 new MaintenanceStepInput(heads.topic, heads.partition, heads.head(), heads.now(), Instant.EPOCH));
@@ -172,7 +173,7 @@ final class OffloadIdleProducersStepTest {
     @Test
     void expiredProducerStateIsNotDeletedIfUpdatedConcurrently() {
         offloadAll(idempotent(idAndSequence(5, 0, 0), "a", 1));
-        heads.passes(OffloadIdleProducersStep.EXPIRATION);
+        heads.passes(MoveIdleProducersOutOfHeadStep.EXPIRATION);
         FaultInjector deletion = new FaultInjector()
                 .beforeFirst(
                         call -> call.kind() == Kind.DELETE,
@@ -309,12 +310,12 @@ final class OffloadIdleProducersStepTest {
 
     /** Returns the ids of the producers whose state was moved from the head into a separate item. */
     private List<Long> offloaded() {
-        return heads.items().query(OffloadedProducerItem.range(heads.partition, 1_000)).entries().stream()
-                .map(OffloadIdleProducersStepTest::producerId)
+        return heads.items().query(IdleProducerItem.range(heads.partition, 1_000)).entries().stream()
+                .map(MoveIdleProducersOutOfHeadStepTest::producerId)
                 .toList();
     }
 
     private static long producerId(ItemQueryResult.ItemWithKey entry) {
-        return OffloadedProducerItem.decode(entry.key(), entry.item()).producerId();
+        return IdleProducerItem.decode(entry.key(), entry.item()).producerId();
     }
 }

@@ -19,7 +19,7 @@ import java.util.Optional;
  *
  * @param offloadedAt when the state was moved, with millisecond precision
  */
-public record OffloadedProducerItem(long producerId, ProducerState state, Instant offloadedAt) {
+public record IdleProducerItem(long producerId, ProducerState state, Instant offloadedAt) {
     private static final String PREFIX = "Y#";
     private static final AttributePath STATE = AttributePath.of("px");
     private static final AttributePath NEWEST_OFFSET = AttributePath.of("po");
@@ -63,14 +63,14 @@ public record OffloadedProducerItem(long producerId, ProducerState state, Instan
         return item.build();
     }
 
-    public static OffloadedProducerItem decode(ItemKey key, Item item) {
+    public static IdleProducerItem decode(ItemKey key, Item item) {
         AttributeReader attributes = ItemFormatVersion.read("offloaded producer " + key.sortKey(), item);
         Optional<Long> newestOffset = item.attribute(NEWEST_OFFSET.attribute()).isPresent()
                 ? Optional.of(attributes.number(NEWEST_OFFSET))
                 : Optional.empty();
         try {
             ProducerState state = ProducerStateCodec.unpack(attributes.bytes(STATE.attribute()), newestOffset);
-            return new OffloadedProducerItem(
+            return new IdleProducerItem(
                     Long.parseLong(key.sortKey().substring(PREFIX.length())),
                     state,
                     Instant.ofEpochMilli(attributes.number(OFFLOADED_AT)));
