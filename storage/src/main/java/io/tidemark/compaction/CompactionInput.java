@@ -7,7 +7,7 @@ import io.tidemark.topic.TopicConfig;
 import java.time.Instant;
 
 /**
- * Input of {@link LogCompaction#run}: the partition to compact.
+ * Input of {@link LogCompactor#run}: the partition to compact.
  *
  * @param topic the partition's topic, read from the store in this maintenance run and not from a cache
  * @param head the partition's head, as last read or written in this maintenance run

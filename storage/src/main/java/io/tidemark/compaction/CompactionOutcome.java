@@ -4,7 +4,7 @@ import io.tidemark.layout.PartitionHead;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Result of {@link LogCompaction#run}, which compacts one partition if needed. */
+/** Result of {@link LogCompactor#run}, which compacts one partition if needed. */
 public sealed interface CompactionOutcome {
 
     /**

@@ -10,19 +10,19 @@ import java.util.Set;
 /**
  * Where the compaction of a partition starts, or resumes after it ran out of time.
  *
- * @param mapTo end of the offset range to scan for record keys, exclusive
+ * @param scanEnd end of the offset range to scan for record keys, exclusive
  * @param next first offset that is still to be compacted
  * @param openProducers ids of the producers with an open transaction at {@code next}
  * @param isContinued whether an unfinished compaction is resumed
  */
-record CompactionStartPoint(long mapTo, long next, Set<Long> openProducers, boolean isContinued) {
+record CompactionStartPoint(long scanEnd, long next, Set<Long> openProducers, boolean isContinued) {
     /**
      * Returns where to resume an unfinished compaction, or else where to start a new one.
      *
-     * <p>Compaction first collects the record keys up to the offset {@link #mapTo}. Then it rewrites the segments one
+     * <p>Compaction first collects the record keys up to the offset {@link #scanEnd}. Then it rewrites the segments one
      * by one, without the outdated records of these keys.
      *
-     * <p>Never raise {@code mapTo} when resuming. Compaction would collect more keys, but it does not return to
+     * <p>Never raise {@code scanEnd} when resuming. Compaction would collect more keys, but it does not return to
      * segments that are already rewritten. Outdated records of the additional keys would stay in those segments.
      *
      * @param cursor the saved progress; ignored if stale
@@ -48,7 +48,7 @@ record CompactionStartPoint(long mapTo, long next, Set<Long> openProducers, bool
      * <p>A resumed compaction gets three quarters. It must collect the same keys as the interrupted run, and the extra
      * time lets it finish even if it is slower.
      */
-    Instant mapUntil(Instant now, Instant end) {
+    Instant scanDeadline(Instant now, Instant end) {
         Duration quarter = Duration.between(now, end).dividedBy(4);
         return now.plus(quarter.multipliedBy(isContinued ? 3 : 2));
     }

@@ -5,13 +5,13 @@ import io.tidemark.compaction.CompactionOutcome;
 import io.tidemark.compaction.CompactionOutcome.Completed;
 import io.tidemark.compaction.CompactionOutcome.NotDue;
 import io.tidemark.compaction.CompactionOutcome.Overtaken;
-import io.tidemark.compaction.LogCompaction;
+import io.tidemark.compaction.LogCompactor;
 
 /** Maintenance step that compacts a partition, keeping only the newest record of each key. Thread-safe. */
 final class CompactLogStep implements MaintenanceStep {
-    private final LogCompaction compaction;
+    private final LogCompactor compaction;
 
-    CompactLogStep(LogCompaction compaction) {
+    CompactLogStep(LogCompactor compaction) {
         this.compaction = compaction;
     }
 

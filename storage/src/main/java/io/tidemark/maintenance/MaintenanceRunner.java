@@ -1,6 +1,6 @@
 package io.tidemark.maintenance;
 
-import io.tidemark.compaction.LogCompaction;
+import io.tidemark.compaction.LogCompactor;
 import io.tidemark.concurrent.LruCache;
 import io.tidemark.layout.LastMaintenanceRun;
 import io.tidemark.layout.MaintenanceQueueEntry;
@@ -107,14 +107,14 @@ public final class MaintenanceRunner {
     /** Creates the maintenance steps for partitions, in the order in which they run. */
     private List<MaintenanceStep> steps(MaintenanceTimeLimits time) {
         ItemStore limited = new DeadlineEnforcingItemStore(items, environment.clock(), time.writeDeadline());
-        int mapSizeBytes = LogCompaction.MAX_MAP_SIZE_BYTES / settings.parallel();
+        int mapSizeBytes = LogCompactor.MAX_MAP_SIZE_BYTES / settings.parallel();
         return List.of(
                 new SealTailStep(new TailSealer(new PartitionHeadStore(limited), environment.executor())),
                 new RetentionStep(limited),
                 new RebuildTimeIndexStep(limited, environment.clock()),
                 new DeleteOldItemsStep(limited),
                 new MergePagesStep(limited, objects, environment, settings.mergeMaxAge()),
-                new CompactLogStep(new LogCompaction(limited, objects, environment, mapSizeBytes)),
+                new CompactLogStep(new LogCompactor(limited, objects, environment, mapSizeBytes)),
                 new MoveIdleProducersOutOfHeadStep(limited, environment, nextReadsOfOffloaded));
     }
 

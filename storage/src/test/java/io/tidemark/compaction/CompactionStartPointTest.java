@@ -33,8 +33,8 @@ final class CompactionStartPointTest {
         "151, 300, 200, 151",
         "199, 300, 200, 199",
     })
-    void interruptedCompactionResumesFromItsSavedProgress(long low, long to, long mapTo, long next) {
-        assertThat(start(low, 100, to)).isEqualTo(new CompactionStartPoint(mapTo, next, PRODUCERS, true));
+    void interruptedCompactionResumesFromItsSavedProgress(long low, long to, long scanEnd, long next) {
+        assertThat(start(low, 100, to)).isEqualTo(new CompactionStartPoint(scanEnd, next, PRODUCERS, true));
     }
 
     @ParameterizedTest(name = "log start {0}, cleaned {1}")
@@ -69,14 +69,14 @@ final class CompactionStartPointTest {
     void readingKeysGetsHalfOfTheTimeOrThreeQuartersWhenResuming() {
         Instant end = NOW.plusMillis(400);
 
-        assertThat(new CompactionStartPoint(1, 0, Set.of(), false).mapUntil(NOW, end))
+        assertThat(new CompactionStartPoint(1, 0, Set.of(), false).scanDeadline(NOW, end))
                 .isEqualTo(NOW.plusMillis(200));
-        assertThat(new CompactionStartPoint(1, 0, Set.of(), true).mapUntil(NOW, end))
+        assertThat(new CompactionStartPoint(1, 0, Set.of(), true).scanDeadline(NOW, end))
                 .isEqualTo(NOW.plusMillis(300));
-        assertThat(new CompactionStartPoint(1, 0, Set.of(), true).mapUntil(NOW, Instant.MAX))
+        assertThat(new CompactionStartPoint(1, 0, Set.of(), true).scanDeadline(NOW, Instant.MAX))
                 .isAfter(NOW)
                 .isBefore(Instant.MAX);
-        assertThat(new CompactionStartPoint(1, 0, Set.of(), false).mapUntil(end, NOW))
+        assertThat(new CompactionStartPoint(1, 0, Set.of(), false).scanDeadline(end, NOW))
                 .isBefore(end);
     }
 

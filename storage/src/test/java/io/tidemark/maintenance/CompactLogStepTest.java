@@ -2,7 +2,7 @@ package io.tidemark.maintenance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.compaction.LogCompaction;
+import io.tidemark.compaction.LogCompactor;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
@@ -285,7 +285,7 @@ final class CompactLogStepTest {
     private record CompactWithMap(CompactedTopicEnvironment compacted, int mapSizeBytes) {
         MaintenanceStepResult again() {
             CompactLogStep step = new CompactLogStep(
-                    new LogCompaction(compacted.items(), compacted.objects(), compacted.environment(), mapSizeBytes));
+                    new LogCompactor(compacted.items(), compacted.objects(), compacted.environment(), mapSizeBytes));
             return step.run(new MaintenanceStepInput(
                     compacted.topic,
                     compacted.partition,

@@ -2,7 +2,7 @@ package io.tidemark.maintenance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.compaction.LogCompaction;
+import io.tidemark.compaction.LogCompactor;
 import io.tidemark.layout.CompactionCursor;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.record.StoredBatch;
@@ -25,7 +25,7 @@ record LimitedCompactionRunner(CompactedTopicEnvironment compacted, int mapSizeB
     private static final Duration CALL = Duration.ofMillis(1);
 
     LimitedCompactionRunner(CompactedTopicEnvironment compacted) {
-        this(compacted, LogCompaction.MAX_MAP_SIZE_BYTES);
+        this(compacted, LogCompactor.MAX_MAP_SIZE_BYTES);
     }
 
     MaintenanceStepResult run(int calls) {
@@ -43,7 +43,7 @@ record LimitedCompactionRunner(CompactedTopicEnvironment compacted, int mapSizeB
             compacted.passes(CALL);
             beforeCall.accept(number);
         });
-        CompactLogStep step = new CompactLogStep(new LogCompaction(
+        CompactLogStep step = new CompactLogStep(new LogCompactor(
                 compacted.items(watched), compacted.objects(watched), compacted.environment(), mapSizeBytes));
         return step.run(new MaintenanceStepInput(
                 compacted.topic,

@@ -1,6 +1,6 @@
 package io.tidemark.maintenance;
 
-import io.tidemark.compaction.LogCompaction;
+import io.tidemark.compaction.LogCompactor;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.PartitionHead;
@@ -213,8 +213,8 @@ enum MaintenanceStepConflict {
                         Instant.MAX));
     }
 
-    private static LogCompaction compaction(ConcurrentChangeEnvironment env) {
-        return new LogCompaction(env.items(), env.objects(), env.environment(), LogCompaction.MAX_MAP_SIZE_BYTES);
+    private static LogCompactor compaction(ConcurrentChangeEnvironment env) {
+        return new LogCompactor(env.items(), env.objects(), env.environment(), LogCompactor.MAX_MAP_SIZE_BYTES);
     }
 
     private static MergePagesStep merge(ConcurrentChangeEnvironment env) {

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Runs log compaction. Each call of {@link #run} handles one partition. Thread-safe. */
-public final class LogCompaction {
+public final class LogCompactor {
     /**
      * Memory for record keys in one maintenance run, enough for about 2.5 million keys. Maintenance divides it among
      * the partitions that it compacts at the same time.
@@ -42,7 +42,7 @@ public final class LogCompaction {
      * @param mapSizeBytes size limit of the map from each record key to its newest offset. Each call of {@link #run}
      *     has its own map.
      */
-    public LogCompaction(ItemStore items, ObjectStore objects, RuntimeEnvironment environment, int mapSizeBytes) {
+    public LogCompactor(ItemStore items, ObjectStore objects, RuntimeEnvironment environment, int mapSizeBytes) {
         this.items = items;
         this.objects = objects;
         this.heads = new PartitionHeadStore(items);
@@ -84,7 +84,7 @@ public final class LogCompaction {
         if (!range.isDue(task.config(), oldestMs, task.now())) {
             return new CompactionOutcome.NotDue(range.nextCheck(task.config(), oldestMs));
         }
-        return new CompactionPass(items, objects, environment, task).run(range, mapSizeBytes);
+        return new PartitionCompactionRun(items, objects, environment, task).run(range, mapSizeBytes);
     }
 
     /**

@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** One compaction pass over one partition. Each pass needs a new instance. Used by one thread. */
-final class CompactionPass {
-    private static final Logger LOG = LoggerFactory.getLogger(CompactionPass.class);
+final class PartitionCompactionRun {
+    private static final Logger LOG = LoggerFactory.getLogger(PartitionCompactionRun.class);
 
     private final ItemStore items;
     private final ObjectStore objects;
@@ -43,7 +43,7 @@ final class CompactionPass {
     private long sizeBytesBefore;
     private long sizeBytesAfter;
 
-    CompactionPass(ItemStore items, ObjectStore objects, RuntimeEnvironment environment, CompactionInput task) {
+    PartitionCompactionRun(ItemStore items, ObjectStore objects, RuntimeEnvironment environment, CompactionInput task) {
         this.items = items;
         this.objects = objects;
         this.batches = new BatchLoader(objects);
@@ -52,7 +52,7 @@ final class CompactionPass {
         this.task = task;
     }
 
-    /** Stops a compaction early. Caught in {@link CompactionPass#run}. */
+    /** Stops a compaction early. Caught in {@link PartitionCompactionRun#run}. */
     private static final class EndedEarly extends RuntimeException {
         private static final long serialVersionUID = 1L;
         private final transient CompactionOutcome outcome;
@@ -65,11 +65,11 @@ final class CompactionPass {
     CompactionOutcome run(UncompactedRange range, int mapSizeBytes) {
         Optional<CompactionCursor> cursor = readCursor();
         CompactionStartPoint startPoint = CompactionStartPoint.of(task, range, cursor);
-        Instant mapUntil = startPoint.mapUntil(environment.clock().instant(), task.end());
-        AbortedTransactionLoader aborted = new AbortedTransactionLoader(items, task, startPoint.mapTo());
+        Instant scanDeadline = startPoint.scanDeadline(environment.clock().instant(), task.end());
+        AbortedTransactionLoader aborted = new AbortedTransactionLoader(items, task, startPoint.scanEnd());
         KeyOffsetTableBuilder keys = new KeyOffsetTableBuilder(range.from(), aborted.end(), mapSizeBytes);
         try {
-            readKeys(keys, range.from(), aborted, mapUntil);
+            readKeys(keys, range.from(), aborted, scanDeadline);
             rewriteSegments(startPoint, keys, aborted);
             boolean more = keys.end() < range.to() || range.blockedUntil().isPresent();
             return commit(keys, more, cursor);
