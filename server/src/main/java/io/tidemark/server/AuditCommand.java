@@ -60,7 +60,7 @@ public final class AuditCommand {
     }
 
     private static AuditReport audit(AuditOptions options) throws StartupException {
-        if (options.location() instanceof DataLocation.Directory directory) {
+        if (options.location() instanceof StorageBackend.Directory directory) {
             checkExists(directory.path());
         }
         RuntimeEnvironment environment = ProductionRuntimeEnvironment.create();

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Options of the command {@code tidemark audit}. */
-record AuditOptions(DataLocation location, AuditScope scope) {
+record AuditOptions(StorageBackend location, AuditScope scope) {
     static final String USAGE = """
         usage: tidemark audit [--deep] [--topic TOPIC]... [--garbage-days N]
                               [--data DIR | --table TABLE --bucket BUCKET [--region REGION] [--endpoint URL]]
@@ -60,6 +60,6 @@ record AuditOptions(DataLocation location, AuditScope scope) {
                 default -> throw new IllegalArgumentException("unknown option " + name);
             }
         }
-        return Optional.of(new AuditOptions(DataLocation.of(location), new AuditScope(deep, garbageAge, topics)));
+        return Optional.of(new AuditOptions(StorageBackend.of(location), new AuditScope(deep, garbageAge, topics)));
     }
 }

@@ -27,15 +27,15 @@ record ItemAndObjectStores(ObjectStore objects, ItemStore items, Runnable closin
      *
      * @throws StartupException if the data directory, or the table and the bucket, cannot be used
      */
-    static ItemAndObjectStores open(DataLocation location, RuntimeEnvironment environment) throws StartupException {
-        if (location instanceof DataLocation.Endpoint endpoint) {
+    static ItemAndObjectStores open(StorageBackend location, RuntimeEnvironment environment) throws StartupException {
+        if (location instanceof StorageBackend.Endpoint endpoint) {
             return onAws(endpoint.settings(), environment);
         }
-        if (location instanceof DataLocation.Aws aws) {
+        if (location instanceof StorageBackend.Aws aws) {
             return onAws(aws.settings(), environment);
         }
         try {
-            EmbeddedStore store = location instanceof DataLocation.Directory directory
+            EmbeddedStore store = location instanceof StorageBackend.Directory directory
                     ? EmbeddedStore.open(directory.path())
                     : EmbeddedStore.inMemory();
             return new ItemAndObjectStores(store.objects(), store.items(), store::close);

@@ -56,8 +56,8 @@ final class LocalSubscriptionDelivery implements AutoCloseable {
     private volatile Optional<SubscriptionService> subscriptions = Optional.empty();
     private volatile Optional<ScheduledFunctionInvoker> schedule = Optional.empty();
 
-    LocalSubscriptionDelivery(DataLocation location) {
-        this.isActive = location instanceof DataLocation.Directory || location instanceof DataLocation.Memory;
+    LocalSubscriptionDelivery(StorageBackend location) {
+        this.isActive = location instanceof StorageBackend.Directory || location instanceof StorageBackend.Memory;
     }
 
     /** Wraps the item store so that a change to a partition triggers delivery of its records. */

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 record ServerOptions(
         int port,
         int kafkaPort,
-        DataLocation location,
+        StorageBackend location,
         Optional<InetSocketAddress> advertised,
         Duration maxTransactionTimeout,
         Optional<Duration> maintenanceInterval,
@@ -71,7 +71,7 @@ record ServerOptions(
     static final ServerOptions DEFAULT = new ServerOptions(
             8080,
             9092,
-            new DataLocation.Directory(DataLocation.DEFAULT_DIRECTORY),
+            new StorageBackend.Directory(StorageBackend.DEFAULT_DIRECTORY),
             Optional.empty(),
             TransactionCoordinator.DEFAULT_MAX_TIMEOUT,
             Optional.of(Duration.ofSeconds(30)),
@@ -114,7 +114,7 @@ record ServerOptions(
                 default -> throw new IllegalArgumentException("unknown option " + name);
             }
         }
-        options = options.withLocation(DataLocation.of(location));
+        options = options.withLocation(StorageBackend.of(location));
         if (options.advertised.filter(address -> !isLoopback(address)).isPresent() && options.isForThisMachineOnly()) {
             throw new IllegalArgumentException(
                     "--advertise " + options.advertised.get().getHostString()
@@ -122,7 +122,7 @@ record ServerOptions(
         }
         // A deployment on AWS runs maintenance itself. So this server does it only if the user sets an interval.
         boolean runsMaintenance =
-                !(options.location instanceof DataLocation.Aws) || arguments.contains("--maintenance-interval");
+                !(options.location instanceof StorageBackend.Aws) || arguments.contains("--maintenance-interval");
         return Optional.of(runsMaintenance ? options : options.withMaintenanceInterval(Optional.empty()));
     }
 
@@ -188,9 +188,9 @@ record ServerOptions(
      * misspelled name cannot add a topic to a shared deployment.
      */
     BrokerSettings brokerSettings() {
-        boolean isAlone = location instanceof DataLocation.Directory || location instanceof DataLocation.Memory;
+        boolean isAlone = location instanceof StorageBackend.Directory || location instanceof StorageBackend.Memory;
         return new BrokerSettings(
-                !(location instanceof DataLocation.Aws), maxTransactionTimeout, Map.of(), isAlone, advertised);
+                !(location instanceof StorageBackend.Aws), maxTransactionTimeout, Map.of(), isAlone, advertised);
     }
 
     /** Returns whether only this machine can reach the server. */
@@ -209,7 +209,7 @@ record ServerOptions(
      * than on AWS, because no other process can be reading it.
      */
     MaintenanceSettings maintenanceSettings() {
-        boolean isLocal = location instanceof DataLocation.Directory || location instanceof DataLocation.Memory;
+        boolean isLocal = location instanceof StorageBackend.Directory || location instanceof StorageBackend.Memory;
         return isLocal ? MaintenanceSettings.ONLY_PROCESS : MaintenanceSettings.USUAL;
     }
 
@@ -228,7 +228,7 @@ record ServerOptions(
                 newPort, kafkaPort, location, advertised, maxTransactionTimeout, maintenanceInterval, logLevel, access);
     }
 
-    ServerOptions withLocation(DataLocation newLocation) {
+    ServerOptions withLocation(StorageBackend newLocation) {
         return new ServerOptions(
                 port, kafkaPort, newLocation, advertised, maxTransactionTimeout, maintenanceInterval, logLevel, access);
     }

@@ -59,7 +59,7 @@ class AuditCommandIT {
         return ServerOptions.DEFAULT
                 .withPort(0)
                 .withKafkaPort(0)
-                .withLocation(new DataLocation.Directory(data))
+                .withLocation(new StorageBackend.Directory(data))
                 .withMaintenanceInterval(Optional.empty());
     }
 

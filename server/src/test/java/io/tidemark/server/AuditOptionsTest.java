@@ -18,7 +18,7 @@ class AuditOptionsTest {
     void auditWithoutArgumentsChecksTheDefaultDirectory() {
         assertThat(parse())
                 .contains(new AuditOptions(
-                        new DataLocation.Directory(Path.of(".tidemark")), new AuditScope(false, Duration.ofDays(2))));
+                        new StorageBackend.Directory(Path.of(".tidemark")), new AuditScope(false, Duration.ofDays(2))));
     }
 
     @Test
@@ -34,7 +34,7 @@ class AuditOptionsTest {
                         "--garbage-days",
                         "3"))
                 .contains(new AuditOptions(
-                        new DataLocation.Directory(Path.of("some dir")),
+                        new StorageBackend.Directory(Path.of("some dir")),
                         new AuditScope(
                                 true, Duration.ofDays(3), Set.of(new TopicName("orders"), new TopicName("payments")))));
     }
@@ -42,10 +42,10 @@ class AuditOptionsTest {
     @Test
     void tableAndBucketOptionsAreParsedWithOrWithoutEndpoint() {
         assertThat(parse("--table", "t", "--bucket", "b"))
-                .contains(new AuditOptions(new DataLocation.Aws("t", "b", Optional.empty()), AuditScope.quick()));
+                .contains(new AuditOptions(new StorageBackend.Aws("t", "b", Optional.empty()), AuditScope.quick()));
         assertThat(parse("--endpoint", "http://127.0.0.1:4566", "--table", "t", "--bucket", "b"))
                 .contains(new AuditOptions(
-                        new DataLocation.Endpoint(URI.create("http://127.0.0.1:4566"), "t", "b", Optional.empty()),
+                        new StorageBackend.Endpoint(URI.create("http://127.0.0.1:4566"), "t", "b", Optional.empty()),
                         AuditScope.quick()));
     }
 

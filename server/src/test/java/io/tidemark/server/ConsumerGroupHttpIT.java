@@ -19,7 +19,7 @@ final class ConsumerGroupHttpIT {
     @Test
     void resettingGroupOffsetsToTimestampUpdatesLag() throws Exception {
         ServerOptions options =
-                ServerOptions.DEFAULT.withPort(0).withKafkaPort(0).withLocation(new DataLocation.Memory());
+                ServerOptions.DEFAULT.withPort(0).withKafkaPort(0).withLocation(new StorageBackend.Memory());
         try (LocalServer server = LocalServer.start(options)) {
             HttpApiClient api = new HttpApiClient(server.url());
             String address = server.kafkaAddress();

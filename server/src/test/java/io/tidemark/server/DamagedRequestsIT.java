@@ -93,7 +93,7 @@ class DamagedRequestsIT {
     @BeforeAll
     static void start() throws Exception {
         server = LocalServer.start(
-                ServerOptions.DEFAULT.withPort(0).withKafkaPort(0).withLocation(new DataLocation.Memory()));
+                ServerOptions.DEFAULT.withPort(0).withKafkaPort(0).withLocation(new StorageBackend.Memory()));
         http = new RawHttpClient(server.url());
         HttpApiClient.StatusAndBody created =
                 new HttpApiClient(server.url()).post("/topics", "{\"topic_name\":\"t\",\"partitions_count\":1}");

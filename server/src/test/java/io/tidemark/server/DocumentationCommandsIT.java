@@ -17,7 +17,7 @@ class DocumentationCommandsIT {
     @BeforeAll
     static void start() throws Exception {
         server = LocalServer.start(
-                ServerOptions.DEFAULT.withPort(0).withKafkaPort(0).withLocation(new DataLocation.Memory()));
+                ServerOptions.DEFAULT.withPort(0).withKafkaPort(0).withLocation(new StorageBackend.Memory()));
     }
 
     @AfterAll

@@ -15,7 +15,7 @@ class InvokeMaintenanceIT {
     @Test
     void lambdaInvokeRequestStartsMaintenance() throws Exception {
         try (LocalServer server = LocalServer.start(
-                ServerOptions.DEFAULT.withPort(0).withKafkaPort(0).withLocation(new DataLocation.Memory()))) {
+                ServerOptions.DEFAULT.withPort(0).withKafkaPort(0).withLocation(new StorageBackend.Memory()))) {
             HttpApiClient api = new HttpApiClient(server.url());
             assertThat(api.post("/topics", "{\"topic_name\":\"logs\",\"partitions_count\":1}")
                             .status())

@@ -55,7 +55,7 @@ class LocalSubscriptionDeliveryIT {
         });
         functions.start();
         server = LocalServer.start(
-                ServerOptions.DEFAULT.withPort(0).withKafkaPort(0).withLocation(new DataLocation.Directory(data)));
+                ServerOptions.DEFAULT.withPort(0).withKafkaPort(0).withLocation(new StorageBackend.Directory(data)));
         client = new HttpApiClient(server.url());
     }
 
@@ -141,7 +141,7 @@ class LocalSubscriptionDeliveryIT {
         append("orders", "tea");
         server.close();
         server = LocalServer.start(
-                ServerOptions.DEFAULT.withPort(0).withKafkaPort(0).withLocation(new DataLocation.Directory(data)));
+                ServerOptions.DEFAULT.withPort(0).withKafkaPort(0).withLocation(new StorageBackend.Directory(data)));
         client = new HttpApiClient(server.url());
 
         assertThat(received).isEmpty();

@@ -36,7 +36,7 @@ class ProduceSampleLogFileIT {
     @BeforeEach
     void start() throws StartupException {
         server = LocalServer.start(
-                ServerOptions.DEFAULT.withPort(0).withKafkaPort(0).withLocation(new DataLocation.Directory(data)));
+                ServerOptions.DEFAULT.withPort(0).withKafkaPort(0).withLocation(new StorageBackend.Directory(data)));
         api = new HttpApiClient(server.url());
     }
 

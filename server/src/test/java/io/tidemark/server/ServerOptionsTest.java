@@ -23,7 +23,7 @@ class ServerOptionsTest {
                 .contains(new ServerOptions(
                         8080,
                         9092,
-                        new DataLocation.Directory(Path.of(".tidemark")),
+                        new StorageBackend.Directory(Path.of(".tidemark")),
                         Optional.empty(),
                         Duration.ofMinutes(15),
                         Optional.of(Duration.ofSeconds(30)),
@@ -54,20 +54,20 @@ class ServerOptionsTest {
         assertThat(parse("--log-level", "debug", "--data", "some dir", "--port", "17"))
                 .contains(ServerOptions.DEFAULT
                         .withPort(17)
-                        .withLocation(new DataLocation.Directory(Path.of("some dir")))
+                        .withLocation(new StorageBackend.Directory(Path.of("some dir")))
                         .withLogLevel(LogLevel.DEBUG));
     }
 
     @Test
     void serverCanStoreDataInMemoryOrOnAws() {
-        assertThat(parse("--in-memory")).contains(ServerOptions.DEFAULT.withLocation(new DataLocation.Memory()));
-        ServerOptions onAws = ServerOptions.DEFAULT.withLocation(new DataLocation.Aws("t", "b", Optional.empty()));
+        assertThat(parse("--in-memory")).contains(ServerOptions.DEFAULT.withLocation(new StorageBackend.Memory()));
+        ServerOptions onAws = ServerOptions.DEFAULT.withLocation(new StorageBackend.Aws("t", "b", Optional.empty()));
         assertThat(parse("--table", "t", "--bucket", "b")).contains(onAws.withMaintenanceInterval(Optional.empty()));
         assertThat(parse("--table", "t", "--bucket", "b", "--maintenance-interval", "30"))
                 .contains(onAws);
         assertThat(parse("--endpoint", "http://127.0.0.1:4566", "--table", "t", "--bucket", "b"))
                 .contains(ServerOptions.DEFAULT.withLocation(
-                        new DataLocation.Endpoint(URI.create("http://127.0.0.1:4566"), "t", "b", Optional.empty())));
+                        new StorageBackend.Endpoint(URI.create("http://127.0.0.1:4566"), "t", "b", Optional.empty())));
     }
 
     @Test
@@ -78,8 +78,8 @@ class ServerOptionsTest {
                         "--table", "t", "--bucket", "b", "--region", "eu-north-1", "--endpoint", "http://x")
                 .orElseThrow();
 
-        assertThat(((DataLocation.Aws) aws.location()).settings().region()).contains("eu-north-1");
-        assertThat(((DataLocation.Endpoint) emulator.location()).settings().region())
+        assertThat(((StorageBackend.Aws) aws.location()).settings().region()).contains("eu-north-1");
+        assertThat(((StorageBackend.Endpoint) emulator.location()).settings().region())
                 .contains("eu-north-1");
         assertRejected("--region also needs --table and --bucket", "--region", "eu-north-1");
     }

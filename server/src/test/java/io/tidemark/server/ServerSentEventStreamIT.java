@@ -29,7 +29,7 @@ class ServerSentEventStreamIT {
         server = LocalServer.start(ServerOptions.DEFAULT
                 .withPort(0)
                 .withKafkaPort(0)
-                .withLocation(new DataLocation.Memory())
+                .withLocation(new StorageBackend.Memory())
                 .withAccess(new HttpAccessSettings("127.0.0.1", Set.of("log.example.com"), Set.of(ORIGIN))));
         api = new HttpApiClient(server.url());
         http = HttpClient.newHttpClient();
@@ -93,7 +93,7 @@ class ServerSentEventStreamIT {
     @Test
     void streamEndsWhenTheServerStops() throws Exception {
         LocalServer stopping = LocalServer.start(
-                ServerOptions.DEFAULT.withPort(0).withKafkaPort(0).withLocation(new DataLocation.Memory()));
+                ServerOptions.DEFAULT.withPort(0).withKafkaPort(0).withLocation(new StorageBackend.Memory()));
         new HttpApiClient(stopping.url()).post("/topics", "{\"topic_name\":\"f\"}");
         URI records = stopping.url().resolve("/v3/clusters/local/topics/f/partitions/0/records?offset=latest");
         HttpResponse<Stream<String>> answer = http.send(
@@ -109,7 +109,7 @@ class ServerSentEventStreamIT {
     @Test
     void streamAboveTheLimitIsRejectedWithAnErrorThatNamesTheLimit() throws Exception {
         try (LocalServer full = LocalServer.start(
-                ServerOptions.DEFAULT.withPort(0).withKafkaPort(0).withLocation(new DataLocation.Memory()))) {
+                ServerOptions.DEFAULT.withPort(0).withKafkaPort(0).withLocation(new StorageBackend.Memory()))) {
             new HttpApiClient(full.url()).post("/topics", "{\"topic_name\":\"g\"}");
             URI records = full.url().resolve("/v3/clusters/local/topics/g/partitions/0/records?offset=latest");
             HttpRequest request =

@@ -3,7 +3,7 @@ package io.tidemark.store.embedded;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.embedded.files.DirectorySync;
-import io.tidemark.store.embedded.objects.LocalObjectStore;
+import io.tidemark.store.embedded.objects.DiskObjectStore;
 import io.tidemark.store.embedded.objects.MemoryObjectStore;
 import io.tidemark.store.embedded.objects.StoreMemoryLimiter;
 import java.io.Closeable;
@@ -46,7 +46,7 @@ public final class EmbeddedStore implements AutoCloseable {
     public static EmbeddedStore open(Path path) {
         DataDirectoryLock lock = DataDirectoryLock.lock(path);
         try {
-            LocalObjectStore objects = LocalObjectStore.open(lock.path());
+            DiskObjectStore objects = DiskObjectStore.open(lock.path());
             EmbeddedItemStore items = openItems(lock.path(), objects);
             return new EmbeddedStore(items, objects, () -> {
                 try (lock) {
@@ -63,7 +63,7 @@ public final class EmbeddedStore implements AutoCloseable {
     }
 
     /** Opens the item store. If this fails, closes the object store. */
-    private static EmbeddedItemStore openItems(Path directory, LocalObjectStore objects) throws IOException {
+    private static EmbeddedItemStore openItems(Path directory, DiskObjectStore objects) throws IOException {
         try {
             EmbeddedItemStore items = EmbeddedItemStore.open(directory.resolve(ITEM_FILE), objects::sync);
             DirectorySync.syncDirectory(directory);

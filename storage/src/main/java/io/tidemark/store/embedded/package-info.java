@@ -5,7 +5,7 @@
  *   <li>Items are stored in H2 MVStore, with a write-ahead journal. Concurrent writes share one fsync. Readers see a
  *       write only after its fsync.
  *   <li>Small objects share files, and each large object is a file: see {@link
- *       io.tidemark.store.embedded.objects.LocalObjectStore}.
+ *       io.tidemark.store.embedded.objects.DiskObjectStore}.
  *   <li>A lock file prevents two processes from using the same directory.
  * </ul>
  *

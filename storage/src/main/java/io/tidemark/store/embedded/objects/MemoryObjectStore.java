@@ -94,7 +94,7 @@ public final class MemoryObjectStore implements ObjectStore {
     @Override
     public List<StoredObject> list(String prefix, String after, int limit) {
         ObjectStore.checkLimit(limit);
-        return objects.list(new ObjectListing(prefix, after, limit), ChunkedBytes::sizeBytes);
+        return objects.list(new ObjectLister(prefix, after, limit), ChunkedBytes::sizeBytes);
     }
 
     @Override

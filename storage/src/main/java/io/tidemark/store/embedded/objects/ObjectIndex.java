@@ -43,7 +43,7 @@ final class ObjectIndex<T> {
         return Optional.ofNullable(sorted.remove(key));
     }
 
-    synchronized List<StoredObject> list(ObjectListing listing, ToLongFunction<T> sizeBytes) {
+    synchronized List<StoredObject> list(ObjectLister listing, ToLongFunction<T> sizeBytes) {
         return listing.of(sorted, sizeBytes);
     }
 }

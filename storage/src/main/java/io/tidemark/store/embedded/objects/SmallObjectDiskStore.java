@@ -276,7 +276,7 @@ final class SmallObjectDiskStore implements Closeable {
     }
 
     List<StoredObject> list(String prefix, String after, int limit) {
-        return index.list(new ObjectListing(prefix, after, limit), PackedObject::sizeBytes);
+        return index.list(new ObjectLister(prefix, after, limit), PackedObject::sizeBytes);
     }
 
     /** Waits until the running write has ended, and then closes all files. Later calls fail. */

@@ -12,17 +12,17 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /** Where the server stores the data, or where an audit reads it. */
-sealed interface DataLocation {
+sealed interface StorageBackend {
     Path DEFAULT_DIRECTORY = Path.of(".tidemark");
 
     /** The data is in a local directory. */
-    record Directory(Path path) implements DataLocation {}
+    record Directory(Path path) implements StorageBackend {}
 
     /** The data is in the memory of the process, and is lost when the process ends. */
-    record Memory() implements DataLocation {}
+    record Memory() implements StorageBackend {}
 
     /** The data is in an emulator of DynamoDB and S3, such as LocalStack. The default region is AWS_REGION. */
-    record Endpoint(URI url, String table, String bucket, Optional<String> region) implements DataLocation {
+    record Endpoint(URI url, String table, String bucket, Optional<String> region) implements StorageBackend {
         private static final String DEFAULT_REGION = "us-east-1";
 
         AwsSettings settings() {
@@ -32,7 +32,7 @@ sealed interface DataLocation {
     }
 
     /** The data is in DynamoDB and S3 on AWS. The AWS SDK takes the account and default region from the environment. */
-    record Aws(String table, String bucket, Optional<String> region) implements DataLocation {
+    record Aws(String table, String bucket, Optional<String> region) implements StorageBackend {
         AwsSettings settings() {
             AwsSettings settings = AwsSettings.of(table, bucket);
             return region.map(settings::withRegion).orElse(settings);
@@ -46,7 +46,7 @@ sealed interface DataLocation {
      *     {@code --endpoint}
      * @throws IllegalArgumentException with the reason if an option is wrong or missing
      */
-    static DataLocation of(Map<String, String> options) {
+    static StorageBackend of(Map<String, String> options) {
         if (options.isEmpty()) {
             return new Directory(DEFAULT_DIRECTORY);
         }
@@ -64,7 +64,7 @@ sealed interface DataLocation {
         }
         String table = options.getOrDefault("--table", "");
         String bucket = options.getOrDefault("--bucket", "");
-        Optional<URI> endpoint = Optional.ofNullable(options.get("--endpoint")).map(DataLocation::url);
+        Optional<URI> endpoint = Optional.ofNullable(options.get("--endpoint")).map(StorageBackend::url);
         Optional<String> region = Optional.ofNullable(options.get("--region"));
         return endpoint.isPresent()
                 ? new Endpoint(endpoint.get(), table, bucket, region)

@@ -18,13 +18,13 @@ import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 
 /** Lists stored objects, sorted by key. */
-final class ObjectListing {
+final class ObjectLister {
     private final String prefix;
     private final String after;
     private final int limit;
     private final List<StoredObject> found = new ArrayList<>();
 
-    ObjectListing(String prefix, String after, int limit) {
+    ObjectLister(String prefix, String after, int limit) {
         this.prefix = prefix;
         this.after = after;
         this.limit = limit;

@@ -26,11 +26,11 @@ import java.util.stream.Stream;
 
 /**
  * Stores objects in a local directory. Small objects are packed together into files ({@link SmallObjectDiskStore}).
- * Large objects, and those that are written in parts, have a file each ({@link FileObjectStore}). Thread-safe.
+ * Large objects, and those that are written in parts, have a file each ({@link FilePerObjectStore}). Thread-safe.
  *
  * <p>New small objects stay in memory until {@link #sync}, so that many of them share one fsync.
  */
-public final class LocalObjectStore implements ObjectStore, Closeable {
+public final class DiskObjectStore implements ObjectStore, Closeable {
     private static final String PACKED = "packed";
     private static final String FILES = "objects";
     private static final String TEMPORARY_FILES = "side";
@@ -49,7 +49,7 @@ public final class LocalObjectStore implements ObjectStore, Closeable {
     private final Path directory;
     private final long reservedBytes;
     private final SmallObjectDiskStore packed;
-    private final FileObjectStore files;
+    private final FilePerObjectStore files;
 
     /** Small objects that are not on disk yet. {@link #sync} and {@link #delete} use this map as their lock. */
     private final ConcurrentNavigableMap<String, Bytes> newObjects = new ConcurrentSkipListMap<>();
@@ -62,7 +62,7 @@ public final class LocalObjectStore implements ObjectStore, Closeable {
      */
     private final List<Object> locks = Stream.generate(Object::new).limit(LOCKS).toList();
 
-    private LocalObjectStore(Path directory, long reservedBytes, SmallObjectDiskStore packed, FileObjectStore files) {
+    private DiskObjectStore(Path directory, long reservedBytes, SmallObjectDiskStore packed, FilePerObjectStore files) {
         this.directory = directory;
         this.reservedBytes = reservedBytes;
         this.packed = packed;
@@ -70,19 +70,20 @@ public final class LocalObjectStore implements ObjectStore, Closeable {
     }
 
     /** Opens the store in this directory. */
-    public static LocalObjectStore open(Path directory) throws IOException {
+    public static DiskObjectStore open(Path directory) throws IOException {
         return open(directory, UninterruptibleFile::new, SmallObjectDiskStore.CapacityLimits.DEFAULT, RESERVED_BYTES);
     }
 
-    static LocalObjectStore open(
+    static DiskObjectStore open(
             Path directory,
             SmallObjectDiskStore.FileOpener opener,
             SmallObjectDiskStore.CapacityLimits limits,
             long reservedBytes)
             throws IOException {
-        FileObjectStore files = FileObjectStore.open(directory.resolve(FILES), directory.resolve(TEMPORARY_FILES));
+        FilePerObjectStore files =
+                FilePerObjectStore.open(directory.resolve(FILES), directory.resolve(TEMPORARY_FILES));
         SmallObjectDiskStore packed = SmallObjectDiskStore.open(directory.resolve(PACKED), opener, limits);
-        return new LocalObjectStore(directory, reservedBytes, packed, files);
+        return new DiskObjectStore(directory, reservedBytes, packed, files);
     }
 
     @Override
@@ -180,7 +181,7 @@ public final class LocalObjectStore implements ObjectStore, Closeable {
     @Override
     public List<StoredObject> list(String prefix, String after, int limit) {
         Set<StoredObject> found = new TreeSet<>(Comparator.comparing(StoredObject::key));
-        found.addAll(new ObjectListing(prefix, after, limit).of(newObjects, Bytes::size));
+        found.addAll(new ObjectLister(prefix, after, limit).of(newObjects, Bytes::size));
         found.addAll(packed.list(prefix, after, limit));
         found.addAll(files.list(prefix, after, limit));
         return found.stream().limit(limit).toList();

@@ -21,18 +21,18 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class LocalObjectStoreTest extends ObjectStoreContract {
-    private static final Bytes LARGE = Bytes.wrap(new byte[LocalObjectStore.MAX_PACKED_BYTES + 1]);
+class DiskObjectStoreTest extends ObjectStoreContract {
+    private static final Bytes LARGE = Bytes.wrap(new byte[DiskObjectStore.MAX_PACKED_BYTES + 1]);
 
     @TempDir
     Path directory;
 
     private final ObjectStoreDiskRecorder diskFiles = new ObjectStoreDiskRecorder();
-    private LocalObjectStore store;
+    private DiskObjectStore store;
 
     @BeforeEach
     void open() throws IOException {
-        store = LocalObjectStore.open(directory, diskFiles, SmallObjectDiskStore.CapacityLimits.DEFAULT, 0);
+        store = DiskObjectStore.open(directory, diskFiles, SmallObjectDiskStore.CapacityLimits.DEFAULT, 0);
     }
 
     @AfterEach
@@ -65,7 +65,7 @@ class LocalObjectStoreTest extends ObjectStoreContract {
 
     @Test
     void onlyLargeObjectHasItsOwnFile() {
-        store.putIfAbsent("a/small", Bytes.wrap(new byte[LocalObjectStore.MAX_PACKED_BYTES]));
+        store.putIfAbsent("a/small", Bytes.wrap(new byte[DiskObjectStore.MAX_PACKED_BYTES]));
         store.putIfAbsent("a/large", LARGE);
         assertThat(directory.resolve("objects/a/large")).hasSize(LARGE.size());
         assertThat(directory.resolve("objects/a/small")).doesNotExist();
@@ -74,7 +74,7 @@ class LocalObjectStoreTest extends ObjectStoreContract {
     @Test
     void smallObjectGetsItsOwnFileIfSharedFilesAreFull() throws IOException {
         SmallObjectDiskStore.CapacityLimits limits = new SmallObjectDiskStore.CapacityLimits(1, 9, 9);
-        try (LocalObjectStore full = LocalObjectStore.open(directory.resolve("full"), diskFiles, limits, 0)) {
+        try (DiskObjectStore full = DiskObjectStore.open(directory.resolve("full"), diskFiles, limits, 0)) {
             full.putIfAbsent("a", Bytes.utf8("1"));
             full.sync();
             full.putIfAbsent("b", Bytes.utf8("2"));
@@ -116,8 +116,8 @@ class LocalObjectStoreTest extends ObjectStoreContract {
     @Test
     void putFailsWhenBothDiskAndWriteBufferAreFull() {
         diskFiles.fault = event -> true;
-        Bytes content = Bytes.wrap(new byte[LocalObjectStore.MAX_PACKED_BYTES]);
-        int fitting = LocalObjectStore.MAX_NEW_BYTES / content.size();
+        Bytes content = Bytes.wrap(new byte[DiskObjectStore.MAX_PACKED_BYTES]);
+        int fitting = DiskObjectStore.MAX_NEW_BYTES / content.size();
         for (int i = 0; i < fitting; i++) {
             assertThat(store.putIfAbsent("o" + i, content)).isTrue();
         }
@@ -131,8 +131,8 @@ class LocalObjectStoreTest extends ObjectStoreContract {
     @Test
     void checkFreeSpaceThrowsIfTheDiskIsAlmostFull() throws IOException {
         SmallObjectDiskStore.CapacityLimits limits = SmallObjectDiskStore.CapacityLimits.DEFAULT;
-        try (LocalObjectStore full =
-                LocalObjectStore.open(directory.resolve("full"), diskFiles, limits, Long.MAX_VALUE)) {
+        try (DiskObjectStore full =
+                DiskObjectStore.open(directory.resolve("full"), diskFiles, limits, Long.MAX_VALUE)) {
             assertThatThrownBy(full::checkFreeSpace)
                     .isInstanceOfSatisfying(
                             StoreUnavailableException.class,
@@ -159,7 +159,7 @@ class LocalObjectStoreTest extends ObjectStoreContract {
 
     @Test
     void smallObjectsWrittenByAnOlderReleaseRemainUsable() throws IOException {
-        FileObjectStore earlier = FileObjectStore.open(directory.resolve("objects"), directory.resolve("side"));
+        FilePerObjectStore earlier = FilePerObjectStore.open(directory.resolve("objects"), directory.resolve("side"));
         earlier.putIfAbsent("data/1", Bytes.utf8("old"));
         store.putIfAbsent("data/0", Bytes.utf8("a"));
         store.putIfAbsent("data/2", Bytes.utf8("b"));

@@ -37,7 +37,7 @@ import java.util.stream.Stream;
  * file to its final name. This fails if a file with this name exists. 3. Sync the directory, so that the new name
  * survives a crash.
  */
-final class FileObjectStore implements ObjectStore {
+final class FilePerObjectStore implements ObjectStore {
     private static final int MAX_DURABLE_DIRECTORIES = 10_000;
 
     private final Path root;
@@ -50,7 +50,7 @@ final class FileObjectStore implements ObjectStore {
     /** Makes sure that no thread deletes an empty directory while another thread creates a file in it. */
     private final ReadWriteLock directoryLock = new ReentrantReadWriteLock();
 
-    private FileObjectStore(Path root, Path temporary) {
+    private FilePerObjectStore(Path root, Path temporary) {
         this.root = root;
         this.temporary = temporary;
     }
@@ -60,7 +60,7 @@ final class FileObjectStore implements ObjectStore {
      *
      * @param temporary directory for temporary files. It must be in the same file system as {@code root}.
      */
-    static FileObjectStore open(Path root, Path temporary) throws IOException {
+    static FilePerObjectStore open(Path root, Path temporary) throws IOException {
         DirectorySync.createDirectories(root);
         DirectorySync.createDirectories(temporary);
         try (Stream<Path> leftovers = Files.list(temporary)) {
@@ -68,7 +68,7 @@ final class FileObjectStore implements ObjectStore {
                 Files.delete(leftover);
             }
         }
-        return new FileObjectStore(root, temporary);
+        return new FilePerObjectStore(root, temporary);
     }
 
     @Override
@@ -132,7 +132,7 @@ final class FileObjectStore implements ObjectStore {
     public List<StoredObject> list(String prefix, String after, int limit) {
         ObjectStore.checkLimit(limit);
         try {
-            return new ObjectListing(prefix, after, limit).of(root);
+            return new ObjectLister(prefix, after, limit).of(root);
         } catch (IOException e) {
             throw unavailable(Effect.NONE, Kind.OUTAGE, "cannot list objects", e);
         }

@@ -19,15 +19,15 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class FileObjectStoreTest extends ObjectStoreContract {
+class FilePerObjectStoreTest extends ObjectStoreContract {
     @TempDir
     Path directory;
 
-    private FileObjectStore store;
+    private FilePerObjectStore store;
 
     @BeforeEach
     void open() throws IOException {
-        store = FileObjectStore.open(root(), side());
+        store = FilePerObjectStore.open(root(), side());
     }
 
     @Override
@@ -45,7 +45,7 @@ class FileObjectStoreTest extends ObjectStoreContract {
     @Test
     void objectsAreKeptWhenTheStoreIsReopened() throws IOException {
         store.putIfAbsent("a/b", Bytes.utf8("x"));
-        FileObjectStore reopened = FileObjectStore.open(root(), side());
+        FilePerObjectStore reopened = FilePerObjectStore.open(root(), side());
         assertThat(reopened.get("a/b", 0, 9)).contains(Bytes.utf8("x"));
         assertThat(reopened.putIfAbsent("a/b", Bytes.utf8("y"))).isFalse();
     }
@@ -55,7 +55,7 @@ class FileObjectStoreTest extends ObjectStoreContract {
         ObjectWriter abandoned = store.write("a/b");
         abandoned.append(Bytes.utf8("half"));
         assertThat(files(side())).hasSize(1);
-        FileObjectStore reopened = FileObjectStore.open(root(), side());
+        FilePerObjectStore reopened = FilePerObjectStore.open(root(), side());
         assertThat(files(side())).isEmpty();
         assertThat(reopened.list("", "", 9)).isEmpty();
         abandoned.close();
