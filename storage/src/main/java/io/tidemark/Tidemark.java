@@ -14,9 +14,9 @@ import io.tidemark.log.ListOffsetsService;
 import io.tidemark.log.MultiPartitionFetcher;
 import io.tidemark.log.OffsetLookupResult;
 import io.tidemark.log.PartitionFetcher;
-import io.tidemark.log.PartitionStatus;
-import io.tidemark.log.PartitionStatusReader;
-import io.tidemark.log.PartitionStatusReader.ActiveProducer;
+import io.tidemark.log.PartitionOffsetsAndSize;
+import io.tidemark.log.PartitionOffsetsAndSizeReader;
+import io.tidemark.log.PartitionOffsetsAndSizeReader.ActiveProducer;
 import io.tidemark.maintenance.MaintenanceReport;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.maintenance.MaintenanceRunner;
@@ -25,8 +25,8 @@ import io.tidemark.partition.PartitionReader;
 import io.tidemark.partition.RecentObjectCache;
 import io.tidemark.partition.SizeRoutingObjectStore;
 import io.tidemark.partition.TailWriter;
+import io.tidemark.partition.TopicAndPartitionFinder;
 import io.tidemark.partition.TopicCache;
-import io.tidemark.partition.TopicPartitionLookup;
 import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.BatchProduceService;
 import io.tidemark.produce.ProduceRecordsRequest;
@@ -77,7 +77,7 @@ public final class Tidemark {
     private final PartitionFetcher fetch;
     private final FetchPrefetcher prefetcher;
     private final MultiPartitionFetcher multiPartitionFetch;
-    private final PartitionStatusReader descriptions;
+    private final PartitionOffsetsAndSizeReader descriptions;
     private final DeleteRecordsService deleteRecords;
     private final InternalTopicWriter internalTopicWriter;
     private final ServerRegistry servers;
@@ -92,7 +92,7 @@ public final class Tidemark {
     public Tidemark(ObjectStore bucket, ItemStore items, RuntimeEnvironment environment, TidemarkSettings settings) {
         ObjectStore objects = SizeRoutingObjectStore.of(bucket, items, environment.executor());
         TopicCache topicCache = new TopicCache(items, environment.clock());
-        TopicPartitionLookup partitions = new TopicPartitionLookup(topicCache);
+        TopicAndPartitionFinder partitions = new TopicAndPartitionFinder(topicCache);
         PartitionHeadStore heads = new PartitionHeadStore(items);
         // Local objects need no cache. They are in memory, or the operating system caches their files.
         ObjectStore cached = objects.isLocal() ? objects : new RecentObjectCache(objects, settings.cacheBytes());
@@ -109,7 +109,7 @@ public final class Tidemark {
         this.appendRecords = new RecordProduceService(append, partitions, partitionReader, environment);
         this.listOffsets = new ListOffsetsService(partitions, partitionReader, environment.executor());
         this.fetch = new PartitionFetcher(partitions, partitionReader, environment);
-        this.descriptions = new PartitionStatusReader(partitions, heads, environment.clock());
+        this.descriptions = new PartitionOffsetsAndSizeReader(partitions, heads, environment.clock());
         this.prefetcher = new FetchPrefetcher(fetch, partitions, heads, environment, objects.isLocal());
         this.multiPartitionFetch = new MultiPartitionFetcher(prefetcher, descriptions, environment.executor());
         this.deleteRecords = new DeleteRecordsService(partitions, tails, environment.executor());
@@ -241,7 +241,7 @@ public final class Tidemark {
     }
 
     /** Returns where the log of each partition begins and ends, in the order of the list. Reads no records. */
-    public List<ResultOrError<PartitionStatus>> status(List<TopicPartition> asked) {
+    public List<ResultOrError<PartitionOffsetsAndSize>> status(List<TopicPartition> asked) {
         return descriptions.status(asked);
     }
 

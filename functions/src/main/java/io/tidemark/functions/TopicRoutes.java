@@ -10,7 +10,7 @@ import io.tidemark.functions.http.HttpErrorException;
 import io.tidemark.functions.http.RouteHandler;
 import io.tidemark.functions.json.TopicReplyJson;
 import io.tidemark.functions.json.TopicRequestJson;
-import io.tidemark.log.PartitionStatus;
+import io.tidemark.log.PartitionOffsetsAndSize;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
@@ -105,11 +105,11 @@ final class TopicRoutes {
                     "The topic " + topic.name() + " has no partition " + partition + ": it has "
                             + topic.partitionCount() + "."));
         }
-        PartitionStatus status = status(List.of(request.partition())).get(0);
+        PartitionOffsetsAndSize status = status(List.of(request.partition())).get(0);
         return ApiReply.json(200, resources.partition(topic, partition, status));
     }
 
-    private List<PartitionStatus> status(List<TopicPartition> partitions) {
+    private List<PartitionOffsetsAndSize> status(List<TopicPartition> partitions) {
         return service.tidemark().status(partitions).stream()
                 .map(HttpErrorConverter::valueOf)
                 .toList();

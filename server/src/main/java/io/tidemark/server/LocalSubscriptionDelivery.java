@@ -9,9 +9,9 @@ import io.tidemark.server.lambda.LocalLambdaFunction;
 import io.tidemark.server.lambda.ScheduledFunctionInvoker;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.RuntimeEnvironment;
-import io.tidemark.subscription.ChangeNotifyingItemStore;
+import io.tidemark.subscription.HeadChangeNotifyingItemStore;
 import io.tidemark.topic.PartitionId;
-import io.tidemark.topic.SubscribedPartition;
+import io.tidemark.topic.SubscriptionAndPartition;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -62,7 +62,7 @@ final class LocalSubscriptionDelivery implements AutoCloseable {
 
     /** Wraps the item store so that a change to a partition triggers delivery of its records. */
     ItemStore watched(ItemStore items) {
-        return isActive ? new ChangeNotifyingItemStore(items, this::changed) : items;
+        return isActive ? new HeadChangeNotifyingItemStore(items, this::changed) : items;
     }
 
     SubscriberInvocationConfig access() {
@@ -94,7 +94,7 @@ final class LocalSubscriptionDelivery implements AutoCloseable {
         }
     }
 
-    private void deliver(SubscribedPartition partition) {
+    private void deliver(SubscriptionAndPartition partition) {
         RequestDeadline deadline = RequestDeadline.whileWanted(() -> !threads.isShutdown());
         run(() -> subscriptions.orElseThrow().deliver(partition, invoker, deadline));
     }

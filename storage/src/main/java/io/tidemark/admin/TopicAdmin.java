@@ -1,8 +1,8 @@
 package io.tidemark.admin;
 
 import io.tidemark.layout.TopicItem;
+import io.tidemark.partition.TopicAndPartitionFinder;
 import io.tidemark.partition.TopicCache;
-import io.tidemark.partition.TopicPartitionLookup;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.store.ItemStore;
@@ -158,7 +158,7 @@ public final class TopicAdmin {
      * @param partitions the partitions that the caller needs. If the cached topic lacks one, the topic is reloaded.
      */
     public ResultOrError<Topic> find(TopicName name, Collection<Integer> partitions) {
-        return new TopicPartitionLookup(cache).topic(name, partitions);
+        return new TopicAndPartitionFinder(cache).topic(name, partitions);
     }
 
     /**

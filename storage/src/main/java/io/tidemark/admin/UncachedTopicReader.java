@@ -1,7 +1,7 @@
 package io.tidemark.admin;
 
 import io.tidemark.layout.TopicItem;
-import io.tidemark.partition.ParallelCalls;
+import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.store.ItemIterator;
@@ -92,7 +92,7 @@ final class UncachedTopicReader {
         List<PartitionId> partitions = IntStream.range(0, topic.partitionCount())
                 .mapToObj(topic::partition)
                 .toList();
-        ParallelCalls.map(executor, MAX_CONCURRENT_WRITES, partitions, partition -> {
+        ParallelTaskRunner.map(executor, MAX_CONCURRENT_WRITES, partitions, partition -> {
             write.accept(partition);
             return true;
         });

@@ -4,14 +4,14 @@ import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.partition.PartitionHeadStore;
-import io.tidemark.partition.TopicPartitionLookup;
-import io.tidemark.partition.TopicPartitionLookup.ResolvedPartition;
+import io.tidemark.partition.TopicAndPartitionFinder;
+import io.tidemark.partition.TopicAndPartitionFinder.ResolvedPartition;
 import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.BatchProduceService;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
+import io.tidemark.producer.ProducerAndTransactionNumber;
 import io.tidemark.producer.ProducerEpoch;
-import io.tidemark.producer.ProducerTransaction;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
@@ -36,13 +36,13 @@ import java.util.stream.IntStream;
  * <p>Thread-safe.
  */
 public final class InternalTopicWriter {
-    private final TopicPartitionLookup partitions;
+    private final TopicAndPartitionFinder partitions;
     private final PartitionHeadStore heads;
     private final BatchProduceService append;
     private final TransactionCoordinator coordinator;
 
     public InternalTopicWriter(
-            TopicPartitionLookup partitions,
+            TopicAndPartitionFinder partitions,
             PartitionHeadStore heads,
             BatchProduceService append,
             TransactionCoordinator coordinator) {
@@ -97,7 +97,7 @@ public final class InternalTopicWriter {
      * @param addIfMissing if false, only verifies that the partition is already in the transaction
      * @param deadline after this deadline, no partition is added
      */
-    public ResultOrError<ProducerTransaction> addToTransaction(
+    public ResultOrError<ProducerAndTransactionNumber> addToTransaction(
             TopicPartition partition,
             String transactionalId,
             ProducerEpoch producer,

@@ -3,7 +3,7 @@ package io.tidemark.compaction;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.partition.LogIterator;
-import io.tidemark.partition.ParallelCalls;
+import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.StalePartitionHeadException;
 import io.tidemark.record.StoredBatch;
@@ -94,7 +94,7 @@ public final class LogCompactor {
     private Optional<Long> oldestMs(PartitionId partition, List<LogSegment> segments) {
         List<LogSegment> withObject =
                 segments.stream().filter(segment -> !segment.blocks().isEmpty()).toList();
-        List<Long> firstMs = ParallelCalls.map(
+        List<Long> firstMs = ParallelTaskRunner.map(
                 environment.executor(), withObject, segment -> readFirstTimestamp(partition, segment));
         return firstMs.stream().filter(ms -> ms > 0).min(Long::compare);
     }

@@ -4,7 +4,7 @@ import io.tidemark.concurrent.LruCache;
 import io.tidemark.layout.DeliveryRetryTimer;
 import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemStore;
-import io.tidemark.topic.SubscribedPartition;
+import io.tidemark.topic.SubscriptionAndPartition;
 import java.time.Instant;
 import java.util.List;
 
@@ -20,7 +20,7 @@ final class DeliveryRetryTimerStore {
     private static final int ITEMS_PER_QUERY = 100;
 
     private final ItemStore items;
-    private final LruCache<SubscribedPartition, DeliveryRetryTimer> written = new LruCache<>(MAX_REMEMBERED);
+    private final LruCache<SubscriptionAndPartition, DeliveryRetryTimer> written = new LruCache<>(MAX_REMEMBERED);
 
     DeliveryRetryTimerStore(ItemStore items) {
         this.items = items;
@@ -33,7 +33,7 @@ final class DeliveryRetryTimerStore {
      * invocation that has waited for one minute. So the timer is set to one minute from now, rounded up to a full
      * minute.
      */
-    void putForStart(SubscribedPartition partition, Instant now) {
+    void putForStart(SubscriptionAndPartition partition, Instant now) {
         put(DeliveryRetryTimer.notBefore(now.plus(DeliveryRetryTimer.STEP), partition), now);
     }
 

@@ -13,15 +13,15 @@ import io.tidemark.log.FetchResult;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.log.PartitionFetcher;
-import io.tidemark.partition.TopicPartitionLookup;
-import io.tidemark.partition.TopicPartitionLookup.ResolvedPartition;
+import io.tidemark.partition.TopicAndPartitionFinder;
+import io.tidemark.partition.TopicAndPartitionFinder.ResolvedPartition;
 import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.subscription.SubscriptionStore;
-import io.tidemark.topic.SubscribedPartition;
+import io.tidemark.topic.SubscriptionAndPartition;
 import io.tidemark.topic.TopicPartition;
 import java.time.Duration;
 import java.time.Instant;
@@ -56,7 +56,7 @@ final class PartitionDeliveryWorker {
     private final Reader reader;
     private final RuntimeEnvironment environment;
 
-    record Reader(TopicPartitionLookup partitions, PartitionFetcher fetch) {}
+    record Reader(TopicAndPartitionFinder partitions, PartitionFetcher fetch) {}
 
     PartitionDeliveryWorker(
             SubscriptionStore subscriptions,
@@ -76,7 +76,7 @@ final class PartitionDeliveryWorker {
      *
      * @param deadline no invocation of the subscribed function starts after this time
      */
-    void run(SubscribedPartition id, SubscriberInvoker invoker, RequestDeadline deadline) {
+    void run(SubscriptionAndPartition id, SubscriberInvoker invoker, RequestDeadline deadline) {
         // Read the cursor (the stored delivery position) first, and the subscription second. A subscription is created
         // before its cursors, so a cursor without a subscription is then safe to delete. With the reads swapped, a new
         // subscription could appear between them, and we would delete its valid cursor.
@@ -105,7 +105,7 @@ final class PartitionDeliveryWorker {
         }
     }
 
-    private Optional<ResolvedPartition> partition(Subscription subscription, SubscribedPartition id) {
+    private Optional<ResolvedPartition> partition(Subscription subscription, SubscriptionAndPartition id) {
         TopicPartition name =
                 new TopicPartition(subscription.topic(), id.partition().partition());
         ResultOrError<ResolvedPartition> found = reader.partitions().find(name);
@@ -117,7 +117,7 @@ final class PartitionDeliveryWorker {
 
     /** The state of one execution of {@link PartitionDeliveryWorker#run}. Used by one thread. */
     private final class DeliveryRun {
-        private final SubscribedPartition id;
+        private final SubscriptionAndPartition id;
         private final Subscription subscription;
         private final ResolvedPartition partition;
         private final SubscriberInvoker invoker;
@@ -127,7 +127,7 @@ final class PartitionDeliveryWorker {
         private Optional<FetchedBatches> ahead = Optional.empty();
 
         DeliveryRun(
-                SubscribedPartition id,
+                SubscriptionAndPartition id,
                 Subscription subscription,
                 ResolvedPartition partition,
                 SubscriberInvoker invoker,

@@ -3,7 +3,7 @@ package io.tidemark.delivery;
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.layout.Subscription;
 import io.tidemark.layout.Subscription.Settings;
-import io.tidemark.partition.ParallelCalls;
+import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.store.RuntimeEnvironment;
@@ -193,7 +193,7 @@ final class SubscriptionCreator {
     void forEachPartition(Topic topic, IntConsumer action) {
         List<Integer> partitions =
                 IntStream.range(0, topic.partitionCount()).boxed().toList();
-        ParallelCalls.map(environment.executor(), PARALLEL, partitions, partition -> {
+        ParallelTaskRunner.map(environment.executor(), PARALLEL, partitions, partition -> {
             action.accept(partition);
             return true;
         });

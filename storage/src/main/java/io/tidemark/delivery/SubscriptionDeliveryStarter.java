@@ -6,7 +6,7 @@ import io.tidemark.layout.SubscriptionCursor;
 import io.tidemark.layout.SubscriptionCursor.Lease;
 import io.tidemark.layout.SubscriptionCursor.State;
 import io.tidemark.layout.UnreadableItemException;
-import io.tidemark.partition.ParallelCalls;
+import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemKey;
@@ -14,7 +14,7 @@ import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.subscription.SubscriptionStore;
 import io.tidemark.topic.PartitionId;
-import io.tidemark.topic.SubscribedPartition;
+import io.tidemark.topic.SubscriptionAndPartition;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -54,7 +54,7 @@ final class SubscriptionDeliveryStarter {
      *
      * @param start starts one delivery asynchronously
      */
-    void wake(List<PartitionId> changed, Consumer<SubscribedPartition> start) {
+    void wake(List<PartitionId> changed, Consumer<SubscriptionAndPartition> start) {
         heads.readAll(changed)
                 .forEach((partition, head) -> subscriptions.cursors(partition).forEach((id, cursor) -> {
                     if (isBehind(cursor, head)) {
@@ -64,7 +64,7 @@ final class SubscriptionDeliveryStarter {
     }
 
     private void startUnlessBusy(
-            SubscribedPartition id, SubscriptionCursor cursor, Consumer<SubscribedPartition> start) {
+            SubscriptionAndPartition id, SubscriptionCursor cursor, Consumer<SubscriptionAndPartition> start) {
         Instant now = environment.clock().instant();
         boolean isLeased = leaseEnd(cursor).isAfter(now);
         if (!isLeased && cursor.attempts().notBefore().isAfter(now)) {
@@ -81,17 +81,17 @@ final class SubscriptionDeliveryStarter {
      * Handles all expired {@link DeliveryRetryTimer} timers. If handling one timer fails, it is retried later, and the
      * other timers are still handled.
      */
-    void wakeDue(Consumer<SubscribedPartition> start) {
+    void wakeDue(Consumer<SubscriptionAndPartition> start) {
         Instant now = environment.clock().instant();
         ItemIterator due = retryTimers.due(now);
         while (due.hasNextPage()) {
             List<ItemKey> keys =
                     due.nextPage().stream().map(entry -> entry.key()).toList();
-            ParallelCalls.map(environment.executor(), PARALLEL, keys, key -> handle(key, now, start));
+            ParallelTaskRunner.map(environment.executor(), PARALLEL, keys, key -> handle(key, now, start));
         }
     }
 
-    private boolean handle(ItemKey key, Instant now, Consumer<SubscribedPartition> start) {
+    private boolean handle(ItemKey key, Instant now, Consumer<SubscriptionAndPartition> start) {
         try {
             handle(DeliveryRetryTimer.decode(key), now, start);
             return true;
@@ -101,8 +101,8 @@ final class SubscriptionDeliveryStarter {
         }
     }
 
-    private void handle(DeliveryRetryTimer retryTimer, Instant now, Consumer<SubscribedPartition> start) {
-        SubscribedPartition id = retryTimer.partition();
+    private void handle(DeliveryRetryTimer retryTimer, Instant now, Consumer<SubscriptionAndPartition> start) {
+        SubscriptionAndPartition id = retryTimer.partition();
         Optional<SubscriptionCursor> cursor = subscriptions.cursor(id).filter(found -> found.state() != State.PAUSED);
         if (cursor.isPresent()) {
             Instant busyUntil = busyUntil(cursor.get());

@@ -13,7 +13,7 @@ import io.tidemark.partition.BatchByteRange;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.PartitionReader;
 import io.tidemark.partition.PartitionSnapshot;
-import io.tidemark.partition.TopicPartitionLookup;
+import io.tidemark.partition.TopicAndPartitionFinder;
 import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.ProduceRequest;
 import io.tidemark.record.KafkaError;
@@ -23,7 +23,7 @@ import io.tidemark.store.ItemStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.subscription.SubscriptionStore;
 import io.tidemark.topic.PartitionId;
-import io.tidemark.topic.SubscribedPartition;
+import io.tidemark.topic.SubscriptionAndPartition;
 import io.tidemark.topic.SubscriptionName;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
@@ -62,7 +62,7 @@ public final class SubscriptionService {
      */
     public record LogAccess(
             TopicAdmin topics,
-            TopicPartitionLookup partitions,
+            TopicAndPartitionFinder partitions,
             PartitionHeadStore heads,
             PartitionReader reader,
             PartitionFetcher fetch,
@@ -124,7 +124,7 @@ public final class SubscriptionService {
         Map<Integer, SubscriptionStatus.Progress> partitions = new ConcurrentSkipListMap<>();
         creation.forEachPartition(topic, number -> {
             PartitionId partition = topic.partition(number);
-            store.cursor(new SubscribedPartition(partition, subscription.name()))
+            store.cursor(new SubscriptionAndPartition(partition, subscription.name()))
                     .flatMap(cursor -> reader.read(partition, snapshot -> progress(number, cursor, snapshot)))
                     .ifPresent(progress -> partitions.put(number, progress));
         });
@@ -245,7 +245,7 @@ public final class SubscriptionService {
                     creation.forEachPartition(
                             found,
                             partition -> store.deleteCursor(
-                                    new SubscribedPartition(found.partition(partition), subscription.name()),
+                                    new SubscriptionAndPartition(found.partition(partition), subscription.name()),
                                     subscription.incarnationId()));
                     return subscription;
                 }));
@@ -293,12 +293,12 @@ public final class SubscriptionService {
      * @param changed the partitions that may have new records
      * @param start starts {@link #deliver} for a partition, and returns without waiting for it
      */
-    public void wake(List<PartitionId> changed, Consumer<SubscribedPartition> start) {
+    public void wake(List<PartitionId> changed, Consumer<SubscriptionAndPartition> start) {
         starter.wake(changed, start);
     }
 
     /** Starts to deliver the undelivered records of all subscriptions. Call this at startup to catch up. */
-    public void wakeAll(Consumer<SubscribedPartition> start) {
+    public void wakeAll(Consumer<SubscriptionAndPartition> start) {
         List<PartitionId> partitions = store.list(Optional.empty()).stream()
                 .flatMap(subscription -> topics.find(subscription.topicId())
                                 instanceof ResultOrError.Success<Topic> topic
@@ -310,7 +310,7 @@ public final class SubscriptionService {
     }
 
     /** Restarts deliveries that crashed, never started, or have finished their retry delay. Call this every minute. */
-    public void wakeDue(Consumer<SubscribedPartition> start) {
+    public void wakeDue(Consumer<SubscriptionAndPartition> start) {
         starter.wakeDue(start);
     }
 
@@ -319,7 +319,7 @@ public final class SubscriptionService {
      *
      * @param deadline no new invocation starts after this time
      */
-    public void deliver(SubscribedPartition partition, SubscriberInvoker invoker, RequestDeadline deadline) {
+    public void deliver(SubscriptionAndPartition partition, SubscriberInvoker invoker, RequestDeadline deadline) {
         delivery.run(partition, invoker, deadline);
     }
 }

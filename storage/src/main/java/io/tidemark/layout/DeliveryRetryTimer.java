@@ -4,7 +4,7 @@ import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemRangeQuery;
 import io.tidemark.topic.PartitionId;
-import io.tidemark.topic.SubscribedPartition;
+import io.tidemark.topic.SubscriptionAndPartition;
 import io.tidemark.topic.SubscriptionName;
 import io.tidemark.topic.TopicId;
 import java.time.Duration;
@@ -17,7 +17,7 @@ import java.time.Instant;
  *
  * @param at when the timer fires; a multiple of {@link #STEP}
  */
-public record DeliveryRetryTimer(Instant at, SubscribedPartition partition) {
+public record DeliveryRetryTimer(Instant at, SubscriptionAndPartition partition) {
     /** Interval at which retry timers are polled. A retry timer's time is rounded up to a multiple of this interval. */
     public static final Duration STEP = Duration.ofMinutes(1);
 
@@ -27,7 +27,7 @@ public record DeliveryRetryTimer(Instant at, SubscribedPartition partition) {
     private static final int PARTS = 4;
 
     /** Creates a timer that fires at {@code time}, rounded up to a multiple of {@link #STEP}. */
-    public static DeliveryRetryTimer notBefore(Instant time, SubscribedPartition partition) {
+    public static DeliveryRetryTimer notBefore(Instant time, SubscriptionAndPartition partition) {
         long stepMs = STEP.toMillis();
         long steps = Math.floorDiv(Math.max(0, time.toEpochMilli()) + stepMs - 1, stepMs);
         return new DeliveryRetryTimer(Instant.ofEpochMilli(steps * stepMs), partition);
@@ -66,7 +66,7 @@ public record DeliveryRetryTimer(Instant at, SubscribedPartition partition) {
         }
         return new DeliveryRetryTimer(
                 Instant.ofEpochMilli(Long.parseLong(parts[0])),
-                new SubscribedPartition(
+                new SubscriptionAndPartition(
                         new PartitionId(TopicId.parse(parts[1]), Integer.parseInt(parts[2])),
                         new SubscriptionName(parts[3])));
     }

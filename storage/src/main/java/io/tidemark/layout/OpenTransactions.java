@@ -1,6 +1,6 @@
 package io.tidemark.layout;
 
-import io.tidemark.producer.ProducerTransaction;
+import io.tidemark.producer.ProducerAndTransactionNumber;
 import io.tidemark.store.AttributePath;
 import io.tidemark.store.ItemValue;
 import java.util.Collections;
@@ -16,7 +16,8 @@ import java.util.Optional;
  *     the marker. Then it stores an {@link AbortedTransaction} item, which tells readers to skip the records. Until
  *     then, the transaction stays in both maps.
  */
-public record OpenTransactions(Map<ProducerTransaction, Long> open, Map<ProducerTransaction, Long> aborting) {
+public record OpenTransactions(
+        Map<ProducerAndTransactionNumber, Long> open, Map<ProducerAndTransactionNumber, Long> aborting) {
     public static final OpenTransactions NONE = new OpenTransactions(Map.of(), Map.of());
 
     static final String OPEN = "tx";
@@ -27,7 +28,7 @@ public record OpenTransactions(Map<ProducerTransaction, Long> open, Map<Producer
         aborting = Map.copyOf(aborting);
     }
 
-    public Optional<Long> firstOffset(ProducerTransaction transaction) {
+    public Optional<Long> firstOffset(ProducerAndTransactionNumber transaction) {
         return Optional.ofNullable(open.get(transaction));
     }
 
@@ -35,12 +36,12 @@ public record OpenTransactions(Map<ProducerTransaction, Long> open, Map<Producer
      * Returns the offset of the transaction's abort marker. Returns empty before the marker is appended, and after the
      * finished abort has removed the transaction from the head.
      */
-    public Optional<Long> abortMarker(ProducerTransaction transaction) {
+    public Optional<Long> abortMarker(ProducerAndTransactionNumber transaction) {
         return Optional.ofNullable(aborting.get(transaction));
     }
 
     /** Returns the open transaction of a producer. A producer has at most one open transaction. */
-    public Optional<ProducerTransaction> openOf(long producerId) {
+    public Optional<ProducerAndTransactionNumber> openOf(long producerId) {
         return open.keySet().stream()
                 .filter(transaction -> transaction.producerId() == producerId)
                 .findFirst();
@@ -52,17 +53,17 @@ public record OpenTransactions(Map<ProducerTransaction, Long> open, Map<Producer
     }
 
     /** Returns a copy with one more open transaction. */
-    OpenTransactions with(ProducerTransaction transaction, long firstOffset) {
-        Map<ProducerTransaction, Long> all = new HashMap<>(open);
+    OpenTransactions with(ProducerAndTransactionNumber transaction, long firstOffset) {
+        Map<ProducerAndTransactionNumber, Long> all = new HashMap<>(open);
         all.put(transaction, firstOffset);
         return new OpenTransactions(all, aborting);
     }
 
-    static AttributePath openPath(ProducerTransaction transaction) {
+    static AttributePath openPath(ProducerAndTransactionNumber transaction) {
         return AttributePath.of(OPEN, transaction.toString());
     }
 
-    static AttributePath abortingPath(ProducerTransaction transaction) {
+    static AttributePath abortingPath(ProducerAndTransactionNumber transaction) {
         return AttributePath.of(ABORTING, transaction.toString());
     }
 
@@ -78,20 +79,20 @@ public record OpenTransactions(Map<ProducerTransaction, Long> open, Map<Producer
         return new OpenTransactions(decode(attributes, OPEN), decode(attributes, ABORTING));
     }
 
-    private static ItemValue encode(Map<ProducerTransaction, Long> offsets) {
+    private static ItemValue encode(Map<ProducerAndTransactionNumber, Long> offsets) {
         Map<String, ItemValue> entries = new HashMap<>();
         offsets.forEach((transaction, offset) -> entries.put(transaction.toString(), ItemValue.of(offset)));
         return new ItemValue.Dictionary(entries);
     }
 
-    private static Map<ProducerTransaction, Long> decode(AttributeReader attributes, String attribute) {
-        Map<ProducerTransaction, Long> offsets = new HashMap<>();
+    private static Map<ProducerAndTransactionNumber, Long> decode(AttributeReader attributes, String attribute) {
+        Map<ProducerAndTransactionNumber, Long> offsets = new HashMap<>();
         attributes.map(attribute).forEach((name, value) -> {
             if (!(value instanceof ItemValue.Number offset)) {
                 throw attributes.damaged(attribute, "a map of offsets");
             }
             try {
-                offsets.put(ProducerTransaction.parse(name), offset.value());
+                offsets.put(ProducerAndTransactionNumber.parse(name), offset.value());
             } catch (IllegalArgumentException e) {
                 throw attributes.damaged(attribute + "." + name, "a transaction");
             }

@@ -1,7 +1,7 @@
 package io.tidemark.layout;
 
+import io.tidemark.producer.ProducerAndTransactionNumber;
 import io.tidemark.producer.ProducerState;
-import io.tidemark.producer.ProducerTransaction;
 import io.tidemark.store.AttributePath;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;
@@ -143,12 +143,12 @@ public record PartitionHead(
     }
 
     /** Returns the path of the attribute that holds the first offset of an open transaction. */
-    public static AttributePath openTransaction(ProducerTransaction transaction) {
+    public static AttributePath openTransaction(ProducerAndTransactionNumber transaction) {
         return OpenTransactions.openPath(transaction);
     }
 
     /** Returns the path of the attribute that marks this transaction as being aborted. */
-    public static AttributePath abortingTransaction(ProducerTransaction transaction) {
+    public static AttributePath abortingTransaction(ProducerAndTransactionNumber transaction) {
         return OpenTransactions.abortingPath(transaction);
     }
 
@@ -169,7 +169,8 @@ public record PartitionHead(
      *
      * @param begun the transaction that the producer's newest batch opens, if any
      */
-    public PartitionHead withProducer(long producerId, ProducerState state, Optional<ProducerTransaction> begun) {
+    public PartitionHead withProducer(
+            long producerId, ProducerState state, Optional<ProducerAndTransactionNumber> begun) {
         Map<Long, ProducerState> states = new HashMap<>(producers);
         states.put(producerId, state);
         OpenTransactions open = begun.map(transaction ->

@@ -7,7 +7,7 @@ import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemRangeQuery;
 import io.tidemark.store.ItemValue;
 import io.tidemark.topic.PartitionId;
-import io.tidemark.topic.SubscribedPartition;
+import io.tidemark.topic.SubscriptionAndPartition;
 import io.tidemark.topic.SubscriptionName;
 import java.time.Instant;
 import java.util.Arrays;
@@ -122,7 +122,7 @@ public record SubscriptionCursor(
                 0);
     }
 
-    public static ItemKey key(SubscribedPartition id) {
+    public static ItemKey key(SubscriptionAndPartition id) {
         return new ItemKey(
                 PartitionItemKeys.partitionKey(id.partition()),
                 PREFIX + id.subscription().value());

@@ -1,7 +1,7 @@
 package io.tidemark.layout;
 
+import io.tidemark.producer.ProducerAndTransactionNumber;
 import io.tidemark.producer.ProducerEpoch;
-import io.tidemark.producer.ProducerTransaction;
 import io.tidemark.producer.TransactionalId;
 import io.tidemark.store.AttributePath;
 import io.tidemark.store.Item;
@@ -66,8 +66,8 @@ public record TransactionItem(
     }
 
     /** Returns the open transaction. If none is open, returns the transaction that will be opened next. */
-    public ProducerTransaction openOrNext() {
-        return new ProducerTransaction(next, state instanceof TransactionState.Ongoing ? number : number + 1);
+    public ProducerAndTransactionNumber openOrNext() {
+        return new ProducerAndTransactionNumber(next, state instanceof TransactionState.Ongoing ? number : number + 1);
     }
 
     /** Returns the time at which the open transaction times out; empty if no transaction is open. */

@@ -2,12 +2,12 @@ package io.tidemark.log;
 
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.partition.LogStartUpdateBuilder;
-import io.tidemark.partition.ParallelCalls;
+import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.TailWriter;
-import io.tidemark.partition.TopicPartitionLookup;
-import io.tidemark.partition.TopicPartitionLookup.ResolvedPartition;
+import io.tidemark.partition.TopicAndPartitionFinder;
+import io.tidemark.partition.TopicAndPartitionFinder.ResolvedPartition;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.store.ConditionalWriteResult;
@@ -28,12 +28,12 @@ import java.util.concurrent.Executor;
 public final class DeleteRecordsService {
     private static final int MAX_ATTEMPTS = 20;
 
-    private final TopicPartitionLookup partitions;
+    private final TopicAndPartitionFinder partitions;
     private final TailWriter tails;
     private final PartitionHeadStore heads;
     private final Executor executor;
 
-    public DeleteRecordsService(TopicPartitionLookup partitions, TailWriter tails, Executor executor) {
+    public DeleteRecordsService(TopicAndPartitionFinder partitions, TailWriter tails, Executor executor) {
         this.partitions = partitions;
         this.tails = tails;
         this.heads = tails.heads();
@@ -42,12 +42,12 @@ public final class DeleteRecordsService {
 
     /** Raises the log start of each partition in the request. Returns the new log start offsets in the same order. */
     public List<ResultOrError<Long>> delete(DeleteRecordsRequest request) {
-        Set<Integer> duplicates = DuplicatePartitionDetector.of(request.partitions().stream()
+        Set<Integer> duplicates = DuplicatePartitionInRequestCheck.of(request.partitions().stream()
                 .map(DeleteRecordsRequest.PartitionDeletion::partition)
                 .toList());
-        return ParallelCalls.map(executor, request.partitions(), entry -> {
+        return ParallelTaskRunner.map(executor, request.partitions(), entry -> {
             if (duplicates.contains(entry.partition())) {
-                return DuplicatePartitionDetector.refuse(entry.partition());
+                return DuplicatePartitionInRequestCheck.refuse(entry.partition());
             }
             TopicPartition partition = new TopicPartition(request.topic(), entry.partition());
             return PartitionErrorConverter.guard(partition, () -> delete(partition, entry.beforeOffset()));

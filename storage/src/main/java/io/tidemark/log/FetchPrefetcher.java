@@ -3,8 +3,8 @@ package io.tidemark.log;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.partition.PartitionHeadStore;
-import io.tidemark.partition.TopicPartitionLookup;
-import io.tidemark.partition.TopicPartitionLookup.ResolvedPartition;
+import io.tidemark.partition.TopicAndPartitionFinder;
+import io.tidemark.partition.TopicAndPartitionFinder.ResolvedPartition;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.store.RuntimeEnvironment;
 import java.nio.ByteBuffer;
@@ -42,7 +42,7 @@ public final class FetchPrefetcher {
     private static final Logger LOG = LoggerFactory.getLogger(FetchPrefetcher.class);
 
     private final PartitionFetcher fetch;
-    private final TopicPartitionLookup partitions;
+    private final TopicAndPartitionFinder partitions;
     private final PartitionHeadStore heads;
     private final RuntimeEnvironment environment;
     private final boolean hasLocalStores;
@@ -60,7 +60,7 @@ public final class FetchPrefetcher {
 
     public FetchPrefetcher(
             PartitionFetcher fetch,
-            TopicPartitionLookup partitions,
+            TopicAndPartitionFinder partitions,
             PartitionHeadStore heads,
             RuntimeEnvironment environment,
             boolean hasLocalStores) {
@@ -147,7 +147,7 @@ public final class FetchPrefetcher {
         if (head.isEmpty() || head.get().offsets().low() > request.offset()) {
             return Optional.empty();
         }
-        PartitionOffsets offsets = PartitionStatus.of(head.get()).offsets();
+        PartitionOffsets offsets = PartitionOffsetsAndSize.of(head.get()).offsets();
         environment.sleeper().await(prefetch.result());
         return prefetch.result()
                 .join()

@@ -2,12 +2,12 @@ package io.tidemark.log;
 
 import io.tidemark.log.ListOffsetsRequest.OffsetQuery;
 import io.tidemark.partition.BatchByteRange;
-import io.tidemark.partition.ParallelCalls;
+import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.partition.PartitionReader;
 import io.tidemark.partition.PartitionSnapshot;
-import io.tidemark.partition.TopicPartitionLookup;
-import io.tidemark.partition.TopicPartitionLookup.ResolvedPartition;
+import io.tidemark.partition.TopicAndPartitionFinder;
+import io.tidemark.partition.TopicAndPartitionFinder.ResolvedPartition;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.OffsetAndTimestamp;
 import io.tidemark.record.ResultOrError;
@@ -57,11 +57,11 @@ public final class ListOffsetsService {
      */
     static final int MAX_AT_ONCE = 32;
 
-    private final TopicPartitionLookup partitions;
+    private final TopicAndPartitionFinder partitions;
     private final PartitionReader reader;
     private final Executor executor;
 
-    public ListOffsetsService(TopicPartitionLookup partitions, PartitionReader reader, Executor executor) {
+    public ListOffsetsService(TopicAndPartitionFinder partitions, PartitionReader reader, Executor executor) {
         this.partitions = partitions;
         this.reader = reader;
         this.executor = executor;
@@ -71,7 +71,7 @@ public final class ListOffsetsService {
     public List<ResultOrError<OffsetLookupResult>> list(ListOffsetsRequest request) {
         return list(
                 request,
-                DuplicatePartitionDetector.of(request.partitions().stream()
+                DuplicatePartitionInRequestCheck.of(request.partitions().stream()
                         .map(OffsetQuery::partition)
                         .toList()));
     }
@@ -82,9 +82,9 @@ public final class ListOffsetsService {
     }
 
     private List<ResultOrError<OffsetLookupResult>> list(ListOffsetsRequest request, Set<TopicPartition> duplicates) {
-        return ParallelCalls.map(executor, MAX_AT_ONCE, request.partitions(), entry -> {
+        return ParallelTaskRunner.map(executor, MAX_AT_ONCE, request.partitions(), entry -> {
             if (duplicates.contains(entry.partition())) {
-                return DuplicatePartitionDetector.refuse(entry.partition());
+                return DuplicatePartitionInRequestCheck.refuse(entry.partition());
             }
             return PartitionErrorConverter.guard(entry.partition(), () -> list(request, entry));
         });

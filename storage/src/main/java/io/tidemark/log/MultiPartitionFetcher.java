@@ -1,6 +1,6 @@
 package io.tidemark.log;
 
-import io.tidemark.partition.ParallelCalls;
+import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.record.ResultOrError;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -15,10 +15,11 @@ import java.util.function.IntFunction;
  */
 public final class MultiPartitionFetcher {
     private final FetchPrefetcher prefetcher;
-    private final PartitionStatusReader descriptions;
+    private final PartitionOffsetsAndSizeReader descriptions;
     private final Executor executor;
 
-    public MultiPartitionFetcher(FetchPrefetcher prefetcher, PartitionStatusReader descriptions, Executor executor) {
+    public MultiPartitionFetcher(
+            FetchPrefetcher prefetcher, PartitionOffsetsAndSizeReader descriptions, Executor executor) {
         this.prefetcher = prefetcher;
         this.descriptions = descriptions;
         this.executor = executor;
@@ -43,8 +44,8 @@ public final class MultiPartitionFetcher {
             }
             List<FetchRequest> group = rest.subList(0, countFitting(rest, left));
             int limit = (int) Math.max(left, 0);
-            List<FetchResult> read =
-                    ParallelCalls.map(executor, group, request -> prefetcher.fetch(limited(request, limit), buffers));
+            List<FetchResult> read = ParallelTaskRunner.map(
+                    executor, group, request -> prefetcher.fetch(limited(request, limit), buffers));
             for (int i = 0; i < group.size(); i++) {
                 long allowed = Math.min(left, group.get(i).maxSizeBytes());
                 FetchResult answer = isFirst ? read.get(i) : withoutLargeBatch(group.get(i), read.get(i), allowed);
@@ -84,16 +85,16 @@ public final class MultiPartitionFetcher {
     }
 
     private List<FetchResult> offsetsOnly(List<FetchRequest> requests) {
-        List<ResultOrError<PartitionStatus>> described = descriptions.status(
+        List<ResultOrError<PartitionOffsetsAndSize>> described = descriptions.status(
                 requests.stream().map(FetchRequest::partition).toList());
         List<FetchResult> answers = new ArrayList<>(requests.size());
         for (int i = 0; i < requests.size(); i++) {
             answers.add(
-                    described.get(i) instanceof ResultOrError.Success<PartitionStatus> success
+                    described.get(i) instanceof ResultOrError.Success<PartitionOffsetsAndSize> success
                             ? FetchedBatches.none(
                                     success.value().offsets(), requests.get(i).offset())
                             : new FetchResult.FailedFetch(
-                                    ((ResultOrError.Failure<PartitionStatus>) described.get(i)).details()));
+                                    ((ResultOrError.Failure<PartitionOffsetsAndSize>) described.get(i)).details()));
         }
         return answers;
     }

@@ -3,8 +3,8 @@ package io.tidemark.log;
 import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.partition.PartitionReader;
 import io.tidemark.partition.PartitionSnapshot;
-import io.tidemark.partition.TopicPartitionLookup;
-import io.tidemark.partition.TopicPartitionLookup.ResolvedPartition;
+import io.tidemark.partition.TopicAndPartitionFinder;
+import io.tidemark.partition.TopicAndPartitionFinder.ResolvedPartition;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ResultOrError;
@@ -30,11 +30,12 @@ public final class PartitionFetcher {
     /** How often a fetch reads the head again while it waits for new records. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
-    private final TopicPartitionLookup partitions;
+    private final TopicAndPartitionFinder partitions;
     private final PartitionReader reader;
     private final RuntimeEnvironment environment;
 
-    public PartitionFetcher(TopicPartitionLookup partitions, PartitionReader reader, RuntimeEnvironment environment) {
+    public PartitionFetcher(
+            TopicAndPartitionFinder partitions, PartitionReader reader, RuntimeEnvironment environment) {
         this.partitions = partitions;
         this.reader = reader;
         this.environment = environment;

@@ -6,7 +6,7 @@ import io.tidemark.layout.LastMaintenanceRun;
 import io.tidemark.layout.MaintenanceQueueEntry;
 import io.tidemark.layout.PartitionMaintenanceTask;
 import io.tidemark.layout.TransactionMaintenanceTask;
-import io.tidemark.partition.ParallelCalls;
+import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.SizeRoutingObjectStore;
 import io.tidemark.partition.TailSealer;
@@ -52,7 +52,7 @@ public final class MaintenanceRunner {
     private final MaintenanceQueue queue;
     private final TopicCache topics;
     private final EndTransactionsStep endTransactions;
-    private final TopicAndObjectCleanup globalSteps;
+    private final PurgeAndSweepRunner globalSteps;
     private final LastMaintenanceRun lastRun;
     private final LruCache<PartitionId, Instant> nextReadsOfOffloaded = new LruCache<>(MAX_PARTITIONS_REMEMBERED);
 
@@ -72,7 +72,7 @@ public final class MaintenanceRunner {
                 topics, new TailWriter(new PartitionHeadStore(items), environment), environment);
         this.endTransactions =
                 new EndTransactionsStep(queue, new TransactionCoordinator(items, markers, environment).expiry());
-        this.globalSteps = new TopicAndObjectCleanup(objects, items, environment, settings);
+        this.globalSteps = new PurgeAndSweepRunner(objects, items, environment, settings);
         this.lastRun = new LastMaintenanceRun(items);
     }
 
@@ -137,7 +137,7 @@ public final class MaintenanceRunner {
 
     private void runPartitions(
             List<MaintenanceQueueEntry> due, PartitionMaintenanceRunner partitions, MaintenanceReportBuilder report) {
-        ParallelCalls.map(environment.executor(), groups(due), group -> {
+        ParallelTaskRunner.map(environment.executor(), groups(due), group -> {
             group.forEach(entry -> partitions.run(entry, report));
             return group.size();
         });

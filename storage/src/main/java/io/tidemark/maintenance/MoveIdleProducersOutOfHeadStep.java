@@ -4,7 +4,7 @@ import io.tidemark.concurrent.LruCache;
 import io.tidemark.layout.IdleProducerItem;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.partition.IdleProducerStore;
-import io.tidemark.partition.ParallelCalls;
+import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.ItemIterator;
@@ -120,7 +120,7 @@ final class MoveIdleProducersOutOfHeadStep implements MaintenanceStep {
     }
 
     private void delete(PartitionId partition, List<IdleProducerItem> expired) {
-        ParallelCalls.map(
+        ParallelTaskRunner.map(
                 environment.executor(),
                 DELETES_AT_ONCE,
                 expired,

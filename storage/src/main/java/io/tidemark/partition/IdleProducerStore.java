@@ -104,7 +104,7 @@ public final class IdleProducerStore {
         if (idle.isEmpty()) {
             return Optional.empty();
         }
-        ParallelCalls.map(executor, idle, producer -> put(partition, producer));
+        ParallelTaskRunner.map(executor, idle, producer -> put(partition, producer));
         return Optional.of(heads.update(partition, removal(head, idle)));
     }
 

@@ -144,7 +144,7 @@ public final class SizeRoutingObjectStore implements ObjectStore {
             requests.add(small.subList(from, Math.min(from + ItemStore.MAX_KEYS, small.size())));
         }
         Map<ObjectRange, Optional<Bytes>> read = new HashMap<>();
-        ParallelCalls.map(executor, requests, this::read).forEach(read::putAll);
+        ParallelTaskRunner.map(executor, requests, this::read).forEach(read::putAll);
         return ranges.stream()
                 .map(range -> Objects.requireNonNull(read.get(range)))
                 .toList();
@@ -207,7 +207,7 @@ public final class SizeRoutingObjectStore implements ObjectStore {
     public void delete(List<String> keys) {
         List<ItemKey> small =
                 keys.stream().flatMap(key -> SmallObjectItem.key(key).stream()).toList();
-        ParallelCalls.map(executor, small, key -> items.delete(key, List.of()));
+        ParallelTaskRunner.map(executor, small, key -> items.delete(key, List.of()));
         objects.delete(
                 keys.stream().filter(key -> SmallObjectItem.key(key).isEmpty()).toList());
     }

@@ -52,7 +52,7 @@ public final class TailSealer {
             return own;
         });
         BatchReferencePage stored =
-                ParallelCalls.map(executor, writes, Supplier::get).get(0);
+                ParallelTaskRunner.map(executor, writes, Supplier::get).get(0);
         if (!stored.equals(own)) {
             putIndexEntry(partition, head, stored);
         }

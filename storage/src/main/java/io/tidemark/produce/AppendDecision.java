@@ -4,8 +4,8 @@ import io.tidemark.layout.BatchReferencePage;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.partition.PartitionHeadStore.CachedHead;
 import io.tidemark.producer.IdempotencyKey;
+import io.tidemark.producer.ProducerAndTransactionNumber;
 import io.tidemark.producer.ProducerState;
-import io.tidemark.producer.ProducerTransaction;
 import io.tidemark.producer.SequenceRules;
 import io.tidemark.producer.TransactionalBatchRules;
 import io.tidemark.record.KafkaError;
@@ -60,7 +60,7 @@ sealed interface AppendDecision {
             ProducerIdAndSequence idAndSequence,
             Optional<ProducerState> before,
             SequenceRules.Verdict.Next next,
-            Optional<ProducerTransaction> begun) {
+            Optional<ProducerAndTransactionNumber> begun) {
 
         /**
          * Returns the state that the producer has after the append.
@@ -163,7 +163,7 @@ sealed interface AppendDecision {
                 batch.leaderToken().isPresent() ? SequenceRules.withNextSequence(known, idAndSequence) : idAndSequence,
                 batch.content().recordCount(),
                 transactional,
-                head.transactions().openOf(idAndSequence.producerId()).map(ProducerTransaction::producer));
+                head.transactions().openOf(idAndSequence.producerId()).map(ProducerAndTransactionNumber::producer));
     }
 
     /**
@@ -201,14 +201,14 @@ sealed interface AppendDecision {
             SequenceRules.Verdict.Next next, Optional<ProducerState> inHead, CachedHead seen, PendingBatch batch) {
         PartitionHead head = seen.head();
         ProducerIdAndSequence idAndSequence = batch.content().producer().orElseThrow();
-        Optional<ProducerTransaction> begun = Optional.empty();
+        Optional<ProducerAndTransactionNumber> begun = Optional.empty();
         if (batch.content().transactional()) {
             // ignore a transaction that has an abort marker: it has ended, although the head still lists it
-            Optional<ProducerTransaction> open = head.transactions()
+            Optional<ProducerAndTransactionNumber> open = head.transactions()
                     .openOf(idAndSequence.producerId())
                     .filter(each -> head.transactions().abortMarker(each).isEmpty());
             begun = open.isPresent() ? Optional.empty() : batch.confirmedTransaction(head);
-            Optional<ProducerTransaction> joined = open.or(() -> batch.confirmedTransaction(head));
+            Optional<ProducerAndTransactionNumber> joined = open.or(() -> batch.confirmedTransaction(head));
             if (joined.isEmpty()) {
                 return Prerequisite.TRANSACTION;
             }

@@ -5,17 +5,17 @@ import static java.util.stream.Collectors.toList;
 
 import io.tidemark.concurrent.LruCache;
 import io.tidemark.layout.PartitionHead;
-import io.tidemark.partition.ParallelCalls;
+import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.PartitionHeadStore.CachedHead;
 import io.tidemark.partition.TailWriter;
-import io.tidemark.partition.TopicPartitionLookup;
-import io.tidemark.partition.TopicPartitionLookup.ResolvedPartition;
+import io.tidemark.partition.TopicAndPartitionFinder;
+import io.tidemark.partition.TopicAndPartitionFinder.ResolvedPartition;
 import io.tidemark.produce.AppendDecision.Prerequisite;
 import io.tidemark.produce.GroupCommitAppender.Outcome;
 import io.tidemark.produce.PendingBatch.BegunTransaction;
-import io.tidemark.producer.ProducerTransaction;
+import io.tidemark.producer.ProducerAndTransactionNumber;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ProducerIdAndSequence;
@@ -59,7 +59,7 @@ final class BatchAppendPipeline {
     private static final int MAX_USED_SEQUENCES = 1_000;
 
     private final BatchObjectWriter objects;
-    private final TopicPartitionLookup partitions;
+    private final TopicAndPartitionFinder partitions;
     private final TailWriter tails;
     private final PartitionHeadStore heads;
     private final GroupCommitAppender appender;
@@ -80,7 +80,7 @@ final class BatchAppendPipeline {
 
     BatchAppendPipeline(
             ObjectStore objects,
-            TopicPartitionLookup partitions,
+            TopicAndPartitionFinder partitions,
             TailWriter tails,
             TransactionPartitionAdder partitionAdder,
             RuntimeEnvironment environment) {
@@ -109,7 +109,7 @@ final class BatchAppendPipeline {
                     .computeIfAbsent(batch.partition(), id -> new ArrayList<>())
                     .add(batch);
         }
-        ParallelCalls.map(environment.executor(), List.copyOf(byPartition.values()), ofPartition -> {
+        ParallelTaskRunner.map(environment.executor(), List.copyOf(byPartition.values()), ofPartition -> {
             commit(ofPartition);
             return true;
         });
@@ -133,7 +133,7 @@ final class BatchAppendPipeline {
             return;
         }
         List<BegunTransaction> begun = new ArrayList<>();
-        ParallelCalls.map(environment.executor(), first, batch -> {
+        ParallelTaskRunner.map(environment.executor(), first, batch -> {
                     AtomicReference<Optional<BegunTransaction>> result = new AtomicReference<>(Optional.empty());
                     batch.guard(() -> result.set(prepare(batch)));
                     return result.get();
@@ -200,7 +200,7 @@ final class BatchAppendPipeline {
         PendingBatch first = partitions.get(0).batch();
         List<ResolvedPartition> found =
                 partitions.stream().map(begun -> begun.batch().found()).toList();
-        ResultOrError<ProducerTransaction> answer = isLate(first)
+        ResultOrError<ProducerAndTransactionNumber> answer = isLate(first)
                 ? ResultOrError.failure(TOO_LATE)
                 : PartitionErrorConverter.guard(
                         first.name(),
@@ -211,10 +211,10 @@ final class BatchAppendPipeline {
                                 first.addsPartitions()));
         long logicalTime = heads.nextLogicalTime();
         for (BegunTransaction begun : partitions) {
-            if (answer instanceof ResultOrError.Success<ProducerTransaction> success) {
+            if (answer instanceof ResultOrError.Success<ProducerAndTransactionNumber> success) {
                 begun.batch().transactionConfirmed(success.value(), begun.head(), logicalTime);
             } else {
-                KafkaErrorDetails refusal = ((ResultOrError.Failure<ProducerTransaction>) answer).details();
+                KafkaErrorDetails refusal = ((ResultOrError.Failure<ProducerAndTransactionNumber>) answer).details();
                 begun.batch().answer(ResultOrError.failure(refusal));
             }
         }

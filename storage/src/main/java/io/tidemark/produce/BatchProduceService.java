@@ -2,8 +2,8 @@ package io.tidemark.produce;
 
 import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.partition.TailWriter;
-import io.tidemark.partition.TopicPartitionLookup;
-import io.tidemark.partition.TopicPartitionLookup.ResolvedPartition;
+import io.tidemark.partition.TopicAndPartitionFinder;
+import io.tidemark.partition.TopicAndPartitionFinder.ResolvedPartition;
 import io.tidemark.producer.IdempotencyKey;
 import io.tidemark.record.BatchValidator;
 import io.tidemark.record.KafkaError;
@@ -33,7 +33,7 @@ import java.util.function.Supplier;
  * <p>Thread-safe.
  */
 public final class BatchProduceService {
-    private final TopicPartitionLookup partitions;
+    private final TopicAndPartitionFinder partitions;
     private final BatchValidator validator;
     private final ProducerBatchOrderEnforcer order = new ProducerBatchOrderEnforcer();
     private final BatchAppendPipeline stages;
@@ -42,7 +42,7 @@ public final class BatchProduceService {
 
     public BatchProduceService(
             ObjectStore objects,
-            TopicPartitionLookup partitions,
+            TopicAndPartitionFinder partitions,
             TailWriter tails,
             TransactionPartitionAdder partitionAdder,
             RuntimeEnvironment environment) {

@@ -4,10 +4,10 @@ import io.tidemark.layout.BatchReference;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.partition.PartitionErrorConverter;
-import io.tidemark.partition.TopicPartitionLookup.ResolvedPartition;
+import io.tidemark.partition.TopicAndPartitionFinder.ResolvedPartition;
+import io.tidemark.producer.ProducerAndTransactionNumber;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.producer.ProducerState;
-import io.tidemark.producer.ProducerTransaction;
 import io.tidemark.producer.TransactionalBatchRules;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.RequestDeadline;
@@ -33,7 +33,7 @@ final class PendingBatch {
     private Optional<BatchReference.InObject> reference = Optional.empty();
     private OffloadedState offloaded = new OffloadedState(0, Optional.empty());
     private Optional<ConfirmedTransaction> confirmed = Optional.empty();
-    private Optional<ProducerTransaction> firstMet;
+    private Optional<ProducerAndTransactionNumber> firstMet;
     private boolean isSentAgain;
     private boolean outcomeUnknown;
     private boolean isDuplicate;
@@ -71,7 +71,8 @@ final class PendingBatch {
      * @param fencingCounter the counter in the earlier head; incrementing it makes delayed appends fail
      * @param highWatermark the high watermark in the earlier head
      */
-    private record ConfirmedTransaction(ProducerTransaction transaction, long fencingCounter, long highWatermark) {
+    private record ConfirmedTransaction(
+            ProducerAndTransactionNumber transaction, long fencingCounter, long highWatermark) {
         /**
          * Returns whether the transaction may have ended since the coordinator confirmed that it is open. There are two
          * signs of that:
@@ -202,7 +203,7 @@ final class PendingBatch {
      * Returns this batch's transaction, if the transaction coordinator has already confirmed that it is open. Returns
      * empty if there is no confirmation yet, or if the transaction may have ended since then.
      */
-    Optional<ProducerTransaction> confirmedTransaction(PartitionHead head) {
+    Optional<ProducerAndTransactionNumber> confirmedTransaction(PartitionHead head) {
         return confirmed.filter(before -> !before.mayHaveEnded(head)).map(ConfirmedTransaction::transaction);
     }
 
@@ -216,7 +217,7 @@ final class PendingBatch {
      * @param isCurrent false if the transaction comes from a head that may be stale. The transaction may then have
      *     ended before the batch arrived, so the batch does not remember it.
      */
-    boolean mayJoin(ProducerTransaction transaction, boolean isCurrent) {
+    boolean mayJoin(ProducerAndTransactionNumber transaction, boolean isCurrent) {
         if (firstMet.isEmpty() && isCurrent) {
             firstMet = Optional.of(transaction);
         }
@@ -229,7 +230,7 @@ final class PendingBatch {
      * @param before the head, read before asking the coordinator
      * @param confirmedAt when the coordinator responded; becomes the new value of {@link #staleUntil}
      */
-    void transactionConfirmed(ProducerTransaction transaction, PartitionHead before, long confirmedAt) {
+    void transactionConfirmed(ProducerAndTransactionNumber transaction, PartitionHead before, long confirmedAt) {
         confirmed = Optional.of(new ConfirmedTransaction(
                 transaction, before.fencing().fencingCounter(), before.offsets().high()));
         staleUntil = confirmedAt;

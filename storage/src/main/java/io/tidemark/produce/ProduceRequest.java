@@ -1,6 +1,6 @@
 package io.tidemark.produce;
 
-import io.tidemark.producer.ProducerTransaction;
+import io.tidemark.producer.ProducerAndTransactionNumber;
 import io.tidemark.record.RequestDeadline;
 import java.util.List;
 import java.util.Optional;
@@ -35,7 +35,7 @@ public record ProduceRequest(
      * @param leaderToken fencing token; the append fails if another server now leads the partition
      * @param transaction the batch's transaction; the append fails if it has ended
      */
-    public record Leader(String leaderToken, Optional<ProducerTransaction> transaction) {}
+    public record Leader(String leaderToken, Optional<ProducerAndTransactionNumber> transaction) {}
 
     /** Creates a request that comes from a client, not from a Tidemark server. */
     public ProduceRequest(

@@ -4,7 +4,7 @@ import io.tidemark.partition.BatchByteRange;
 import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.partition.PartitionReader;
 import io.tidemark.partition.PartitionSnapshot;
-import io.tidemark.partition.TopicPartitionLookup;
+import io.tidemark.partition.TopicAndPartitionFinder;
 import io.tidemark.producer.IdempotencyKey;
 import io.tidemark.record.BatchValidator;
 import io.tidemark.record.BatchWriter;
@@ -41,14 +41,14 @@ import java.util.TreeMap;
  */
 public final class RecordProduceService {
     private final BatchProduceService append;
-    private final TopicPartitionLookup partitions;
+    private final TopicAndPartitionFinder partitions;
     private final PartitionReader reader;
     private final BatchValidator validator;
     private final RuntimeEnvironment environment;
 
     public RecordProduceService(
             BatchProduceService append,
-            TopicPartitionLookup partitions,
+            TopicAndPartitionFinder partitions,
             PartitionReader reader,
             RuntimeEnvironment environment) {
         this.append = append;
@@ -168,7 +168,7 @@ public final class RecordProduceService {
         TopicPartition name = new TopicPartition(topic.name(), group.partition());
         PendingBatch.Client client =
                 new PendingBatch.Client(request.transactionalId(), true, request.deadline(), Optional.empty());
-        return TopicPartitionLookup.findWritable(topic, group.partition())
+        return TopicAndPartitionFinder.findWritable(topic, group.partition())
                 .then(found ->
                         prepare(request, topic, group).map(content -> new PendingBatch(name, found, content, client)));
     }

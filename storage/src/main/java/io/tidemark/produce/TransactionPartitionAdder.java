@@ -1,8 +1,8 @@
 package io.tidemark.produce;
 
-import io.tidemark.partition.TopicPartitionLookup.ResolvedPartition;
+import io.tidemark.partition.TopicAndPartitionFinder.ResolvedPartition;
+import io.tidemark.producer.ProducerAndTransactionNumber;
 import io.tidemark.producer.ProducerEpoch;
-import io.tidemark.producer.ProducerTransaction;
 import io.tidemark.record.ResultOrError;
 import java.util.List;
 
@@ -22,6 +22,6 @@ public interface TransactionPartitionAdder {
      * @return the open transaction, or an error if the producer must not write to these partitions
      * @throws io.tidemark.store.StoreUnavailableException if it is unknown whether the partitions were added
      */
-    ResultOrError<ProducerTransaction> add(
+    ResultOrError<ProducerAndTransactionNumber> add(
             String transactionalId, ProducerEpoch producer, List<ResolvedPartition> partitions, boolean adds);
 }

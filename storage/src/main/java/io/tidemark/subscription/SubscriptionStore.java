@@ -15,7 +15,7 @@ import io.tidemark.store.ItemValue;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.topic.PartitionId;
-import io.tidemark.topic.SubscribedPartition;
+import io.tidemark.topic.SubscriptionAndPartition;
 import io.tidemark.topic.SubscriptionName;
 import io.tidemark.topic.TopicId;
 import java.time.Duration;
@@ -93,7 +93,7 @@ public final class SubscriptionStore {
                 .forEachRemaining(entry -> items.delete(entry.key(), List.of()));
     }
 
-    public Optional<SubscriptionCursor> cursor(SubscribedPartition id) {
+    public Optional<SubscriptionCursor> cursor(SubscriptionAndPartition id) {
         ItemKey key = SubscriptionCursor.key(id);
         return items.get(key).map(item -> SubscriptionCursor.decode(key, item));
     }
@@ -102,11 +102,11 @@ public final class SubscriptionStore {
      * Returns each subscription's delivery position (cursor) in this partition. The result may include deleted
      * subscriptions.
      */
-    public Map<SubscribedPartition, SubscriptionCursor> cursors(PartitionId partition) {
-        Map<SubscribedPartition, SubscriptionCursor> found = new HashMap<>();
+    public Map<SubscriptionAndPartition, SubscriptionCursor> cursors(PartitionId partition) {
+        Map<SubscriptionAndPartition, SubscriptionCursor> found = new HashMap<>();
         new ItemIterator(items, SubscriptionCursor.range(partition, ITEMS_PER_QUERY))
                 .forEachRemaining(entry -> found.put(
-                        new SubscribedPartition(partition, SubscriptionCursor.subscriptionOf(entry.key())),
+                        new SubscriptionAndPartition(partition, SubscriptionCursor.subscriptionOf(entry.key())),
                         SubscriptionCursor.decode(entry.key(), entry.item())));
         return found;
     }
@@ -118,7 +118,7 @@ public final class SubscriptionStore {
      * @param startOffset returns the offset at which delivery begins; called only if the cursor is missing
      */
     public void createCursor(Subscription subscription, PartitionId partition, LongSupplier startOffset) {
-        SubscribedPartition id = new SubscribedPartition(partition, subscription.name());
+        SubscriptionAndPartition id = new SubscriptionAndPartition(partition, subscription.name());
         Optional<SubscriptionCursor> current = cursor(id);
         for (int tries = 0; !isOf(subscription, current); tries++) {
             SubscriptionCursor first = SubscriptionCursor.first(subscription, startOffset.getAsLong());
@@ -133,7 +133,7 @@ public final class SubscriptionStore {
 
     /** Resumes delivery in one partition, if it is paused there. */
     public void resume(Subscription subscription, PartitionId partition) {
-        SubscribedPartition id = new SubscribedPartition(partition, subscription.name());
+        SubscriptionAndPartition id = new SubscriptionAndPartition(partition, subscription.name());
         boolean isPaused = cursor(id)
                 .filter(cursor -> cursor.state() == SubscriptionCursor.State.PAUSED)
                 .isPresent();
@@ -146,7 +146,7 @@ public final class SubscriptionStore {
     /** Updates a subscription's cursor in one partition, retrying on conflicts. No-op if there is no cursor. */
     public void changeCursor(
             Subscription subscription, PartitionId partition, UnaryOperator<SubscriptionCursor> change) {
-        SubscribedPartition id = new SubscribedPartition(partition, subscription.name());
+        SubscriptionAndPartition id = new SubscriptionAndPartition(partition, subscription.name());
         Optional<SubscriptionCursor> current = cursor(id);
         for (int tries = 0; isOf(subscription, current); tries++) {
             SubscriptionCursor before = current.get();
@@ -164,7 +164,7 @@ public final class SubscriptionStore {
                 .isPresent();
     }
 
-    private static void checkTries(int tries, SubscribedPartition id) {
+    private static void checkTries(int tries, SubscriptionAndPartition id) {
         if (tries == MAX_TRIES) {
             throw new StoreUnavailableException(
                     StoreUnavailableException.Effect.NONE,
@@ -176,7 +176,7 @@ public final class SubscriptionStore {
      * Deletes the delivery position (cursor) that a deleted subscription had in one partition. Keeps the cursor if it
      * belongs to a newer subscription with the same name.
      */
-    public void deleteCursor(SubscribedPartition id, long subscription) {
+    public void deleteCursor(SubscriptionAndPartition id, long subscription) {
         Optional<SubscriptionCursor> current = cursor(id);
         for (int tries = 0;
                 current.filter(found -> found.subscription() == subscription).isPresent();
@@ -200,7 +200,7 @@ public final class SubscriptionStore {
      * @throws StoreUnavailableException if the store does not answer; the change may have been applied
      */
     public ConditionalWriteResult<SubscriptionCursor> replace(
-            SubscribedPartition id, Optional<SubscriptionCursor> expected, SubscriptionCursor cursor) {
+            SubscriptionAndPartition id, Optional<SubscriptionCursor> expected, SubscriptionCursor cursor) {
         SubscriptionCursor revised = cursor.withRevision(environment.random().nextLong());
         List<ItemCondition> conditions = expected.map(SubscriptionCursor::unchangedConditions)
                 .orElseGet(() -> List.of(ItemFormatVersion.absentCondition()));
@@ -217,7 +217,7 @@ public final class SubscriptionStore {
     }
 
     private ConditionalWriteResult<SubscriptionCursor> put(
-            SubscribedPartition id, SubscriptionCursor cursor, List<ItemCondition> conditions) {
+            SubscriptionAndPartition id, SubscriptionCursor cursor, List<ItemCondition> conditions) {
         ItemKey key = SubscriptionCursor.key(id);
         ConditionalWriteResult<Item> outcome = items.put(key, cursor.encode(), conditions);
         if (outcome instanceof ConditionalWriteResult.ConditionFailed<Item> failed) {

@@ -4,7 +4,7 @@ import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.PartitionItemKeys;
 import io.tidemark.layout.PendingTopicPurge;
 import io.tidemark.layout.TopicItem;
-import io.tidemark.partition.ParallelCalls;
+import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemQueryResult;
@@ -123,7 +123,7 @@ public final class DeletedTopicPurge {
                     return false;
                 }
                 List<ItemQueryResult.ItemWithKey> found = stored.nextPage();
-                ParallelCalls.map(executor, found, entry -> items.delete(entry.key(), List.of()));
+                ParallelTaskRunner.map(executor, found, entry -> items.delete(entry.key(), List.of()));
                 removed += found.size();
             }
             return true;

@@ -6,7 +6,7 @@ import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.TopicItem;
-import io.tidemark.partition.ParallelCalls;
+import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.ItemCondition;
@@ -100,7 +100,8 @@ final class ReferencedObjectFinder {
             long objectCutoffMs,
             ReferencedObjectIds referenced,
             Consumer<CheckedPartition> onChecked) {
-        ParallelCalls.map(executor, group, partition -> addObjectsOfPartition(partition, objectCutoffMs, referenced))
+        ParallelTaskRunner.map(
+                        executor, group, partition -> addObjectsOfPartition(partition, objectCutoffMs, referenced))
                 .forEach(checked -> checked.ifPresent(onChecked));
     }
 

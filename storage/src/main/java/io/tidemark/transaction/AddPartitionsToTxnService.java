@@ -1,10 +1,10 @@
 package io.tidemark.transaction;
 
 import io.tidemark.partition.PartitionErrorConverter;
-import io.tidemark.partition.TopicPartitionLookup;
-import io.tidemark.partition.TopicPartitionLookup.ResolvedPartition;
+import io.tidemark.partition.TopicAndPartitionFinder;
+import io.tidemark.partition.TopicAndPartitionFinder.ResolvedPartition;
+import io.tidemark.producer.ProducerAndTransactionNumber;
 import io.tidemark.producer.ProducerEpoch;
-import io.tidemark.producer.ProducerTransaction;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
@@ -14,10 +14,10 @@ import java.util.List;
 
 /** Adds partitions to an open transaction before the producer writes to them, like Kafka's AddPartitionsToTxn. */
 public final class AddPartitionsToTxnService {
-    private final TopicPartitionLookup partitions;
+    private final TopicAndPartitionFinder partitions;
     private final TransactionCoordinator coordinator;
 
-    public AddPartitionsToTxnService(TopicPartitionLookup partitions, TransactionCoordinator coordinator) {
+    public AddPartitionsToTxnService(TopicAndPartitionFinder partitions, TransactionCoordinator coordinator) {
         this.partitions = partitions;
         this.coordinator = coordinator;
     }
@@ -34,7 +34,7 @@ public final class AddPartitionsToTxnService {
                 .toList();
         List<ResolvedPartition> found = new ArrayList<>();
         answers.forEach(answer -> answer.map(found::add));
-        ResultOrError<ProducerTransaction> addedTo = found.size() < answers.size()
+        ResultOrError<ProducerAndTransactionNumber> addedTo = found.size() < answers.size()
                 ? ResultOrError.failure(
                         KafkaError.OPERATION_NOT_ATTEMPTED,
                         "Not added: another partition in the request does not exist or cannot be written to.")

@@ -3,9 +3,9 @@ package io.tidemark.transaction;
 import io.tidemark.layout.PartitionInTransaction;
 import io.tidemark.layout.TransactionItem;
 import io.tidemark.layout.TransactionState;
-import io.tidemark.partition.TopicPartitionLookup.ResolvedPartition;
+import io.tidemark.partition.TopicAndPartitionFinder.ResolvedPartition;
+import io.tidemark.producer.ProducerAndTransactionNumber;
 import io.tidemark.producer.ProducerEpoch;
-import io.tidemark.producer.ProducerTransaction;
 import io.tidemark.producer.TransactionalId;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
@@ -110,7 +110,7 @@ public final class TransactionCoordinator {
     }
 
     /** Adds partitions to the producer's transaction, without a deadline. */
-    public ResultOrError<ProducerTransaction> addPartitions(
+    public ResultOrError<ProducerAndTransactionNumber> addPartitions(
             String transactionalId, ProducerEpoch producer, List<ResolvedPartition> partitions, boolean adds) {
         return addPartitions(transactionalId, producer, partitions, adds, RequestDeadline.NONE);
     }
@@ -124,7 +124,7 @@ public final class TransactionCoordinator {
      * @param deadline after this deadline, no partition is added
      * @return the transaction, or an error if the producer may not write to these partitions
      */
-    public ResultOrError<ProducerTransaction> addPartitions(
+    public ResultOrError<ProducerAndTransactionNumber> addPartitions(
             String transactionalId,
             ProducerEpoch producer,
             List<ResolvedPartition> partitions,
@@ -141,7 +141,7 @@ public final class TransactionCoordinator {
                         stored -> adds
                                 ? AddToTransactionDecider.decide(id, producer, added, stored, now)
                                 : AddToTransactionDecider.verify(id, producer, added, stored)))
-                .map(item -> new ProducerTransaction(producer, item.number()));
+                .map(item -> new ProducerAndTransactionNumber(producer, item.number()));
     }
 
     /** Commits or aborts a transaction, like Kafka's EndTxn. On success, the decision is durable. */

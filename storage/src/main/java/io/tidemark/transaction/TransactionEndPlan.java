@@ -6,8 +6,8 @@ import io.tidemark.layout.BatchReferencePage;
 import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.ProducerStateCodec;
+import io.tidemark.producer.ProducerAndTransactionNumber;
 import io.tidemark.producer.ProducerState;
-import io.tidemark.producer.ProducerTransaction;
 import io.tidemark.record.TransactionResult;
 import io.tidemark.store.AttributePath;
 import io.tidemark.store.ItemCondition;
@@ -42,7 +42,7 @@ import java.util.Optional;
  * @param transaction the transaction to end
  * @param marker the marker to write if the transaction is open
  */
-record TransactionEndPlan(ProducerTransaction transaction, BatchReference.Marker marker) {
+record TransactionEndPlan(ProducerAndTransactionNumber transaction, BatchReference.Marker marker) {
 
     /** What the caller must do next to end the transaction in the partition. */
     sealed interface Step {

@@ -3,8 +3,8 @@ package io.tidemark.transaction;
 import io.tidemark.layout.PartitionInTransaction;
 import io.tidemark.layout.TransactionItem;
 import io.tidemark.layout.TransactionState;
-import io.tidemark.partition.ParallelCalls;
-import io.tidemark.producer.ProducerTransaction;
+import io.tidemark.partition.ParallelTaskRunner;
+import io.tidemark.producer.ProducerAndTransactionNumber;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.RuntimeEnvironment;
 import java.util.Comparator;
@@ -46,9 +46,10 @@ final class TransactionFinalizer {
         // sort the partitions, so that simulation tests with the same random seed have the same result
         List<PartitionInTransaction> partitions =
                 prepare.partitions().stream().sorted(BY_NAME_AND_NUMBER).toList();
-        ProducerTransaction transaction = new ProducerTransaction(prepare.transaction(), item.number());
+        ProducerAndTransactionNumber transaction =
+                new ProducerAndTransactionNumber(prepare.transaction(), item.number());
         boolean newEpoch = !item.next().equals(prepare.transaction());
-        List<Boolean> ended = ParallelCalls.map(environment.executor(), partitions, added -> {
+        List<Boolean> ended = ParallelTaskRunner.map(environment.executor(), partitions, added -> {
             markers.end(added.topic(), added.partition(), transaction, prepare.committed(), newEpoch);
             return true;
         });

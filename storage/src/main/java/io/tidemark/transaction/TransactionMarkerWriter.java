@@ -6,8 +6,8 @@ import io.tidemark.layout.PartitionHead;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.TailWriter;
 import io.tidemark.partition.TopicCache;
+import io.tidemark.producer.ProducerAndTransactionNumber;
 import io.tidemark.producer.ProducerEpoch;
-import io.tidemark.producer.ProducerTransaction;
 import io.tidemark.record.TimestampType;
 import io.tidemark.record.TransactionResult;
 import io.tidemark.store.ConditionalWriteResult;
@@ -63,7 +63,7 @@ public final class TransactionMarkerWriter {
     public void end(
             TopicName topic,
             PartitionId partition,
-            ProducerTransaction transaction,
+            ProducerAndTransactionNumber transaction,
             boolean committed,
             boolean newEpoch) {
         ProducerEpoch producer = transaction.producer();

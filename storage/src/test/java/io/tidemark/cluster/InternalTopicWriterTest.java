@@ -10,8 +10,8 @@ import io.tidemark.Tidemark;
 import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
+import io.tidemark.producer.ProducerAndTransactionNumber;
 import io.tidemark.producer.ProducerEpoch;
-import io.tidemark.producer.ProducerTransaction;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
@@ -68,7 +68,7 @@ class InternalTopicWriterTest {
         for (long transaction = 0; transaction < 2; transaction++) {
             ProducerEpoch producer =
                     value(process.initProducer(InitProducerIdParameters.begin(Optional.of(ID), Duration.ofMinutes(1))));
-            ProducerTransaction joined = value(
+            ProducerAndTransactionNumber joined = value(
                     process.internalTopicWriter().addToTransaction(OFFSETS, ID, producer, true, RequestDeadline.NONE));
             for (long i = 0; i < 3; i++) {
                 // each transaction takes 4 offsets: three for its batches, and one for its marker
@@ -92,7 +92,7 @@ class InternalTopicWriterTest {
             value(process.internalTopicWriter().becomeLeader(OFFSETS, Optional.empty(), "leader"));
             ProducerEpoch producer =
                     value(process.initProducer(InitProducerIdParameters.begin(Optional.of(ID), Duration.ofMinutes(1))));
-            ProducerTransaction joined = value(
+            ProducerAndTransactionNumber joined = value(
                     process.internalTopicWriter().addToTransaction(OFFSETS, ID, producer, true, RequestDeadline.NONE));
             gate.lose(StoreCall::isHeadUpdate, 1, loss);
 
@@ -111,7 +111,7 @@ class InternalTopicWriterTest {
     }
 
     private static ResultOrError<BatchAppendResult> append(
-            Tidemark process, ProducerEpoch producer, ProducerTransaction transaction) {
+            Tidemark process, ProducerEpoch producer, ProducerAndTransactionNumber transaction) {
         return process.internalTopicWriter()
                 .append(
                         new PartitionBatch(

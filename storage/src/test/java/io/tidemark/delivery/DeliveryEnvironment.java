@@ -18,9 +18,9 @@ import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.embedded.EmbeddedStore;
-import io.tidemark.subscription.ChangeNotifyingItemStore;
+import io.tidemark.subscription.HeadChangeNotifyingItemStore;
 import io.tidemark.topic.PartitionId;
-import io.tidemark.topic.SubscribedPartition;
+import io.tidemark.topic.SubscriptionAndPartition;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import java.time.Duration;
@@ -61,7 +61,7 @@ final class DeliveryEnvironment {
 
     DeliveryEnvironment(ItemStore items, EmbeddedStore store, int partitions) {
         this.log = new TopicEnvironment(
-                new ChangeNotifyingItemStore(items, changed::add),
+                new HeadChangeNotifyingItemStore(items, changed::add),
                 store.objects(),
                 partitions,
                 new Random(11),
@@ -117,7 +117,7 @@ final class DeliveryEnvironment {
         while (!changed.isEmpty()) {
             List<PartitionId> heads = changed.stream().distinct().toList();
             changed.clear();
-            List<SubscribedPartition> starts = new ArrayList<>();
+            List<SubscriptionAndPartition> starts = new ArrayList<>();
             process.subscriptions().wake(heads, starts::add);
             starts.forEach(this::run);
         }
@@ -136,14 +136,14 @@ final class DeliveryEnvironment {
     void passes(Duration time) {
         for (long minute = 0; minute < time.toMinutes(); minute++) {
             log.passes(Duration.ofMinutes(1));
-            List<SubscribedPartition> starts = new ArrayList<>();
+            List<SubscriptionAndPartition> starts = new ArrayList<>();
             process.subscriptions().wakeDue(starts::add);
             starts.forEach(this::run);
             deliver();
         }
     }
 
-    void run(SubscribedPartition partition) {
+    void run(SubscriptionAndPartition partition) {
         process.subscriptions().deliver(partition, this::call, RequestDeadline.NONE);
     }
 

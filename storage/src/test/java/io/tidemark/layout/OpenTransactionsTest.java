@@ -3,8 +3,8 @@ package io.tidemark.layout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.producer.ProducerAndTransactionNumber;
 import io.tidemark.producer.ProducerEpoch;
-import io.tidemark.producer.ProducerTransaction;
 import io.tidemark.store.AttributePath;
 import io.tidemark.store.ItemValue;
 import java.util.List;
@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 
 final class OpenTransactionsTest {
     private static final StoredItemExample GOLDEN = StoredItemExample.read("head-transactions.txt");
-    private static final ProducerTransaction ABORTING = transaction(5, 3, 17);
-    private static final ProducerTransaction OPEN = transaction(900, 0, 1);
+    private static final ProducerAndTransactionNumber ABORTING = transaction(5, 3, 17);
+    private static final ProducerAndTransactionNumber OPEN = transaction(900, 0, 1);
     private static final OpenTransactions BOTH =
             new OpenTransactions(Map.of(ABORTING, 1_043L, OPEN, 39L), Map.of(ABORTING, 1_044L));
 
@@ -68,8 +68,8 @@ final class OpenTransactionsTest {
                 .hasMessageContaining("attribute tx");
     }
 
-    private static ProducerTransaction transaction(long producerId, int epoch, long number) {
-        return new ProducerTransaction(new ProducerEpoch(producerId, (short) epoch), number);
+    private static ProducerAndTransactionNumber transaction(long producerId, int epoch, long number) {
+        return new ProducerAndTransactionNumber(new ProducerEpoch(producerId, (short) epoch), number);
     }
 
     private static PartitionHead withOpen(Map<String, ItemValue> open) {

@@ -11,7 +11,7 @@ import io.tidemark.layout.SubscriptionCursor.Totals;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemValue;
 import io.tidemark.topic.PartitionId;
-import io.tidemark.topic.SubscribedPartition;
+import io.tidemark.topic.SubscriptionAndPartition;
 import io.tidemark.topic.SubscriptionName;
 import io.tidemark.topic.TopicId;
 import io.tidemark.topic.TopicName;
@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Test;
  */
 final class SubscriptionTest {
     private static final TopicId TOPIC = TopicId.parse("0f8fad5b-d9cb-469f-a165-70867728950e");
-    private static final SubscribedPartition PARTITION =
-            new SubscribedPartition(new PartitionId(TOPIC, 17), new SubscriptionName("billing"));
+    private static final SubscriptionAndPartition PARTITION =
+            new SubscriptionAndPartition(new PartitionId(TOPIC, 17), new SubscriptionName("billing"));
     private static final Subscription SUBSCRIPTION = new Subscription(
             new TopicName("orders"),
             TOPIC,

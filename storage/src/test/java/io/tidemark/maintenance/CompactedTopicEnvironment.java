@@ -9,8 +9,8 @@ import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.TailWriter;
+import io.tidemark.partition.TopicAndPartitionFinder;
 import io.tidemark.partition.TopicCache;
-import io.tidemark.partition.TopicPartitionLookup;
 import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.BatchProduceService;
 import io.tidemark.produce.PartitionBatch;
@@ -132,7 +132,7 @@ final class CompactedTopicEnvironment extends SweepEnvironment {
         long base = nextOffset;
         BatchProduceService append = new BatchProduceService(
                 objects(),
-                new TopicPartitionLookup(topics()),
+                new TopicAndPartitionFinder(topics()),
                 new TailWriter(new PartitionHeadStore(items()), environment()),
                 TransactionWritingProcess.ALLOW_ALL,
                 environment());

@@ -16,8 +16,8 @@ import io.tidemark.layout.ProducerStateCodec;
 import io.tidemark.partition.IdleProducerStore;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.TailWriter;
+import io.tidemark.partition.TopicAndPartitionFinder;
 import io.tidemark.partition.TopicCache;
-import io.tidemark.partition.TopicPartitionLookup;
 import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.BatchProduceService;
 import io.tidemark.produce.PartitionBatch;
@@ -252,7 +252,7 @@ final class MoveIdleProducersOutOfHeadStepTest {
         ItemStore items = heads.items(faults.delayWith(lateUpdates::add));
         return new BatchProduceService(
                         heads.objects(),
-                        new TopicPartitionLookup(
+                        new TopicAndPartitionFinder(
                                 new TopicCache(items, heads.environment().clock())),
                         new TailWriter(new PartitionHeadStore(items), heads.environment()),
                         TransactionWritingProcess.ALLOW_ALL,

@@ -8,8 +8,8 @@ import io.tidemark.oracle.ComparedLog.ListOffsetsOutcome;
 import io.tidemark.oracle.ComparedLog.ProduceOutcome;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.TailWriter;
+import io.tidemark.partition.TopicAndPartitionFinder;
 import io.tidemark.partition.TopicCache;
-import io.tidemark.partition.TopicPartitionLookup;
 import io.tidemark.produce.BatchProduceService;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
@@ -46,7 +46,7 @@ final class TidemarkTransactions {
         this.topics = new TopicCache(stores.items(), clock);
         this.append = new BatchProduceService(
                 stores.objects(),
-                new TopicPartitionLookup(topics),
+                new TopicAndPartitionFinder(topics),
                 tails,
                 TransactionWritingProcess.ALLOW_ALL,
                 environment);

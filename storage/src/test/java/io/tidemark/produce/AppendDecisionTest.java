@@ -7,13 +7,13 @@ import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.OpenTransactions;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.partition.PartitionHeadStore.CachedHead;
-import io.tidemark.partition.TopicPartitionLookup.ResolvedPartition;
+import io.tidemark.partition.TopicAndPartitionFinder.ResolvedPartition;
 import io.tidemark.produce.AppendDecision.Prerequisite;
 import io.tidemark.producer.IdempotencyKey;
+import io.tidemark.producer.ProducerAndTransactionNumber;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.producer.ProducerState;
 import io.tidemark.producer.ProducerState.Batch;
-import io.tidemark.producer.ProducerTransaction;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ProducerIdAndSequence;
@@ -35,8 +35,8 @@ import org.junit.jupiter.api.Test;
 final class AppendDecisionTest {
     private static final long OBJECT_MS = 1_700_000_000_456L;
     private static final long PRODUCER = 77;
-    private static final ProducerTransaction TRANSACTION =
-            new ProducerTransaction(new ProducerEpoch(PRODUCER, (short) 0), 1);
+    private static final ProducerAndTransactionNumber TRANSACTION =
+            new ProducerAndTransactionNumber(new ProducerEpoch(PRODUCER, (short) 0), 1);
 
     /** A producer in epoch 4 that has appended two batches. Its next sequence number is 15. */
     private static final ProducerState KNOWN =

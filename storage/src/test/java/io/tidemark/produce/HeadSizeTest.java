@@ -6,9 +6,9 @@ import io.tidemark.layout.BatchReference;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.OpenTransactions;
 import io.tidemark.layout.PartitionHead;
+import io.tidemark.producer.ProducerAndTransactionNumber;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.producer.ProducerState;
-import io.tidemark.producer.ProducerTransaction;
 import io.tidemark.record.Bytes;
 import io.tidemark.store.ItemSize;
 import io.tidemark.topic.PartitionId;
@@ -40,7 +40,7 @@ final class HeadSizeTest {
     /** Returns the worst-case size of a partition head: as many batches, producers and transactions as possible. */
     private static long largestHeadBytes() {
         Map<Long, ProducerState> producers = new HashMap<>();
-        Map<ProducerTransaction, Long> open = new HashMap<>();
+        Map<ProducerAndTransactionNumber, Long> open = new HashMap<>();
         ProducerState.Batch batch = new ProducerState.Batch(Integer.MAX_VALUE, Long.MAX_VALUE);
         for (long id = FAR; id < FAR + AppendDecision.MAX_PRODUCERS; id++) {
             producers.put(
@@ -51,7 +51,8 @@ final class HeadSizeTest {
                             255,
                             Collections.nCopies(ProducerState.MAX_BATCHES, batch)));
             open.put(
-                    new ProducerTransaction(new ProducerEpoch(id, Short.MAX_VALUE), Integer.MAX_VALUE), Long.MAX_VALUE);
+                    new ProducerAndTransactionNumber(new ProducerEpoch(id, Short.MAX_VALUE), Integer.MAX_VALUE),
+                    Long.MAX_VALUE);
         }
         PartitionHead fullest = new PartitionHead(
                 new PartitionHead.Offsets(FAR, FAR, FAR, FAR, FAR),

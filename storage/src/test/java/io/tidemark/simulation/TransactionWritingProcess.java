@@ -9,15 +9,15 @@ import io.tidemark.log.ListOffsetsRequest;
 import io.tidemark.log.OffsetLookupResult;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.TailWriter;
+import io.tidemark.partition.TopicAndPartitionFinder;
 import io.tidemark.partition.TopicCache;
-import io.tidemark.partition.TopicPartitionLookup;
 import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.BatchProduceService;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
 import io.tidemark.produce.TransactionPartitionAdder;
+import io.tidemark.producer.ProducerAndTransactionNumber;
 import io.tidemark.producer.ProducerEpoch;
-import io.tidemark.producer.ProducerTransaction;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.store.ItemStore;
@@ -57,7 +57,7 @@ public final class TransactionWritingProcess {
         TailWriter tails = new TailWriter(new PartitionHeadStore(items), env.environment());
         this.env = env;
         this.append = new BatchProduceService(
-                objects, new TopicPartitionLookup(topics), tails, partitionAdder, env.environment());
+                objects, new TopicAndPartitionFinder(topics), tails, partitionAdder, env.environment());
         this.markers = new TransactionMarkerWriter(topics, tails, env.environment());
         this.tidemark = env.process(faults);
     }
@@ -66,8 +66,8 @@ public final class TransactionWritingProcess {
         return new ProducerEpoch(producerId, (short) epoch);
     }
 
-    public static ProducerTransaction numbered(ProducerEpoch producer) {
-        return new ProducerTransaction(producer, 1);
+    public static ProducerAndTransactionNumber numbered(ProducerEpoch producer) {
+        return new ProducerAndTransactionNumber(producer, 1);
     }
 
     /**

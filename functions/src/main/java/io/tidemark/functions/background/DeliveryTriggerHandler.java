@@ -6,7 +6,7 @@ import io.tidemark.functions.HandlerDependencies;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.store.ItemKey;
 import io.tidemark.topic.PartitionId;
-import io.tidemark.topic.SubscribedPartition;
+import io.tidemark.topic.SubscriptionAndPartition;
 import jakarta.inject.Inject;
 import jakarta.inject.Named;
 import java.util.LinkedHashSet;
@@ -40,7 +40,7 @@ public final class DeliveryTriggerHandler implements RequestHandler<Map<String, 
     public Map<String, Object> handleRequest(Map<String, Object> event, Context context) {
         return service.invocations().run(NAME, context, invocation -> {
             AtomicInteger started = new AtomicInteger();
-            Consumer<SubscribedPartition> start = partition -> {
+            Consumer<SubscriptionAndPartition> start = partition -> {
                 started.incrementAndGet();
                 service.delivery().start().accept(partition);
             };

@@ -9,7 +9,7 @@ import io.tidemark.functions.delivery.StartDeliveryEvent;
 import io.tidemark.functions.invocation.FunctionInvocation;
 import io.tidemark.functions.invocation.InvocationMetric;
 import io.tidemark.record.RequestDeadline;
-import io.tidemark.topic.SubscribedPartition;
+import io.tidemark.topic.SubscriptionAndPartition;
 import jakarta.inject.Inject;
 import jakarta.inject.Named;
 import java.time.Duration;
@@ -36,7 +36,7 @@ public final class SubscriptionDeliveryHandler implements RequestHandler<Map<Str
     @Override
     public Map<String, Object> handleRequest(Map<String, Object> event, Context context) {
         return service.invocations().run(NAME, context, invocation -> {
-            Optional<SubscribedPartition> partition = StartDeliveryEvent.read(event);
+            Optional<SubscriptionAndPartition> partition = StartDeliveryEvent.read(event);
             if (partition.isEmpty()) {
                 invocation.setIdle();
                 return Map.of();

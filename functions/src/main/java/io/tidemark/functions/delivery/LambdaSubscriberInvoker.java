@@ -3,7 +3,7 @@ package io.tidemark.functions.delivery;
 import io.tidemark.delivery.DeliveredRecord;
 import io.tidemark.delivery.SubscriberInvoker;
 import io.tidemark.functions.http.StrictJsonMapper;
-import io.tidemark.topic.SubscribedPartition;
+import io.tidemark.topic.SubscriptionAndPartition;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.List;
@@ -116,7 +116,7 @@ public final class LambdaSubscriberInvoker implements SubscriberInvoker, AutoClo
      * <p>If the call fails, this method only logs the error. A scheduled check finds deliveries that never started, and
      * starts them again within two minutes.
      */
-    void start(String deliverFunction, SubscribedPartition partition) {
+    void start(String deliverFunction, SubscriptionAndPartition partition) {
         try {
             lambda.invoke(InvokeRequest.builder()
                     .functionName(deliverFunction)

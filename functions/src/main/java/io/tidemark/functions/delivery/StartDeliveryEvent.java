@@ -1,7 +1,7 @@
 package io.tidemark.functions.delivery;
 
 import io.tidemark.topic.PartitionId;
-import io.tidemark.topic.SubscribedPartition;
+import io.tidemark.topic.SubscriptionAndPartition;
 import io.tidemark.topic.SubscriptionName;
 import io.tidemark.topic.TopicId;
 import java.util.Map;
@@ -15,7 +15,7 @@ public final class StartDeliveryEvent {
 
     private StartDeliveryEvent() {}
 
-    static Map<String, Object> of(SubscribedPartition partition) {
+    static Map<String, Object> of(SubscriptionAndPartition partition) {
         return Map.of(
                 TOPIC_ID, partition.partition().topic().toString(),
                 PARTITION, partition.partition().partition(),
@@ -27,7 +27,7 @@ public final class StartDeliveryEvent {
      *
      * <p>A schedule sends an empty event once a day, because Lambda deactivates unused SnapStart functions.
      */
-    public static Optional<SubscribedPartition> read(Map<String, Object> event) {
+    public static Optional<SubscriptionAndPartition> read(Map<String, Object> event) {
         if (!event.containsKey(TOPIC_ID)) {
             return Optional.empty();
         }
@@ -35,6 +35,6 @@ public final class StartDeliveryEvent {
                 TopicId.parse(String.valueOf(event.get(TOPIC_ID))),
                 Integer.parseInt(String.valueOf(event.get(PARTITION))));
         return Optional.of(
-                new SubscribedPartition(partition, new SubscriptionName(String.valueOf(event.get(SUBSCRIPTION)))));
+                new SubscriptionAndPartition(partition, new SubscriptionName(String.valueOf(event.get(SUBSCRIPTION)))));
     }
 }

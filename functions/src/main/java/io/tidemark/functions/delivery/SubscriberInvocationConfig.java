@@ -2,7 +2,7 @@ package io.tidemark.functions.delivery;
 
 import io.tidemark.delivery.SubscriberInvoker;
 import io.tidemark.delivery.SubscriberInvoker.Answer;
-import io.tidemark.topic.SubscribedPartition;
+import io.tidemark.topic.SubscriptionAndPartition;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +20,7 @@ public record SubscriberInvocationConfig(
         Function<String, Optional<String>> refusal,
         int maxPartitions,
         SubscriberInvoker invoker,
-        Consumer<SubscribedPartition> start) {
+        Consumer<SubscriptionAndPartition> start) {
     /** Config that turns delivery off. Subscriptions can be created for any ARN, but no function is invoked. */
     public static final SubscriberInvocationConfig NONE = new SubscriberInvocationConfig(
             function -> function.startsWith("arn:")

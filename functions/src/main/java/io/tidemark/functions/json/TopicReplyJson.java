@@ -2,7 +2,7 @@ package io.tidemark.functions.json;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tidemark.log.PartitionStatus;
+import io.tidemark.log.PartitionOffsetsAndSize;
 import io.tidemark.topic.DescribedTopicConfig;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicConfig;
@@ -54,7 +54,7 @@ public final class TopicReplyJson {
         return json;
     }
 
-    public ObjectNode partitions(Topic topic, List<PartitionStatus> statuses) {
+    public ObjectNode partitions(Topic topic, List<PartitionOffsetsAndSize> statuses) {
         return ApiResource.topic(clusterId, topic.name())
                 .list(
                         "partitions",
@@ -65,7 +65,7 @@ public final class TopicReplyJson {
                                 .toList());
     }
 
-    public ObjectNode partition(Topic topic, int partition, PartitionStatus status) {
+    public ObjectNode partition(Topic topic, int partition, PartitionOffsetsAndSize status) {
         ApiResource resource = ApiResource.topic(clusterId, topic.name())
                 .child("partitions", "partition", Integer.toString(partition));
         return putNames(resource.describe("KafkaPartition"), topic)

@@ -20,7 +20,7 @@ import io.tidemark.record.NewRecord;
 import io.tidemark.simulation.ManualClock;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.embedded.EmbeddedStore;
-import io.tidemark.topic.SubscribedPartition;
+import io.tidemark.topic.SubscriptionAndPartition;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
 import java.io.IOException;
@@ -55,7 +55,7 @@ class BackgroundHandlersTest {
             store.objects(),
             store.items(),
             new RuntimeEnvironment(clock, new Random(3), clock::advance, Runnable::run));
-    private final List<SubscribedPartition> started = new ArrayList<>();
+    private final List<SubscriptionAndPartition> started = new ArrayList<>();
     private final List<DeliveredRecord> delivered = new ArrayList<>();
     private final HandlerDependencies service = new HandlerDependencies(tidemark, "test", clock)
             .with(new SubscriberInvocationConfig(

@@ -9,7 +9,7 @@ import io.tidemark.record.Bytes;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.record.TimestampType;
 import io.tidemark.topic.PartitionId;
-import io.tidemark.topic.SubscribedPartition;
+import io.tidemark.topic.SubscriptionAndPartition;
 import io.tidemark.topic.SubscriptionName;
 import io.tidemark.topic.TopicId;
 import io.tidemark.topic.TopicName;
@@ -104,8 +104,8 @@ class LambdaSubscriberInvokerIT {
     void asynchronousInvocationDoesNotThrowIfLambdaThrottlesIt() {
         answer(429, Map.of("X-Amzn-ErrorType", "TooManyRequestsException"), "{}");
         TopicId topic = TopicId.parse("0f8fad5b-d9cb-469f-a165-70867728950e");
-        SubscribedPartition partition =
-                new SubscribedPartition(new PartitionId(topic, 2), new SubscriptionName("billing"));
+        SubscriptionAndPartition partition =
+                new SubscriptionAndPartition(new PartitionId(topic, 2), new SubscriptionName("billing"));
         try (LambdaSubscriberInvoker invoker = new LambdaSubscriberInvoker("test")) {
             invoker.start("tidemark-deliver:live", partition);
         }

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.functions.FixedLambdaContext;
 import io.tidemark.functions.http.StrictJsonMapper;
 import io.tidemark.layout.ItemFormatVersion;
-import io.tidemark.partition.ParallelCalls;
+import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
@@ -95,7 +95,7 @@ class InvocationLoggerTest {
         ExecutorService threads = Executors.newFixedThreadPool(8);
         try {
             for (int i = 1; i <= 20; i++) {
-                run(call -> assertThat(ParallelCalls.map(
+                run(call -> assertThat(ParallelTaskRunner.map(
                                 threads,
                                 IntStream.range(0, 50).boxed().toList(),
                                 each -> items.get(new ItemKey("p" + each, "s"))))

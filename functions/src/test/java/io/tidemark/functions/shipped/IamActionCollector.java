@@ -36,7 +36,7 @@ import io.tidemark.store.ForwardingItemStore;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.aws.AwsStores;
-import io.tidemark.topic.SubscribedPartition;
+import io.tidemark.topic.SubscriptionAndPartition;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
@@ -77,7 +77,7 @@ final class IamActionCollector {
     private final Map<String, Set<IamAction>> actions = new HashMap<>();
     private final Set<String> operations = new HashSet<>();
     private final Set<String> steps = new HashSet<>();
-    private final List<SubscribedPartition> started = new ArrayList<>();
+    private final List<SubscriptionAndPartition> started = new ArrayList<>();
     private Duration age = Duration.ZERO;
     private HandlerDependencies service;
 
@@ -240,7 +240,7 @@ final class IamActionCollector {
         started.clear();
         new DeliveryTriggerHandler(service).handleRequest(event, FixedLambdaContext.with(Duration.ofMinutes(1)));
         recordActions(DeliveryTriggerHandler.NAME);
-        for (SubscribedPartition partition : started) {
+        for (SubscriptionAndPartition partition : started) {
             Map<String, Object> start = Map.of(
                     "topic_id", partition.partition().topic().toString(),
                     "partition_id", partition.partition().partition(),

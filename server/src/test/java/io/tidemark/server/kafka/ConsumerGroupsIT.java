@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.Tidemark;
-import io.tidemark.log.PartitionStatus;
+import io.tidemark.log.PartitionOffsetsAndSize;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.store.ConditionWaiter;
@@ -223,7 +223,7 @@ final class ConsumerGroupsIT {
                         new io.tidemark.topic.TopicPartition(new TopicName("__consumer_offsets"), partition))
                 .toList();
         return server.process().status(partitions).stream()
-                .mapToLong(status -> ((ResultOrError.Success<PartitionStatus>) status)
+                .mapToLong(status -> ((ResultOrError.Success<PartitionOffsetsAndSize>) status)
                         .value()
                         .offsets()
                         .highWatermark())

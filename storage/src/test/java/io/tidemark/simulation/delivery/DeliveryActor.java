@@ -3,7 +3,7 @@ package io.tidemark.simulation.delivery;
 import io.tidemark.record.RequestDeadline;
 import io.tidemark.simulation.run.SimulatedProcess;
 import io.tidemark.store.StoreUnavailableException;
-import io.tidemark.topic.SubscribedPartition;
+import io.tidemark.topic.SubscriptionAndPartition;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -14,7 +14,7 @@ import java.util.Random;
  * Used by one thread.
  */
 record DeliveryActor(
-        SimulatedProcess process, SimulatedFunction function, List<SubscribedPartition> starts, Random random)
+        SimulatedProcess process, SimulatedFunction function, List<SubscriptionAndPartition> starts, Random random)
         implements Runnable {
     private static final int RUNS = 60;
 
@@ -25,18 +25,18 @@ record DeliveryActor(
         }
     }
 
-    private Optional<SubscribedPartition> next() {
+    private Optional<SubscriptionAndPartition> next() {
         if (starts.isEmpty()) {
             return Optional.empty();
         }
-        SubscribedPartition start = starts.get(random.nextInt(starts.size()));
+        SubscriptionAndPartition start = starts.get(random.nextInt(starts.size()));
         if (random.nextInt(5) > 0) {
             starts.remove(start);
         }
         return Optional.of(start).filter(kept -> random.nextInt(8) > 0);
     }
 
-    private void deliver(SubscribedPartition partition) {
+    private void deliver(SubscriptionAndPartition partition) {
         process.ask(log -> {
             try {
                 log.subscriptions().deliver(partition, function.calledBy(process), RequestDeadline.NONE);

@@ -18,9 +18,9 @@ import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.simulation.run.ActorScheduler;
 import io.tidemark.simulation.run.SimulatedProcess;
 import io.tidemark.store.embedded.EmbeddedStore;
-import io.tidemark.subscription.ChangeNotifyingItemStore;
+import io.tidemark.subscription.HeadChangeNotifyingItemStore;
 import io.tidemark.topic.PartitionId;
-import io.tidemark.topic.SubscribedPartition;
+import io.tidemark.topic.SubscriptionAndPartition;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import java.time.Duration;
@@ -57,7 +57,7 @@ final class DeliverySimulation {
     DeliverySimulation(long seed) {
         this.random = new Random(seed);
         this.env = new TopicEnvironment(
-                new ChangeNotifyingItemStore(store.items(), stream::add),
+                new HeadChangeNotifyingItemStore(store.items(), stream::add),
                 store.objects(),
                 2,
                 new Random(seed),
@@ -83,7 +83,7 @@ final class DeliverySimulation {
      * gives the same result.
      */
     Map<Integer, Long> run() throws InterruptedException {
-        List<SubscribedPartition> starts = new ArrayList<>();
+        List<SubscriptionAndPartition> starts = new ArrayList<>();
         List<Runnable> actors = new ArrayList<>();
         for (int i = 0; i < 2; i++) {
             actors.add(new RecordWriter(process(), random(), "p" + i));
@@ -120,7 +120,7 @@ final class DeliverySimulation {
         for (int minutes = 0; !isCaughtUp(process); minutes++) {
             assertThat(minutes).as("minutes of delivery: %s", status(process)).isLessThan(MAX_MINUTES);
             env.passes(Duration.ofMinutes(1));
-            List<SubscribedPartition> starts = new ArrayList<>();
+            List<SubscriptionAndPartition> starts = new ArrayList<>();
             process.subscriptions().wakeDue(starts::add);
             starts.forEach(start -> process.subscriptions()
                     .deliver(start, (name, records) -> function.handle(records), RequestDeadline.NONE));

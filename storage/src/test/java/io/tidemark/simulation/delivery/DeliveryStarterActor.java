@@ -4,7 +4,7 @@ import io.tidemark.simulation.ManualClock;
 import io.tidemark.simulation.run.SimulatedProcess;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.topic.PartitionId;
-import io.tidemark.topic.SubscribedPartition;
+import io.tidemark.topic.SubscriptionAndPartition;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -23,7 +23,7 @@ record DeliveryStarterActor(
         SimulatedProcess process,
         ManualClock clock,
         List<PartitionId> stream,
-        List<SubscribedPartition> starts,
+        List<SubscriptionAndPartition> starts,
         Random random)
         implements Runnable {
     private static final int STEPS = 80;

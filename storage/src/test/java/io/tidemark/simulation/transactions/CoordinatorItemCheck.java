@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.layout.PartitionInTransaction;
 import io.tidemark.layout.TransactionItem;
 import io.tidemark.layout.TransactionState;
+import io.tidemark.producer.ProducerAndTransactionNumber;
 import io.tidemark.producer.ProducerEpoch;
-import io.tidemark.producer.ProducerTransaction;
 import io.tidemark.topic.PartitionId;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,10 +27,10 @@ final class CoordinatorItemCheck {
      */
     private static final Duration ABORT_GRACE_PERIOD = Duration.ofSeconds(4);
 
-    private final Map<ProducerTransaction, Boolean> decisions = new HashMap<>();
-    private final Map<ProducerTransaction, Set<PartitionId>> unended = new HashMap<>();
-    private final Map<ProducerTransaction, Instant> deadlines = new HashMap<>();
-    private final Map<ProducerEpoch, ProducerTransaction> newest = new HashMap<>();
+    private final Map<ProducerAndTransactionNumber, Boolean> decisions = new HashMap<>();
+    private final Map<ProducerAndTransactionNumber, Set<PartitionId>> unended = new HashMap<>();
+    private final Map<ProducerAndTransactionNumber, Instant> deadlines = new HashMap<>();
+    private final Map<ProducerEpoch, ProducerAndTransactionNumber> newest = new HashMap<>();
     private final Map<Long, Short> epochs = new HashMap<>();
     private final Map<ProducerEpoch, String> owners = new HashMap<>();
 
@@ -40,14 +40,14 @@ final class CoordinatorItemCheck {
      * @return the transaction if it has ended (CompleteCommit or CompleteAbort), otherwise empty. The caller then
      *     checks that it is not open in any partition.
      */
-    Optional<ProducerTransaction> observe(TransactionItem item, Instant now) {
+    Optional<ProducerAndTransactionNumber> observe(TransactionItem item, Instant now) {
         ProducerEpoch next = item.next();
         assertThat(next.epoch())
                 .as("epochs of %s rise", item)
                 .isGreaterThanOrEqualTo(epochs.getOrDefault(next.producerId(), (short) 0));
         epochs.put(next.producerId(), next.epoch());
         if (item.state() instanceof TransactionState.Ongoing ongoing) {
-            ProducerTransaction open = item.openOrNext();
+            ProducerAndTransactionNumber open = item.openOrNext();
             assertThat(decisions).as("%s has ended and must not continue", open).doesNotContainKey(open);
             newest.put(next, open);
             grow(open, partitions(ongoing.partitions()));
@@ -55,13 +55,14 @@ final class CoordinatorItemCheck {
             Instant deadline = item.deadline().orElseThrow();
             deadlines.putIfAbsent(open, deadline.isAfter(graceEnd) ? deadline : graceEnd);
         } else if (item.state() instanceof TransactionState.Prepare prepare) {
-            ProducerTransaction ended = new ProducerTransaction(prepare.transaction(), item.number());
+            ProducerAndTransactionNumber ended = new ProducerAndTransactionNumber(prepare.transaction(), item.number());
             decide(ended, prepare.committed());
             assertThat(partitions(prepare.partitions()))
                     .as("%s ends in all its partitions", prepare)
                     .isEqualTo(unended.get(ended));
         } else if (item.state() instanceof TransactionState.Complete complete) {
-            ProducerTransaction ended = new ProducerTransaction(complete.transaction(), item.number());
+            ProducerAndTransactionNumber ended =
+                    new ProducerAndTransactionNumber(complete.transaction(), item.number());
             decide(ended, complete.committed());
             unended.remove(ended);
             return Optional.of(ended);
@@ -69,14 +70,14 @@ final class CoordinatorItemCheck {
         return Optional.empty();
     }
 
-    private void grow(ProducerTransaction transaction, Set<PartitionId> partitions) {
+    private void grow(ProducerAndTransactionNumber transaction, Set<PartitionId> partitions) {
         assertThat(partitions)
                 .as("no partition of %s is missing", transaction)
                 .containsAll(unended.getOrDefault(transaction, Set.of()));
         unended.put(transaction, partitions);
     }
 
-    private void decide(ProducerTransaction transaction, boolean committed) {
+    private void decide(ProducerAndTransactionNumber transaction, boolean committed) {
         newest.put(transaction.producer(), transaction);
         Boolean before = decisions.putIfAbsent(transaction, committed);
         assertThat(before)
@@ -96,22 +97,22 @@ final class CoordinatorItemCheck {
      * Returns how the transaction ends: true for commit, false for abort. Returns an empty result if this is not
      * decided yet.
      */
-    Optional<Boolean> decision(ProducerTransaction transaction) {
+    Optional<Boolean> decision(ProducerAndTransactionNumber transaction) {
         return Optional.ofNullable(decisions.get(transaction));
     }
 
     /** Returns the newest transaction that the producer has begun in this epoch. */
-    Optional<ProducerTransaction> newest(ProducerEpoch producer) {
+    Optional<ProducerAndTransactionNumber> newest(ProducerEpoch producer) {
         return Optional.ofNullable(newest.get(producer));
     }
 
     /** Returns whether the partition belongs to the transaction, and the transaction has not ended yet. */
-    boolean watches(ProducerTransaction transaction, PartitionId partition) {
+    boolean watches(ProducerAndTransactionNumber transaction, PartitionId partition) {
         return unended.getOrDefault(transaction, Set.of()).contains(partition);
     }
 
     /** Returns whether a maintenance run that starts at {@code begin} must abort the transaction as timed out. */
-    boolean isOverdue(ProducerTransaction transaction, Instant begin) {
+    boolean isOverdue(ProducerAndTransactionNumber transaction, Instant begin) {
         return !deadlines.getOrDefault(transaction, Instant.MAX).isAfter(begin);
     }
 
@@ -143,7 +144,7 @@ final class CoordinatorItemCheck {
     }
 
     /** Returns the transactions that have not reached CompleteCommit or CompleteAbort yet. */
-    Set<ProducerTransaction> unended() {
+    Set<ProducerAndTransactionNumber> unended() {
         return Set.copyOf(unended.keySet());
     }
 }

@@ -6,7 +6,7 @@ import io.tidemark.layout.AbortedTransaction;
 import io.tidemark.layout.BatchReference;
 import io.tidemark.layout.BatchReferenceWithOffset;
 import io.tidemark.layout.PartitionHead;
-import io.tidemark.producer.ProducerTransaction;
+import io.tidemark.producer.ProducerAndTransactionNumber;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.ProducerIdAndSequence;
 import io.tidemark.record.StoredBatch;
@@ -30,8 +30,8 @@ final class ExpectedPartitionRecords {
     private final List<BatchOrMarker> entries = new ArrayList<>();
     private final Map<String, Long> offsets = new HashMap<>();
     private final Map<String, Integer> newestOfSender = new HashMap<>();
-    private final Map<ProducerTransaction, Long> open = new HashMap<>();
-    private final Map<ProducerTransaction, Long> markers = new HashMap<>();
+    private final Map<ProducerAndTransactionNumber, Long> open = new HashMap<>();
+    private final Map<ProducerAndTransactionNumber, Long> markers = new HashMap<>();
 
     /**
      * State of the log at one moment: log start ({@code low}), high watermark ({@code high}) and last stable offset
@@ -46,7 +46,10 @@ final class ExpectedPartitionRecords {
      * @param records records of the batch; empty for a marker
      */
     record BatchOrMarker(
-            long baseOffset, long lastOffset, Optional<ProducerTransaction> transaction, List<StoredRecord> records) {}
+            long baseOffset,
+            long lastOffset,
+            Optional<ProducerAndTransactionNumber> transaction,
+            List<StoredRecord> records) {}
 
     ExpectedPartitionRecords(TopicEnvironment env, PartitionId partition, CoordinatorItemCheck coordinator) {
         this.env = env;
@@ -70,7 +73,7 @@ final class ExpectedPartitionRecords {
         head.tailWithOffsets().stream()
                 .filter(batch -> batch.baseOffset() >= last.high())
                 .forEach(batch -> take(batch, head));
-        Map<ProducerTransaction, Long> ended = new HashMap<>(open);
+        Map<ProducerAndTransactionNumber, Long> ended = new HashMap<>(open);
         ended.keySet().removeAll(head.transactions().open().keySet());
         ended.forEach(this::checkReleased);
         open.keySet().removeAll(ended.keySet());
@@ -82,7 +85,7 @@ final class ExpectedPartitionRecords {
         return !ended.isEmpty() || next.stable() != last.stable();
     }
 
-    private boolean isWatched(ProducerTransaction transaction) {
+    private boolean isWatched(ProducerAndTransactionNumber transaction) {
         return coordinator.watches(transaction, partition);
     }
 
@@ -98,7 +101,7 @@ final class ExpectedPartitionRecords {
                 .get(reference.object().objectKey(), reference.position(), reference.sizeBytes())
                 .orElseThrow(() -> new AssertionError("no object of " + batch));
         StoredBatch stored = StoredBatch.at(batch.baseOffset(), bytes).verified();
-        Optional<ProducerTransaction> transaction = stored.producer()
+        Optional<ProducerAndTransactionNumber> transaction = stored.producer()
                 .filter(idAndSequence -> stored.isTransactional())
                 .map(idAndSequence -> openOf(idAndSequence, head));
         transaction.ifPresent(k -> takeInTransaction(k, batch.baseOffset()));
@@ -107,15 +110,15 @@ final class ExpectedPartitionRecords {
         entries.add(new BatchOrMarker(batch.baseOffset(), batch.lastOffset(), transaction, records));
     }
 
-    private static ProducerTransaction openOf(ProducerIdAndSequence idAndSequence, PartitionHead head) {
-        ProducerTransaction transaction = head.transactions()
+    private static ProducerAndTransactionNumber openOf(ProducerIdAndSequence idAndSequence, PartitionHead head) {
+        ProducerAndTransactionNumber transaction = head.transactions()
                 .openOf(idAndSequence.producerId())
                 .orElseThrow(() -> new AssertionError("a batch outside of a transaction: " + idAndSequence));
         assertThat(transaction.producer().epoch()).isEqualTo(idAndSequence.producerEpoch());
         return transaction;
     }
 
-    private void takeInTransaction(ProducerTransaction transaction, long offset) {
+    private void takeInTransaction(ProducerAndTransactionNumber transaction, long offset) {
         assertThat(isWatched(transaction))
                 .as("%s may write to %s", transaction, partition)
                 .isTrue();
@@ -145,7 +148,7 @@ final class ExpectedPartitionRecords {
     }
 
     private void takeMarker(long offset, BatchReference.Marker marker) {
-        ProducerTransaction transaction = open.keySet().stream()
+        ProducerAndTransactionNumber transaction = open.keySet().stream()
                 .filter(each -> each.producerId() == marker.producer().producerId())
                 .findFirst()
                 .orElseThrow(() -> new AssertionError("no open transaction for " + marker));
@@ -162,7 +165,7 @@ final class ExpectedPartitionRecords {
      * Checks that an ended transaction has its commit or abort marker. An aborted transaction must also have an
      * {@link AbortedTransaction} item, which lets READ_COMMITTED consumers skip its records.
      */
-    private void checkReleased(ProducerTransaction transaction, long firstOffset) {
+    private void checkReleased(ProducerAndTransactionNumber transaction, long firstOffset) {
         assertThat(markers).as("%s has its marker", transaction).containsKey(transaction);
         if (!coordinator.decision(transaction).orElseThrow()) {
             long marker = Optional.ofNullable(markers.get(transaction)).orElseThrow();
@@ -220,7 +223,7 @@ final class ExpectedPartitionRecords {
     /**
      * Checks a record that Tidemark has acknowledged. It must be stored at this offset, and belong to this transaction.
      */
-    void acknowledged(String value, long offset, Optional<ProducerTransaction> transaction) {
+    void acknowledged(String value, long offset, Optional<ProducerAndTransactionNumber> transaction) {
         assertThat(offsets).as("acknowledged").containsEntry(value, offset);
         BatchOrMarker entry = entries.stream()
                 .filter(each -> each.baseOffset() <= offset && each.lastOffset() >= offset)
@@ -230,7 +233,7 @@ final class ExpectedPartitionRecords {
     }
 
     /** Returns the transactions that are open in this partition. */
-    List<ProducerTransaction> open() {
+    List<ProducerAndTransactionNumber> open() {
         return List.copyOf(open.keySet());
     }
 

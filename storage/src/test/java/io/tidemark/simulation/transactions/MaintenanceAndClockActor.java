@@ -6,7 +6,7 @@ import io.tidemark.log.DeleteRecordsRequest;
 import io.tidemark.maintenance.MaintenanceReport;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.maintenance.MaintenanceStepName;
-import io.tidemark.producer.ProducerTransaction;
+import io.tidemark.producer.ProducerAndTransactionNumber;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.ManualClock;
 import io.tidemark.simulation.TopicEnvironment;
@@ -69,7 +69,7 @@ final class MaintenanceAndClockActor implements Runnable {
 
     /** Runs the scheduled maintenance, and checks that it ends all transactions that had timed out. */
     private void maintainDuePartitions() {
-        Set<ProducerTransaction> overdue = time.jumps().isEmpty() ? model.overdue(process.now()) : Set.of();
+        Set<ProducerAndTransactionNumber> overdue = time.jumps().isEmpty() ? model.overdue(process.now()) : Set.of();
         Optional<MaintenanceReport> report =
                 reportWithoutFaults(process.ask(log -> attempt(() -> log.maintain(MaintenanceRequest.due(BUDGET)))));
         if (report.filter(done -> done.skipped().isEmpty()).isPresent()) {

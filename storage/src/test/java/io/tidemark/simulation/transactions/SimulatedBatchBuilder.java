@@ -1,7 +1,7 @@
 package io.tidemark.simulation.transactions;
 
+import io.tidemark.producer.ProducerAndTransactionNumber;
 import io.tidemark.producer.ProducerEpoch;
-import io.tidemark.producer.ProducerTransaction;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.CompressionCodec;
@@ -30,7 +30,9 @@ final class SimulatedBatchBuilder {
     record BatchWithValues(Bytes batch, List<String> values) {
 
         void acknowledged(
-                ExpectedPartitionRecords partition, long baseOffset, Optional<ProducerTransaction> transaction) {
+                ExpectedPartitionRecords partition,
+                long baseOffset,
+                Optional<ProducerAndTransactionNumber> transaction) {
             for (int i = 0; i < values.size(); i++) {
                 partition.acknowledged(values.get(i), baseOffset + i, transaction);
             }

@@ -8,7 +8,7 @@ import io.tidemark.layout.TransactionItem;
 import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.IsolationLevel;
-import io.tidemark.producer.ProducerTransaction;
+import io.tidemark.producer.ProducerAndTransactionNumber;
 import io.tidemark.simulation.ReadCommittedFilter;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.store.ItemKey;
@@ -86,7 +86,7 @@ final class TransactionSimulationModel {
         }
     }
 
-    private void assertEndedEverywhere(ProducerTransaction transaction) {
+    private void assertEndedEverywhere(ProducerAndTransactionNumber transaction) {
         assertThat(partitions)
                 .as("%s has ended everywhere", transaction)
                 .noneMatch(partition -> partition.open().contains(transaction));
@@ -127,15 +127,15 @@ final class TransactionSimulationModel {
     }
 
     /** Returns the open transactions whose timeout has passed. A maintenance run that starts now must abort them. */
-    Set<ProducerTransaction> overdue(Instant now) {
-        Set<ProducerTransaction> overdue = new HashSet<>(open());
+    Set<ProducerAndTransactionNumber> overdue(Instant now) {
+        Set<ProducerAndTransactionNumber> overdue = new HashSet<>(open());
         overdue.removeIf(transaction -> !coordinator.isOverdue(transaction, now));
         return overdue;
     }
 
     /** Returns the transactions that are open in at least one partition. */
-    Set<ProducerTransaction> open() {
-        Set<ProducerTransaction> open = new HashSet<>();
+    Set<ProducerAndTransactionNumber> open() {
+        Set<ProducerAndTransactionNumber> open = new HashSet<>();
         partitions.forEach(partition -> open.addAll(partition.open()));
         return open;
     }

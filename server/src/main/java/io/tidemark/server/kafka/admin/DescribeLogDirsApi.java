@@ -1,7 +1,7 @@
 package io.tidemark.server.kafka.admin;
 
 import io.tidemark.Tidemark;
-import io.tidemark.log.PartitionStatus;
+import io.tidemark.log.PartitionOffsetsAndSize;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicPartition;
@@ -58,7 +58,7 @@ public final class DescribeLogDirsApi {
     }
 
     private DescribeLogDirsTopic describe(Topic topic, List<TopicPartition> partitions) {
-        List<ResultOrError<PartitionStatus>> statuses = tidemark.status(partitions);
+        List<ResultOrError<PartitionOffsetsAndSize>> statuses = tidemark.status(partitions);
         List<DescribeLogDirsPartition> described = new ArrayList<>();
         for (int i = 0; i < partitions.size(); i++) {
             int partition = partitions.get(i).partition();

@@ -4,7 +4,7 @@ import io.tidemark.Tidemark;
 import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
-import io.tidemark.producer.ProducerTransaction;
+import io.tidemark.producer.ProducerAndTransactionNumber;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
@@ -46,7 +46,7 @@ final class CoordinatorLogWriter implements PartitionWriter {
      * @param mustAddPartition true if the server must add the {@code __consumer_offsets} partition to the transaction.
      *     False for older clients, which add it themselves with AddOffsetsToTxn.
      */
-    record Transaction(String transactionalId, boolean mustAddPartition, ProducerTransaction transaction) {}
+    record Transaction(String transactionalId, boolean mustAddPartition, ProducerAndTransactionNumber transaction) {}
 
     CoordinatorLogWriter(Tidemark tidemark, CoordinatorLeaderElection leaderElection) {
         this.tidemark = tidemark;

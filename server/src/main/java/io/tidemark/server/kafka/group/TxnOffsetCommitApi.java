@@ -1,8 +1,8 @@
 package io.tidemark.server.kafka.group;
 
 import io.tidemark.Tidemark;
+import io.tidemark.producer.ProducerAndTransactionNumber;
 import io.tidemark.producer.ProducerEpoch;
-import io.tidemark.producer.ProducerTransaction;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.group.CoordinatorLogWriter.Transaction;
@@ -57,20 +57,21 @@ final class TxnOffsetCommitApi {
         }
         TopicPartition partition = groups.partition(data.groupId());
         boolean adds = request.version() >= FIRST_VERSION_THAT_ADDS;
-        ResultOrError<ProducerTransaction> joined = tidemark.internalTopicWriter()
+        ResultOrError<ProducerAndTransactionNumber> joined = tidemark.internalTopicWriter()
                 .addToTransaction(
                         partition,
                         data.transactionalId(),
                         new ProducerEpoch(data.producerId(), data.producerEpoch()),
                         adds,
                         source.transactionDeadline());
-        if (joined instanceof ResultOrError.Failure<ProducerTransaction> refused) {
+        if (joined instanceof ResultOrError.Failure<ProducerAndTransactionNumber> refused) {
             Errors error = error(request, refused.details().error());
             return CompletableFuture.completedFuture(request.getErrorResponse(error.exception()));
         }
         source.checkMayChangeTransaction();
         coordinator.endNotifier().run(groups.state(partition));
-        ProducerTransaction transaction = ((ResultOrError.Success<ProducerTransaction>) joined).value();
+        ProducerAndTransactionNumber transaction =
+                ((ResultOrError.Success<ProducerAndTransactionNumber>) joined).value();
         return groups.writer()
                 .inTransaction(
                         new Transaction(data.transactionalId(), adds, transaction),

@@ -1,7 +1,7 @@
 package io.tidemark.server.kafka.records;
 
 import io.tidemark.Tidemark;
-import io.tidemark.log.PartitionStatusReader.ActiveProducer;
+import io.tidemark.log.PartitionOffsetsAndSizeReader.ActiveProducer;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.TopicName;

@@ -1,7 +1,7 @@
 package io.tidemark.server.kafka.records;
 
 import io.tidemark.log.PartitionOffsets;
-import io.tidemark.log.PartitionStatus;
+import io.tidemark.log.PartitionOffsetsAndSize;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.TopicPartition;
 import java.time.Clock;
@@ -35,7 +35,7 @@ final class NewRecordsWatcher {
     /** How long the cached offsets of a partition are kept after its last fetch, unless a fetch is still waiting. */
     private static final long MAX_UNUSED_MS = 5_000;
 
-    private final Function<List<TopicPartition>, List<ResultOrError<PartitionStatus>>> reader;
+    private final Function<List<TopicPartition>, List<ResultOrError<PartitionOffsetsAndSize>>> reader;
     private final Clock clock;
     private final Map<TopicPartition, WatchedPartition> partitions = new HashMap<>();
 
@@ -84,7 +84,8 @@ final class NewRecordsWatcher {
      *
      * @param reader reads the offsets of several partitions at once
      */
-    NewRecordsWatcher(Function<List<TopicPartition>, List<ResultOrError<PartitionStatus>>> reader, Clock clock) {
+    NewRecordsWatcher(
+            Function<List<TopicPartition>, List<ResultOrError<PartitionOffsetsAndSize>>> reader, Clock clock) {
         this.reader = reader;
         this.clock = clock;
     }
@@ -205,11 +206,11 @@ final class NewRecordsWatcher {
         if (due.isEmpty()) {
             return;
         }
-        List<ResultOrError<PartitionStatus>> answers =
+        List<ResultOrError<PartitionOffsetsAndSize>> answers =
                 reader.apply(due.stream().map(DuePartition::partition).toList());
         for (int i = 0; i < due.size(); i++) {
             Optional<PartitionOffsets> offsets =
-                    answers.get(i) instanceof ResultOrError.Success<PartitionStatus> success
+                    answers.get(i) instanceof ResultOrError.Success<PartitionOffsetsAndSize> success
                             ? Optional.of(success.value().offsets())
                             : Optional.empty();
             update(due.get(i), offsets).forEach(Runnable::run);

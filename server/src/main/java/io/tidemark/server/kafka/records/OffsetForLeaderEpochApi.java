@@ -1,7 +1,7 @@
 package io.tidemark.server.kafka.records;
 
 import io.tidemark.Tidemark;
-import io.tidemark.log.PartitionStatus;
+import io.tidemark.log.PartitionOffsetsAndSize;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
@@ -42,10 +42,10 @@ public final class OffsetForLeaderEpochApi {
 
     private EpochEndOffset answer(String topic, OffsetForLeaderPartition partition) {
         EpochEndOffset answer = new EpochEndOffset().setPartition(partition.partition());
-        ResultOrError<PartitionStatus> status = TopicName.parse(topic)
+        ResultOrError<PartitionOffsetsAndSize> status = TopicName.parse(topic)
                 .then(name -> tidemark.status(List.of(new TopicPartition(name, partition.partition())))
                         .get(0));
-        if (status instanceof ResultOrError.Failure<PartitionStatus> refused) {
+        if (status instanceof ResultOrError.Failure<PartitionOffsetsAndSize> refused) {
             return answer.setErrorCode(refused.details().error().code());
         }
         int known = IsolationAndEpochParser.leaderEpoch(partition.currentLeaderEpoch())
@@ -58,7 +58,7 @@ public final class OffsetForLeaderEpochApi {
         if (asked.isEmpty() || asked.get() > CURRENT) {
             return answer;
         }
-        PartitionStatus found = ((ResultOrError.Success<PartitionStatus>) status).value();
+        PartitionOffsetsAndSize found = ((ResultOrError.Success<PartitionOffsetsAndSize>) status).value();
         // The only epoch is 0. If the client asks for a lower one, return the log start offset, as Kafka does.
         long endOffset = asked.get() == CURRENT
                 ? found.offsets().highWatermark()

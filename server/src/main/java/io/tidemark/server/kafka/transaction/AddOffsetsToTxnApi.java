@@ -1,8 +1,8 @@
 package io.tidemark.server.kafka.transaction;
 
 import io.tidemark.Tidemark;
+import io.tidemark.producer.ProducerAndTransactionNumber;
 import io.tidemark.producer.ProducerEpoch;
-import io.tidemark.producer.ProducerTransaction;
 import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.TopicPartition;
@@ -35,7 +35,7 @@ public final class AddOffsetsToTxnApi {
 
     public AbstractResponse answer(AddOffsetsToTxnRequest request, RequestDeadline deadline) {
         AddOffsetsToTxnRequestData asked = request.data();
-        ResultOrError<ProducerTransaction> added = tidemark.internalTopicWriter()
+        ResultOrError<ProducerAndTransactionNumber> added = tidemark.internalTopicWriter()
                 .addToTransaction(
                         partitions.apply(asked.groupId()),
                         asked.transactionalId(),
@@ -43,7 +43,7 @@ public final class AddOffsetsToTxnApi {
                         true,
                         deadline);
         boolean knowsFenced = request.version() >= FIRST_VERSION_WITH_FENCED;
-        short error = added instanceof ResultOrError.Failure<ProducerTransaction> refused
+        short error = added instanceof ResultOrError.Failure<ProducerAndTransactionNumber> refused
                 ? ProducerFencedErrorConverter.code(refused.details(), knowsFenced)
                 : Errors.NONE.code();
         return new AddOffsetsToTxnResponse(new AddOffsetsToTxnResponseData().setErrorCode(error));

@@ -3,7 +3,7 @@ package io.tidemark.server.kafka.records;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.log.PartitionOffsets;
-import io.tidemark.log.PartitionStatus;
+import io.tidemark.log.PartitionOffsetsAndSize;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.ManualClock;
@@ -28,11 +28,11 @@ final class NewRecordsWatcherTest {
     private final NewRecordsWatcher watcher = new NewRecordsWatcher(this::read, clock);
     private int reads;
 
-    private List<ResultOrError<PartitionStatus>> read(List<TopicPartition> partitions) {
+    private List<ResultOrError<PartitionOffsetsAndSize>> read(List<TopicPartition> partitions) {
         reads++;
         return partitions.stream()
                 .map(partition -> Optional.ofNullable(ends.get(partition))
-                        .map(end -> ResultOrError.of(new PartitionStatus(offsets(end), end)))
+                        .map(end -> ResultOrError.of(new PartitionOffsetsAndSize(offsets(end), end)))
                         .orElseGet(() -> ResultOrError.failure(KafkaError.UNKNOWN_TOPIC_OR_PARTITION, "deleted")))
                 .toList();
     }

@@ -3,8 +3,8 @@ package io.tidemark.log;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.partition.PartitionHeadStore;
-import io.tidemark.partition.TopicPartitionLookup;
-import io.tidemark.partition.TopicPartitionLookup.ResolvedPartition;
+import io.tidemark.partition.TopicAndPartitionFinder;
+import io.tidemark.partition.TopicAndPartitionFinder.ResolvedPartition;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.producer.ProducerState;
 import io.tidemark.record.ResultOrError;
@@ -22,8 +22,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Describes partitions with the data in their heads. Reads no batches. Thread-safe. */
-public final class PartitionStatusReader {
-    private final TopicPartitionLookup partitions;
+public final class PartitionOffsetsAndSizeReader {
+    private final TopicAndPartitionFinder partitions;
     private final PartitionHeadStore heads;
     private final Clock clock;
 
@@ -40,14 +40,14 @@ public final class PartitionStatusReader {
             Instant lastAppend,
             Optional<Long> transactionStart) {}
 
-    public PartitionStatusReader(TopicPartitionLookup partitions, PartitionHeadStore heads, Clock clock) {
+    public PartitionOffsetsAndSizeReader(TopicAndPartitionFinder partitions, PartitionHeadStore heads, Clock clock) {
         this.partitions = partitions;
         this.heads = heads;
         this.clock = clock;
     }
 
     /** Returns the offsets and the size of each partition, in the order of the list. Reads the heads in bulk. */
-    public List<ResultOrError<PartitionStatus>> status(List<TopicPartition> asked) {
+    public List<ResultOrError<PartitionOffsetsAndSize>> status(List<TopicPartition> asked) {
         if (asked.isEmpty()) {
             return List.of();
         }
@@ -61,12 +61,12 @@ public final class PartitionStatusReader {
                 error -> Collections.nCopies(asked.size(), ResultOrError.failure(error)));
     }
 
-    private List<ResultOrError<PartitionStatus>> status(
+    private List<ResultOrError<PartitionOffsetsAndSize>> status(
             List<TopicPartition> asked, List<ResultOrError<ResolvedPartition>> found) {
         List<PartitionId> existing = new ArrayList<>();
         found.forEach(answer -> answer.map(partition -> existing.add(partition.id())));
         Map<PartitionId, PartitionHead> read = heads.readAll(existing);
-        List<ResultOrError<PartitionStatus>> answers = new ArrayList<>();
+        List<ResultOrError<PartitionOffsetsAndSize>> answers = new ArrayList<>();
         for (int i = 0; i < asked.size(); i++) {
             ResultOrError<ResolvedPartition> partition = found.get(i);
             answers.add(PartitionErrorConverter.guard(
@@ -74,7 +74,7 @@ public final class PartitionStatusReader {
                     () -> partition.then(known -> head(
                                     known,
                                     Optional.ofNullable(read.get(known.id())).or(() -> heads.read(known.id())))
-                            .map(PartitionStatus::of))));
+                            .map(PartitionOffsetsAndSize::of))));
         }
         return answers;
     }

@@ -7,11 +7,11 @@ import io.tidemark.layout.PartitionHead;
  *
  * @param sizeBytes total size of all batches. It can be too high, because compaction does not reduce this value.
  */
-public record PartitionStatus(PartitionOffsets offsets, long sizeBytes) {
+public record PartitionOffsetsAndSize(PartitionOffsets offsets, long sizeBytes) {
 
-    static PartitionStatus of(PartitionHead head) {
+    static PartitionOffsetsAndSize of(PartitionHead head) {
         PartitionOffsets offsets = new PartitionOffsets(
                 head.offsets().low(), head.lastStableOffset(), head.offsets().high());
-        return new PartitionStatus(offsets, head.sizeBytes());
+        return new PartitionOffsetsAndSize(offsets, head.sizeBytes());
     }
 }

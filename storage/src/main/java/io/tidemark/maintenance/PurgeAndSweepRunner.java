@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * Deletes the items of deleted topics ({@link DeletedTopicPurge}) and unused objects ({@link OrphanObjectSweep}).
  * Thread-safe.
  */
-final class TopicAndObjectCleanup {
+final class PurgeAndSweepRunner {
     /**
      * Minimum time between checks for cleanup work. Checking in every maintenance run (each minute) would waste reads.
      */
@@ -27,7 +27,7 @@ final class TopicAndObjectCleanup {
 
     private static final int SWEEPS_FOR_SPACE = 2;
 
-    private static final Logger LOG = LoggerFactory.getLogger(TopicAndObjectCleanup.class);
+    private static final Logger LOG = LoggerFactory.getLogger(PurgeAndSweepRunner.class);
 
     private final ItemStore items;
     private final Clock clock;
@@ -44,7 +44,7 @@ final class TopicAndObjectCleanup {
      */
     private volatile int sweepsLeft;
 
-    TopicAndObjectCleanup(
+    PurgeAndSweepRunner(
             ObjectStore objects, ItemStore items, RuntimeEnvironment environment, MaintenanceSettings settings) {
         this.items = items;
         this.clock = environment.clock();

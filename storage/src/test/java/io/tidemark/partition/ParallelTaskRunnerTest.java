@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-final class ParallelCallsTest {
+final class ParallelTaskRunnerTest {
     private static final Executor REJECTING = task -> {
         throw new RejectedExecutionException("full");
     };
@@ -36,7 +36,7 @@ final class ParallelCallsTest {
             AtomicInteger calls = new AtomicInteger();
             List<Integer> elements = IntStream.range(0, 500).boxed().toList();
 
-            List<Integer> results = ParallelCalls.map(executor, elements, element -> {
+            List<Integer> results = ParallelTaskRunner.map(executor, elements, element -> {
                 calls.incrementAndGet();
                 return element * 3;
             });
@@ -57,7 +57,7 @@ final class ParallelCallsTest {
         List<Integer> seen = new ArrayList<>();
         List<Integer> elements = IntStream.range(0, 7).boxed().toList();
 
-        List<Integer> results = ParallelCalls.map(submitted::add, 3, elements, element -> {
+        List<Integer> results = ParallelTaskRunner.map(submitted::add, 3, elements, element -> {
             seen.add(submitted.size());
             return element * 3;
         });
@@ -68,7 +68,7 @@ final class ParallelCallsTest {
 
     @Test
     void parallelCallsOfEmptyListReturnEmptyList() {
-        assertThat(ParallelCalls.map(REJECTING, List.<Integer>of(), element -> element))
+        assertThat(ParallelTaskRunner.map(REJECTING, List.<Integer>of(), element -> element))
                 .isEmpty();
     }
 
@@ -77,7 +77,7 @@ final class ParallelCallsTest {
         CountDownLatch failed = new CountDownLatch(1);
         ConcurrentLinkedQueue<Integer> ended = new ConcurrentLinkedQueue<>();
 
-        assertThatThrownBy(() -> ParallelCalls.map(pool, List.of(0, 1, 2, 3), element -> {
+        assertThatThrownBy(() -> ParallelTaskRunner.map(pool, List.of(0, 1, 2, 3), element -> {
                     if (element == 0) {
                         failed.countDown();
                         throw new IllegalStateException("call 0");
@@ -96,7 +96,7 @@ final class ParallelCallsTest {
 
     @Test
     void stackOverflowErrorOfAParallelCallIsThrownUnchanged() {
-        assertThatThrownBy(() -> ParallelCalls.map(pool, List.of(0, 1), element -> {
+        assertThatThrownBy(() -> ParallelTaskRunner.map(pool, List.of(0, 1), element -> {
                     throw new StackOverflowError("deep");
                 }))
                 .isInstanceOf(StackOverflowError.class);
@@ -115,7 +115,7 @@ final class ParallelCallsTest {
 
     @Test
     void callingThreadRunsAllTasksIfExecutorIsBlocked() {
-        assertThat(ParallelCalls.map(task -> {}, List.of(1, 2, 3), element -> element + 1))
+        assertThat(ParallelTaskRunner.map(task -> {}, List.of(1, 2, 3), element -> element + 1))
                 .containsExactly(2, 3, 4);
     }
 
@@ -125,7 +125,7 @@ final class ParallelCallsTest {
         CountDownLatch release = new CountDownLatch(1);
         Thread caller = Thread.currentThread();
 
-        List<Integer> results = ParallelCalls.map(pool, List.of(0, 1), element -> {
+        List<Integer> results = ParallelTaskRunner.map(pool, List.of(0, 1), element -> {
             if (element == 0) {
                 ConditionWaiter.open(begun);
                 caller.interrupt();
@@ -144,7 +144,7 @@ final class ParallelCallsTest {
     private static int nested(Executor executor, int depth) {
         return depth == 0
                 ? 1
-                : ParallelCalls.map(executor, List.of(1, 2, 3), element -> nested(executor, depth - 1)).stream()
+                : ParallelTaskRunner.map(executor, List.of(1, 2, 3), element -> nested(executor, depth - 1)).stream()
                         .mapToInt(Integer::intValue)
                         .sum();
     }

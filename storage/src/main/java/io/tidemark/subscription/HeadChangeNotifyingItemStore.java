@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  * Item store that calls a listener after each change of a partition that has subscriptions. Only the local server uses
  * this class. On AWS, DynamoDB Streams reports these changes. Thread-safe if the listener is thread-safe.
  */
-public final class ChangeNotifyingItemStore extends ForwardingItemStore {
+public final class HeadChangeNotifyingItemStore extends ForwardingItemStore {
     private final Consumer<PartitionId> listener;
 
     /**
@@ -24,7 +24,7 @@ public final class ChangeNotifyingItemStore extends ForwardingItemStore {
      * @param listener is called with each changed partition that has subscriptions. It must be fast, and must not throw
      *     exceptions.
      */
-    public ChangeNotifyingItemStore(ItemStore items, Consumer<PartitionId> listener) {
+    public HeadChangeNotifyingItemStore(ItemStore items, Consumer<PartitionId> listener) {
         super(items);
         this.listener = listener;
     }

@@ -6,10 +6,10 @@ package io.tidemark.producer;
  *
  * @param number sequential number of this transaction within its transactional id
  */
-public record ProducerTransaction(ProducerEpoch producer, long number) {
+public record ProducerAndTransactionNumber(ProducerEpoch producer, long number) {
     private static final char SEPARATOR = '.';
 
-    public ProducerTransaction {
+    public ProducerAndTransactionNumber {
         if (number < 0) {
             throw new IllegalArgumentException("invalid number " + number);
         }
@@ -24,12 +24,12 @@ public record ProducerTransaction(ProducerEpoch producer, long number) {
      *
      * @throws IllegalArgumentException if the text is invalid
      */
-    public static ProducerTransaction parse(String text) {
+    public static ProducerAndTransactionNumber parse(String text) {
         int separator = text.lastIndexOf(SEPARATOR);
         if (separator < 0) {
             throw new IllegalArgumentException(text);
         }
-        return new ProducerTransaction(
+        return new ProducerAndTransactionNumber(
                 ProducerEpoch.parse(text.substring(0, separator)), Long.parseLong(text.substring(separator + 1)));
     }
 

@@ -15,8 +15,8 @@ import java.util.function.Function;
  * <p>The calling thread runs the tasks that no other thread has started. Otherwise nested use of this class would
  * deadlock when all threads of the executor are busy.
  */
-public final class ParallelCalls {
-    private ParallelCalls() {}
+public final class ParallelTaskRunner {
+    private ParallelTaskRunner() {}
 
     /**
      * Calls the function for each element, in parallel.

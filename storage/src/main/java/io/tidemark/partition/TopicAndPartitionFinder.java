@@ -14,12 +14,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Finds topics by name, and partitions by topic name and partition number. Thread-safe. */
-public final class TopicPartitionLookup {
-    private static final Logger LOG = LoggerFactory.getLogger(TopicPartitionLookup.class);
+public final class TopicAndPartitionFinder {
+    private static final Logger LOG = LoggerFactory.getLogger(TopicAndPartitionFinder.class);
 
     private final TopicCache topics;
 
-    public TopicPartitionLookup(TopicCache topics) {
+    public TopicAndPartitionFinder(TopicCache topics) {
         this.topics = topics;
     }
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-final class TopicAndObjectCleanupTest {
+final class PurgeAndSweepRunnerTest {
     private static final Duration BUDGET = Duration.ofMinutes(5);
 
     private final SweepEnvironment env = new SweepEnvironment(71);

@@ -10,7 +10,7 @@ import static io.tidemark.simulation.TopicEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Tidemark;
-import io.tidemark.log.PartitionStatusReader.ActiveProducer;
+import io.tidemark.log.PartitionOffsetsAndSizeReader.ActiveProducer;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
 import io.tidemark.producer.ProducerEpoch;
@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-final class PartitionStatusReaderTest {
+final class PartitionOffsetsAndSizeReaderTest {
     private final TopicEnvironment env = TopicEnvironment.inMemory(2);
     private final Tidemark process = env.process();
 
@@ -35,10 +35,10 @@ final class PartitionStatusReaderTest {
         value(produce(process, 1, plain("r", 4)));
         env.deleteBefore(partition(1), 2);
 
-        List<ResultOrError<PartitionStatus>> answers =
+        List<ResultOrError<PartitionOffsetsAndSize>> answers =
                 process.status(List.of(partition(0), partition(1), partition(2)));
 
-        assertThat(value(answers.get(0))).isEqualTo(new PartitionStatus(new PartitionOffsets(0, 0, 0), 0));
+        assertThat(value(answers.get(0))).isEqualTo(new PartitionOffsetsAndSize(new PartitionOffsets(0, 0, 0), 0));
         assertThat(value(answers.get(1)).offsets()).isEqualTo(new PartitionOffsets(2, 4, 4));
         assertThat(value(answers.get(1)).sizeBytes()).isEqualTo(env.head(1).sizeBytes());
         assertThat(answers.get(2))

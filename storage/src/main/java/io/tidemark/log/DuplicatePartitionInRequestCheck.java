@@ -8,8 +8,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Finds partitions that occur more than once in a request, and builds the error for these duplicates. */
-final class DuplicatePartitionDetector {
-    private DuplicatePartitionDetector() {}
+final class DuplicatePartitionInRequestCheck {
+    private DuplicatePartitionInRequestCheck() {}
 
     static <P> Set<P> of(List<P> partitions) {
         Set<P> seen = new HashSet<>();

@@ -1,7 +1,7 @@
 package io.tidemark.topic;
 
 /** One partition of a subscribed topic. Each subscription has one cursor for each partition of its topic. */
-public record SubscribedPartition(PartitionId partition, SubscriptionName subscription) {
+public record SubscriptionAndPartition(PartitionId partition, SubscriptionName subscription) {
     @Override
     public String toString() {
         return partition + " " + subscription;
