@@ -3,7 +3,7 @@ package io.tidemark.server;
 import io.tidemark.Tidemark;
 import io.tidemark.TidemarkSettings;
 import io.tidemark.functions.ProductionRuntimeEnvironment;
-import io.tidemark.server.groups.GroupEndpoints;
+import io.tidemark.server.groups.GroupHttpApiAndLagMetric;
 import io.tidemark.server.http.HttpListener;
 import io.tidemark.server.http.HttpRequestDispatcher;
 import io.tidemark.server.http.LargeRequestConcurrencyLimiter;
@@ -56,7 +56,7 @@ public final class LocalServer implements AutoCloseable {
 
     /** The parts of the server that run in the background, beside the listeners for HTTP and Kafka. */
     private record Background(
-            Optional<GroupEndpoints> groups,
+            Optional<GroupHttpApiAndLagMetric> groups,
             ScheduledFunctionInvoker maintenance,
             LocalSubscriptionDelivery delivery,
             Executor storeCalls) {}
@@ -139,7 +139,10 @@ public final class LocalServer implements AutoCloseable {
             throws StartupException {
         LargeRequestConcurrencyLimiter largeCalls = new LargeRequestConcurrencyLimiter(MAX_LARGE_CALLS);
         RuntimeEnvironment environment = new RuntimeEnvironment(
-                system.clock(), system.random(), largeCalls.pausing(system.sleeper()), system.executor());
+                system.clock(),
+                system.random(),
+                largeCalls.releasingPermitDuringSleep(system.sleeper()),
+                system.executor());
         BrokerSettings settings = options.brokerSettings();
         LocalSubscriptionDelivery delivery = new LocalSubscriptionDelivery(options.location());
         Tidemark tidemark = new Tidemark(
@@ -168,8 +171,8 @@ public final class LocalServer implements AutoCloseable {
                             settings));
             ScheduledFunctionInvoker maintenance =
                     new ScheduledFunctionInvoker(functions.maintenance(), system, options.maintenanceInterval());
-            Optional<GroupEndpoints> groups = settings.hasGroups()
-                    ? Optional.of(new GroupEndpoints(
+            Optional<GroupHttpApiAndLagMetric> groups = settings.hasGroups()
+                    ? Optional.of(new GroupHttpApiAndLagMetric(
                             LocalFunctions.CLUSTER_ID, kafka.bootstrapServers(), system.clock(), dispatcher.registry()))
                     : Optional.empty();
             groups.ifPresent(endpoints -> dispatcher.setGroups(endpoints::answer));
@@ -227,7 +230,7 @@ public final class LocalServer implements AutoCloseable {
     /** Stops the server. First waits some seconds until running requests have finished, and then closes the stores. */
     @Override
     public void close() {
-        background.groups().ifPresent(GroupEndpoints::close);
+        background.groups().ifPresent(GroupHttpApiAndLagMetric::close);
         kafka.close();
         listener.stop(GRACE);
         background.maintenance().close();

@@ -19,14 +19,14 @@ public final class TopicReplyJson {
     }
 
     public ObjectNode cluster() {
-        ApiResource cluster = ApiResource.cluster(clusterId);
+        ResourceMetadataJson cluster = ResourceMetadataJson.cluster(clusterId);
         ObjectNode json = cluster.describe("KafkaCluster").put("cluster_id", clusterId);
         cluster.putRelated(json, "topics");
         return json;
     }
 
     public ObjectNode clusters() {
-        return ApiResource.clusters(cluster());
+        return ResourceMetadataJson.clusters(cluster());
     }
 
     /**
@@ -35,7 +35,7 @@ public final class TopicReplyJson {
      * @param next the token for the next page; absent on the last page
      */
     public ObjectNode topics(List<Topic> topics, Optional<String> next) {
-        return ApiResource.cluster(clusterId)
+        return ResourceMetadataJson.cluster(clusterId)
                 .list(
                         "topics",
                         "KafkaTopicList",
@@ -44,7 +44,7 @@ public final class TopicReplyJson {
     }
 
     public ObjectNode topic(Topic topic) {
-        ApiResource resource = ApiResource.topic(clusterId, topic.name());
+        ResourceMetadataJson resource = ResourceMetadataJson.topic(clusterId, topic.name());
         ObjectNode json = putNames(resource.describe("KafkaTopic"), topic)
                 .put("topic_id", topic.id().toString())
                 .put("is_internal", topic.name().isInternal())
@@ -55,7 +55,7 @@ public final class TopicReplyJson {
     }
 
     public ObjectNode partitions(Topic topic, List<PartitionOffsetsAndSize> statuses) {
-        return ApiResource.topic(clusterId, topic.name())
+        return ResourceMetadataJson.topic(clusterId, topic.name())
                 .list(
                         "partitions",
                         "KafkaPartitionList",
@@ -66,7 +66,7 @@ public final class TopicReplyJson {
     }
 
     public ObjectNode partition(Topic topic, int partition, PartitionOffsetsAndSize status) {
-        ApiResource resource = ApiResource.topic(clusterId, topic.name())
+        ResourceMetadataJson resource = ResourceMetadataJson.topic(clusterId, topic.name())
                 .child("partitions", "partition", Integer.toString(partition));
         return putNames(resource.describe("KafkaPartition"), topic)
                 .put("partition_id", partition)
@@ -77,7 +77,7 @@ public final class TopicReplyJson {
     }
 
     public ObjectNode configs(Topic topic) {
-        return ApiResource.topic(clusterId, topic.name())
+        return ResourceMetadataJson.topic(clusterId, topic.name())
                 .list(
                         "configs",
                         "KafkaTopicConfigList",
@@ -88,7 +88,8 @@ public final class TopicReplyJson {
     }
 
     public ObjectNode config(Topic topic, DescribedTopicConfig config) {
-        ApiResource resource = ApiResource.topic(clusterId, topic.name()).child("configs", "config", config.name());
+        ResourceMetadataJson resource =
+                ResourceMetadataJson.topic(clusterId, topic.name()).child("configs", "config", config.name());
         ObjectNode json = putNames(resource.describe("KafkaTopicConfig"), topic)
                 .put("name", config.name())
                 .put("value", config.value())
@@ -108,7 +109,7 @@ public final class TopicReplyJson {
     }
 
     private static String pageQuery(String token) {
-        return "page_token=" + ApiResource.encode(token);
+        return "page_token=" + ResourceMetadataJson.encode(token);
     }
 
     private ObjectNode putNames(ObjectNode json, Topic topic) {

@@ -71,11 +71,11 @@ public final class TransactionJson {
     }
 
     public static ObjectNode list(String clusterId, TransactionDescription.Page page) {
-        return ApiResource.cluster(clusterId)
+        return ResourceMetadataJson.cluster(clusterId)
                 .list(
                         TRANSACTIONS,
                         "KafkaTransactionList",
-                        page.next().map(token -> "page_token=" + ApiResource.encode(token)),
+                        page.next().map(token -> "page_token=" + ResourceMetadataJson.encode(token)),
                         page.transactions().stream()
                                 .map(each -> transaction(clusterId, each))
                                 .toList());
@@ -106,14 +106,14 @@ public final class TransactionJson {
      * Returns the URL and resource name of a transaction. The id is normally in the URL path. It is in the query string
      * if it needs percent-encoding (such as {@code a/b}), or is one of {@link #DOT_SEGMENTS}.
      */
-    private static ApiResource address(String clusterId, String id) {
-        ApiResource inPath = ApiResource.cluster(clusterId).child(TRANSACTIONS, "transaction", id);
-        String encoded = ApiResource.encode(id);
+    private static ResourceMetadataJson address(String clusterId, String id) {
+        ResourceMetadataJson inPath = ResourceMetadataJson.cluster(clusterId).child(TRANSACTIONS, "transaction", id);
+        String encoded = ResourceMetadataJson.encode(id);
         if (encoded.equals(id) && !DOT_SEGMENTS.contains(id)) {
             return inPath;
         }
-        String collection = ApiResource.cluster(clusterId).path() + "/" + TRANSACTIONS;
-        return new ApiResource(
+        String collection = ResourceMetadataJson.cluster(clusterId).path() + "/" + TRANSACTIONS;
+        return new ResourceMetadataJson(
                 collection + "/" + RouteTable.IN_THE_QUERY + "?transactional_id=" + encoded, inPath.name());
     }
 

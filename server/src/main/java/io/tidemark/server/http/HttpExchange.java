@@ -35,7 +35,7 @@ final class HttpExchange {
     private final Context context;
     private final HttpServerRequest request;
     private final HttpRequestDispatcher requests;
-    private final LargeBodyLimiter largeBodies;
+    private final RequestBodyMemoryLimiter largeBodies;
     private final HttpAccessSettings access;
     private final long startNanos = System.nanoTime();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -47,7 +47,7 @@ final class HttpExchange {
             Context context,
             HttpServerRequest request,
             HttpRequestDispatcher requests,
-            LargeBodyLimiter largeBodies,
+            RequestBodyMemoryLimiter largeBodies,
             HttpAccessSettings access) {
         this.context = context;
         this.request = request;

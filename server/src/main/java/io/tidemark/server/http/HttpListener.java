@@ -47,7 +47,7 @@ public final class HttpListener {
     private final HttpServer server;
     private final HttpRequestDispatcher requests;
     private final HttpAccessSettings access;
-    private final LargeBodyLimiter largeBodies = new LargeBodyLimiter(MAX_LARGE_BODIES);
+    private final RequestBodyMemoryLimiter largeBodies = new RequestBodyMemoryLimiter(MAX_LARGE_BODIES);
     private final Phaser open = new Phaser(1);
     private volatile boolean isStopping;
 

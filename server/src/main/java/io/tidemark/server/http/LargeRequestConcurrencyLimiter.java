@@ -46,7 +46,7 @@ public final class LargeRequestConcurrencyLimiter {
      * Returns the {@link Sleeper} that request handlers must use. With it, a long poll gives its permit back while it
      * sleeps. After each sleep, the long poll is interrupted if its client has disconnected.
      */
-    public Sleeper pausing(Sleeper sleeper) {
+    public Sleeper releasingPermitDuringSleep(Sleeper sleeper) {
         return duration -> {
             Optional<BooleanSupplier> isAbandoned = current.get();
             if (isAbandoned.isEmpty()) {

@@ -59,7 +59,8 @@ class HttpLimitsIT {
         if (!event.getRawPath().equals("/quick")) {
             entered.release();
             while (release.getCount() > 0 && !Thread.currentThread().isInterrupted()) {
-                server.pausing(pause -> LockSupport.parkNanos(pause.toNanos())).sleep(Duration.ofMillis(50));
+                server.releasingPermitDuringSleep(pause -> LockSupport.parkNanos(pause.toNanos()))
+                        .sleep(Duration.ofMillis(50));
             }
             left.release();
         }

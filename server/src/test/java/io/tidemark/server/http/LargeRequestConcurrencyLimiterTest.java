@@ -15,7 +15,7 @@ final class LargeRequestConcurrencyLimiterTest {
     @Test
     void waitingLongPollDoesNotCountTowardsTheConcurrencyLimit() throws InterruptedException {
         CountDownLatch otherHasRun = new CountDownLatch(1);
-        Sleeper sleeper = limiter.pausing(duration -> await(otherHasRun));
+        Sleeper sleeper = limiter.releasingPermitDuringSleep(duration -> await(otherHasRun));
         CountDownLatch sleeps = new CountDownLatch(1);
         Thread waiting = new Thread(() -> limiter.run(Optional.of(() -> false), () -> {
             sleeps.countDown();
@@ -37,7 +37,7 @@ final class LargeRequestConcurrencyLimiterTest {
     void sleepingRequestCountsTowardsTheConcurrencyLimitUnlessLongPolling() throws InterruptedException {
         AtomicBoolean otherHasRun = new AtomicBoolean();
         Thread other = new Thread(() -> limiter.run(Optional.empty(), () -> otherHasRun.set(true)));
-        Sleeper sleeper = limiter.pausing(duration -> {
+        Sleeper sleeper = limiter.releasingPermitDuringSleep(duration -> {
             other.start();
             join(other, duration);
         });

@@ -36,8 +36,8 @@ final class StubHttpServer implements AutoCloseable {
      * Returns a sleeper that lets other requests run while a fetch waits for new records. Without it, one waiting fetch
      * would block all other fetches, because this server runs only one at a time.
      */
-    Sleeper pausing(Sleeper sleeper) {
-        return largeCalls.pausing(sleeper);
+    Sleeper releasingPermitDuringSleep(Sleeper sleeper) {
+        return largeCalls.releasingPermitDuringSleep(sleeper);
     }
 
     URI url() {

@@ -169,7 +169,7 @@ public final class ClusterMembership implements AutoCloseable {
     }
 
     /** Returns whether the stores are shared, so that other servers may exist. True even if none is running now. */
-    public boolean hasOthers() {
+    public boolean sharesStores() {
         return membership.isPresent();
     }
 

@@ -122,11 +122,11 @@ final class CoordinatorLeaderElection {
      * server and have no live leader. Gives up those that another server leads now.
      */
     synchronized void balance(Topic topic) {
-        if (servers.hasOthers()) {
+        if (servers.sharesStores()) {
             leaders = leaders(topic);
         }
         for (int partition = 0; partition < topic.partitionCount(); partition++) {
-            Optional<LeaderToken> other = servers.hasOthers() ? liveOther(leaders.get(partition)) : Optional.empty();
+            Optional<LeaderToken> other = servers.sharesStores() ? liveOther(leaders.get(partition)) : Optional.empty();
             boolean isChosen = servers.leader(topic.id(), partition).equals(servers.self());
             if (other.isPresent() && elected.contains(partition)) {
                 resign(partition(partition));

@@ -124,7 +124,7 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
      * runs alone needs this only once, because no other server can take its partitions.
      */
     private void runElection() {
-        if (!hasLooked || servers.hasOthers()) {
+        if (!hasLooked || servers.sharesStores()) {
             tidemark.topics().find(CoordinatorPartitionState.TOPIC, List.of()).map(this::runElection);
             hasLooked = true;
         }
@@ -169,7 +169,7 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
                 .withGroupConfigManager(new GroupConfigManager(Map.of(), config, ShareGroupConfig.fromProps(Map.of())))
                 .withPersister(new NoOpStatePersister())
                 .withAuthorizerPlugin(Optional.empty())
-                .withPartitionMetadataClient(new ShareGroupClientStub())
+                .withPartitionMetadataClient(new UnsupportedShareGroupClient())
                 .build();
     }
 

@@ -90,7 +90,7 @@ public final class GroupRequestForwarder {
     public void addAll(Tidemark tidemark) {
         addMembership(tidemark.topics());
         addAdministration();
-        CommittedOffsetsApi offsets = new CommittedOffsetsApi(tidemark.topics(), groups, commitFilter);
+        GroupOffsetRequestHandlers offsets = new GroupOffsetRequestHandlers(tidemark.topics(), groups, commitFilter);
         add(ApiKeys.OFFSET_COMMIT, OffsetCommitRequest.class, offsets::commit);
         add(ApiKeys.OFFSET_FETCH, OffsetFetchRequest.class, offsets::fetch);
         add(ApiKeys.OFFSET_DELETE, OffsetDeleteRequest.class, offsets::delete);

@@ -38,7 +38,7 @@ public final class FetchApi {
     private final Executor workers;
     private final TopicNameResolver topics;
     private final NewRecordsWatcher watcher;
-    private final NextFetchPlanner planner;
+    private final NextFetchPredictor planner;
     private final FetchServices services;
 
     /**
@@ -51,7 +51,7 @@ public final class FetchApi {
         this.workers = workers;
         this.topics = new TopicNameResolver(tidemark.topics());
         this.watcher = new NewRecordsWatcher(tidemark::status, clock);
-        this.planner = new NextFetchPlanner(tidemark.prefetcher(), workers);
+        this.planner = new NextFetchPredictor(tidemark.prefetcher(), workers);
         this.services =
                 new FetchServices(tidemark, watcher, new FetchMemoryLimiter(MAX_UNSENT_BYTES), planner, workers);
         tidemark.onAppend(watcher::changed);

@@ -38,7 +38,7 @@ final class PendingFetch {
     private final Tidemark tidemark;
     private final NewRecordsWatcher watcher;
     private final FetchMemoryLimiter memory;
-    private final NextFetchPlanner planner;
+    private final NextFetchPredictor planner;
     private final Executor workers;
     private final FetchRequestConverter topics;
     private final BooleanSupplier isConnected;
@@ -51,7 +51,7 @@ final class PendingFetch {
             Tidemark tidemark,
             NewRecordsWatcher watcher,
             FetchMemoryLimiter memory,
-            NextFetchPlanner planner,
+            NextFetchPredictor planner,
             Executor workers) {}
 
     PendingFetch(FetchServices services, FetchRequestConverter topics, BooleanSupplier isConnected) {

@@ -17,7 +17,7 @@ import java.util.concurrent.Executor;
  * <p>A read of few batches from this machine is <i>cheap</i>. It runs only when the fetch arrives. It can then read
  * straight into the response buffer, which saves a copy.
  */
-final class NextFetchPlanner {
+final class NextFetchPredictor {
     /** Maximum number of batches in a cheap read. The next read is assumed to have as many as the last one. */
     private static final int MAX_BATCHES_OF_CHEAP_READ = 128;
 
@@ -27,7 +27,7 @@ final class NextFetchPlanner {
     /** The most recently predicted cheap read. There is only one for all consumers together. */
     private volatile Optional<FetchRequest> nextCheapRead = Optional.empty();
 
-    NextFetchPlanner(FetchPrefetcher prefetcher, Executor workers) {
+    NextFetchPredictor(FetchPrefetcher prefetcher, Executor workers) {
         this.prefetcher = prefetcher;
         this.workers = workers;
     }

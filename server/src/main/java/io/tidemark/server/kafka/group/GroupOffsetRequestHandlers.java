@@ -43,14 +43,15 @@ import org.apache.kafka.common.utils.BufferSupplier;
  *
  * <p>Kafka's own implementation of these requests is in {@code kafka.server.KafkaApis}.
  */
-final class CommittedOffsetsApi {
+final class GroupOffsetRequestHandlers {
     private static final int FIRST_VERSION_WITH_TOPIC_IDS = 10;
 
     private final TopicAdmin topics;
     private final EmbeddedGroupCoordinator groups;
     private final UnchangedOffsetCommitFilter commitFilter;
 
-    CommittedOffsetsApi(TopicAdmin topics, EmbeddedGroupCoordinator groups, UnchangedOffsetCommitFilter commitFilter) {
+    GroupOffsetRequestHandlers(
+            TopicAdmin topics, EmbeddedGroupCoordinator groups, UnchangedOffsetCommitFilter commitFilter) {
         this.topics = topics;
         this.groups = groups;
         this.commitFilter = commitFilter;

@@ -8,11 +8,11 @@ import java.util.Optional;
  * Limits how many large request bodies are in memory. Further requests with large bodies wait in the order in which
  * they arrived. Thread-safe.
  */
-final class LargeBodyLimiter {
+final class RequestBodyMemoryLimiter {
     private final Deque<Runnable> waiting = new ArrayDeque<>();
     private int free;
 
-    LargeBodyLimiter(int maxBodies) {
+    RequestBodyMemoryLimiter(int maxBodies) {
         this.free = maxBodies;
     }
 

@@ -7,7 +7,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.server.util.PartitionMetadataClient;
 
 /** Stub of a client that Kafka's coordinator needs only for share groups, which Tidemark does not support. */
-final class ShareGroupClientStub implements PartitionMetadataClient {
+final class UnsupportedShareGroupClient implements PartitionMetadataClient {
     @Override
     public Map<TopicPartition, CompletableFuture<OffsetResponse>> listLatestOffsets(Set<TopicPartition> partitions) {
         throw new UnsupportedOperationException("there are no share groups");

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 
 /** The HTTP API for consumer groups, and a metric with their lag. Thread-safe. */
-public final class GroupEndpoints implements AutoCloseable {
+public final class GroupHttpApiAndLagMetric implements AutoCloseable {
     private static final Duration MEASURE = Duration.ofMinutes(1);
 
     /** Timeout of admin client requests, for example while a group has no coordinator. */
@@ -30,7 +30,8 @@ public final class GroupEndpoints implements AutoCloseable {
      * @param bootstrapServers the address of this server for Kafka clients
      * @param metrics registry for the lag metric
      */
-    public GroupEndpoints(String clusterId, String bootstrapServers, Clock clock, PrometheusRegistry metrics) {
+    public GroupHttpApiAndLagMetric(
+            String clusterId, String bootstrapServers, Clock clock, PrometheusRegistry metrics) {
         this.admin = Admin.create(Map.of(
                 "bootstrap.servers",
                 bootstrapServers,
