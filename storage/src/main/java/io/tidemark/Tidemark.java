@@ -199,7 +199,7 @@ public final class Tidemark {
     }
 
     /** Returns the most batches seen in any tail since the last call. A high number means that sealing is slow. */
-    public int takeSealLag() {
+    public int takeLongestTail() {
         return tails.takeLongestTail();
     }
 
@@ -214,7 +214,7 @@ public final class Tidemark {
 
     /** Finds offsets like {@link #listOffsets}, but accepts several entries for the same partition. */
     public List<ResultOrError<OffsetLookupResult>> listSeveralOffsets(ListOffsetsRequest request) {
-        return listOffsets.listSeveral(request);
+        return listOffsets.listAllowingDuplicates(request);
     }
 
     /** Reads complete batches of one partition. The first batch may begin before the requested offset. */

@@ -93,7 +93,7 @@ public final class MaintenanceHandler implements RequestHandler<Map<String, Obje
         boolean hasCommits = report.done().keySet().stream().anyMatch(step -> step != MaintenanceStepName.SWEEP);
         boolean hasIncidents = !report.skipped().isEmpty() || !report.failed().isEmpty() || report.leftDue() > 0;
         boolean hasSwept = report.swept()
-                .filter(swept -> !swept.finished() || swept.objectsDeleted() > 0 || swept.dueRestored() > 0)
+                .filter(swept -> !swept.finished() || swept.objectsDeleted() > 0 || swept.queueEntriesRestored() > 0)
                 .isPresent();
         return !hasCommits && !hasIncidents && !hasSwept;
     }
@@ -157,7 +157,7 @@ public final class MaintenanceHandler implements RequestHandler<Map<String, Obje
                 "objects_listed", swept.objectsListed(),
                 "objects_deleted", swept.objectsDeleted(),
                 "bytes_deleted", swept.bytesDeleted(),
-                "due_restored", swept.dueRestored(),
+                "due_restored", swept.queueEntriesRestored(),
                 "begun_at", swept.cursor().begunAt().toString(),
                 "from_slice", swept.cursor().fromPrefix(),
                 "to_slice", swept.cursor().toPrefix(),

@@ -59,7 +59,7 @@ final class MetricSettings {
         }
         if (dimensions.size() < pairs.length
                 || dimensions.size() > MAX_DIMENSIONS
-                || dimensions.keySet().stream().anyMatch(MetricLogLine::hasField)) {
+                || dimensions.keySet().stream().anyMatch(MetricLogLine::isReservedName)) {
             throw EnvironmentVariables.wrong(DIMENSIONS, text, DIMENSIONS_RULE);
         }
         return dimensions;

@@ -88,7 +88,7 @@ public final class ProduceHandler implements RequestHandler<APIGatewayV2HTTPEven
         invocation.add(
                 InvocationMetric.RECORDS,
                 answers.stream().filter(ResultOrError.Success.class::isInstance).count());
-        invocation.add(InvocationMetric.SEAL_LAG, service.tidemark().takeSealLag());
+        invocation.add(InvocationMetric.SEAL_LAG, service.tidemark().takeLongestTail());
         return answers;
     }
 
@@ -123,7 +123,7 @@ public final class ProduceHandler implements RequestHandler<APIGatewayV2HTTPEven
                         invocation.deadline()))
                 .get(0));
         invocation.add(InvocationMetric.RECORDS, produced.lastOffset() - produced.baseOffset() + 1);
-        invocation.add(InvocationMetric.SEAL_LAG, service.tidemark().takeSealLag());
+        invocation.add(InvocationMetric.SEAL_LAG, service.tidemark().takeLongestTail());
         return ApiReply.json(
                 200,
                 StrictJsonMapper.object()

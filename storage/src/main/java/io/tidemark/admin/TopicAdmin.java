@@ -112,7 +112,7 @@ public final class TopicAdmin {
      *
      * @return the topic with its current number of partitions, or UNKNOWN_TOPIC_OR_PARTITION
      */
-    public ResultOrError<Topic> restartGrowth(Topic topic) {
+    public ResultOrError<Topic> restartPartitionCreation(Topic topic) {
         return growth.restart(topic);
     }
 

@@ -51,11 +51,11 @@ final class TimeIndexAudit {
      * Like a time lookup, this method reads only the version that the head names.
      */
     static TimeIndexAudit load(ItemStore items, PartitionUnderAudit partition, AuditReportBuilder findings) {
-        PartitionHead.SealedMax sealedMax = partition.head().sealedMax();
+        PartitionHead.TimeIndexState timeIndex = partition.head().timeIndex();
         List<TimeIndexEntry> entries = new ArrayList<>();
-        if (sealedMax.indexVersion() != 0) {
+        if (timeIndex.indexVersion() != 0) {
             ItemIterator found = new ItemIterator(
-                    items, TimeIndexEntry.all(partition.id(), sealedMax.indexVersion(), ITEMS_PER_QUERY));
+                    items, TimeIndexEntry.all(partition.id(), timeIndex.indexVersion(), ITEMS_PER_QUERY));
             while (entries.size() < MAX_ENTRIES && found.hasNext()) {
                 ItemQueryResult.ItemWithKey entry = found.next();
                 String where = partition.name() + " " + entry.key().sortKey();

@@ -165,7 +165,7 @@ final class SubscriptionCreator {
         Subscription stored = saved.get();
         // A running CreatePartitions request may not know this subscription, and would create no cursors for it. The
         // subscriber would then get no records from the new partitions. So force such requests to retry.
-        return topics.restartGrowth(topic).map(current -> {
+        return topics.restartPartitionCreation(topic).map(current -> {
             forEachPartition(
                     current,
                     partition -> store.createCursor(

@@ -218,7 +218,7 @@ public final class SubscriptionService {
                         .then(subscription -> store.update(subscription, subscription.pausedUpdate(paused))
                                 .map(ResultOrError::of)
                                 .orElseGet(() -> missing(found, name)))
-                        .then(changed -> topics.restartGrowth(found).map(current -> {
+                        .then(changed -> topics.restartPartitionCreation(found).map(current -> {
                             creation.forEachPartition(
                                     current,
                                     partition -> store.changeCursor(changed, current.partition(partition), change));

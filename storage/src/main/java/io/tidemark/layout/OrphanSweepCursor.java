@@ -66,7 +66,7 @@ public record OrphanSweepCursor(Instant begunAt, int fromPrefix, int toPrefix, S
      * after {@code data/00} to {@code data/7f}, it continues with {@code data/80} to {@code data/ff}. After the last
      * range, the returned cursor marks the sweep as finished.
      */
-    public OrphanSweepCursor afterGroup() {
+    public OrphanSweepCursor nextRange() {
         return toPrefix == ObjectId.PREFIX_COUNT
                 ? new OrphanSweepCursor(begunAt, fromPrefix, toPrefix, after, true)
                 : new OrphanSweepCursor(begunAt, toPrefix, ObjectId.PREFIX_COUNT, "", false);

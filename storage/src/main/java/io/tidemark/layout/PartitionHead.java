@@ -25,7 +25,7 @@ import java.util.Optional;
 public record PartitionHead(
         Offsets offsets,
         List<BatchReference> tail,
-        SealedMax sealedMax,
+        TimeIndexState timeIndex,
         Fencing fencing,
         long sizeBytes,
         Map<Long, ProducerState> producers,
@@ -81,7 +81,7 @@ public record PartitionHead(
      * @param fromOffset the log start at the time when {@code maxTimestampMs} was last computed from scratch. If the
      *     log start is higher now, {@code maxTimestampMs} can belong to a deleted record.
      */
-    public record SealedMax(long maxTimestampMs, long indexVersion, long fromOffset) {}
+    public record TimeIndexState(long maxTimestampMs, long indexVersion, long fromOffset) {}
 
     /**
      * Fencing values, which make stale appends fail. An append checks them in its conditional update of the head. The
@@ -118,7 +118,7 @@ public record PartitionHead(
         return new PartitionHead(
                 new Offsets(0, 0, 0, 0, 0),
                 List.of(),
-                new SealedMax(-1, 1, 0),
+                new TimeIndexState(-1, 1, 0),
                 new Fencing(objectCutoffMs, 0, 0),
                 0,
                 Map.of(),
@@ -176,12 +176,12 @@ public record PartitionHead(
         OpenTransactions open = begun.map(transaction ->
                         transactions.with(transaction, state.newestOffset().orElseThrow()))
                 .orElse(transactions);
-        return new PartitionHead(offsets, tail, sealedMax, fencing, sizeBytes, states, open);
+        return new PartitionHead(offsets, tail, timeIndex, fencing, sizeBytes, states, open);
     }
 
     /** Returns the largest record timestamp, or -1 if there is none. Can be too high after records were deleted. */
     public long maxTimestampMs() {
-        return tail.stream().mapToLong(BatchReference::maxTimestampMs).reduce(sealedMax.maxTimestampMs(), Math::max);
+        return tail.stream().mapToLong(BatchReference::maxTimestampMs).reduce(timeIndex.maxTimestampMs(), Math::max);
     }
 
     /**
@@ -208,9 +208,9 @@ public record PartitionHead(
                 .set(MERGED, ItemValue.of(offsets.merged()))
                 .set(CLEANED, ItemValue.of(offsets.cleaned()))
                 .set(TAIL, new ItemValue.Sequence(references))
-                .set(MAX_TIMESTAMP, ItemValue.of(sealedMax.maxTimestampMs()))
-                .set(INDEX, ItemValue.of(sealedMax.indexVersion()))
-                .set(MAX_TIMESTAMP_FROM_OFFSET, ItemValue.of(sealedMax.fromOffset()))
+                .set(MAX_TIMESTAMP, ItemValue.of(timeIndex.maxTimestampMs()))
+                .set(INDEX, ItemValue.of(timeIndex.indexVersion()))
+                .set(MAX_TIMESTAMP_FROM_OFFSET, ItemValue.of(timeIndex.fromOffset()))
                 .set(OBJECT_CUTOFF, ItemValue.of(fencing.objectCutoffMs()))
                 .set(FENCING_COUNTER, ItemValue.of(fencing.fencingCounter()))
                 .set(OFFLOADED_BELOW, ItemValue.of(fencing.offloadedBelow()))
@@ -234,7 +234,7 @@ public record PartitionHead(
                 attributes.list(TAIL.attribute()).stream()
                         .map(element -> reference(attributes, element))
                         .toList(),
-                new SealedMax(
+                new TimeIndexState(
                         attributes.number(MAX_TIMESTAMP),
                         attributes.number(INDEX),
                         attributes.number(MAX_TIMESTAMP_FROM_OFFSET)),

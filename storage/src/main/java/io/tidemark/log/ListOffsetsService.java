@@ -77,7 +77,7 @@ public final class ListOffsetsService {
     }
 
     /** Like {@link #list}, but answers every entry, instead of rejecting a partition that is named twice. */
-    public List<ResultOrError<OffsetLookupResult>> listSeveral(ListOffsetsRequest request) {
+    public List<ResultOrError<OffsetLookupResult>> listAllowingDuplicates(ListOffsetsRequest request) {
         return list(request, Set.of());
     }
 

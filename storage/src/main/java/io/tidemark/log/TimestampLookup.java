@@ -41,7 +41,7 @@ final class TimestampLookup {
     /** Returns the offset at which to start searching. All records before it have a lower timestamp. */
     private long searchStart(long timestampMs) {
         long low = snapshot.logStartOffset();
-        if (timestampMs > snapshot.head().sealedMax().maxTimestampMs()) {
+        if (timestampMs > snapshot.head().timeIndex().maxTimestampMs()) {
             return Math.max(low, snapshot.head().offsets().sealed());
         }
         if (timestampMs <= SegmentOrPage.NO_TIMESTAMP) {

@@ -117,7 +117,7 @@ final class DeleteOldItemsStep implements MaintenanceStep {
     private void removeIndexEntries(PartitionId partition, PartitionHead head, Removed removed) {
         int limit = Math.min(removed.count() + 1, ITEMS_PER_QUERY);
         ItemIterator entries = new ItemIterator(
-                items, TimeIndexEntry.all(partition, head.sealedMax().indexVersion(), limit));
+                items, TimeIndexEntry.all(partition, head.timeIndex().indexVersion(), limit));
         while (entries.hasNext()) {
             ItemQueryResult.ItemWithKey stored = entries.next();
             TimeIndexEntry entry = TimeIndexEntry.decode(stored.key(), stored.item());

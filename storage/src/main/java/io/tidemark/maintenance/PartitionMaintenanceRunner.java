@@ -211,7 +211,7 @@ final class PartitionMaintenanceRunner {
                 offsets.low(),
                 offsets.merged(),
                 offsets.cleaned(),
-                head.sealedMax().indexVersion());
+                head.timeIndex().indexVersion());
     }
 
     private void postponeAfterFailure(PartitionMaintenanceTask entry) {

@@ -103,7 +103,7 @@ final class RebuildTimeIndexStep implements MaintenanceStep {
     }
 
     private boolean isDue(MaintenanceStepInput job) {
-        PartitionHead.SealedMax max = job.head().sealedMax();
+        PartitionHead.TimeIndexState max = job.head().timeIndex();
         if (max.indexVersion() == 0) {
             return true;
         }
@@ -139,7 +139,7 @@ final class RebuildTimeIndexStep implements MaintenanceStep {
         while (stored.hasNext()) {
             ItemQueryResult.ItemWithKey entry = stored.next();
             SegmentOrPage part = decoder.apply(entry.key(), entry.item());
-            if (head.sealedMax().fromOffset() <= part.lastOffset()
+            if (head.timeIndex().fromOffset() <= part.lastOffset()
                     && part.lastOffset() < head.offsets().low()) {
                 max = Math.max(max, part.maxTimestampMs());
             }

@@ -40,7 +40,7 @@ final class TimeIndexBuilder {
     TimeIndexBuilder(ItemStore items, PartitionId partition, PartitionHead head) {
         this.items = items;
         this.partition = partition;
-        this.oldVersion = head.sealedMax().indexVersion();
+        this.oldVersion = head.timeIndex().indexVersion();
         this.newVersion = oldVersion + 1;
         Optional<TimeIndexEntry> highest = highestEntry(head);
         this.fromOffset =
@@ -113,10 +113,10 @@ final class TimeIndexBuilder {
                 .when(ItemCondition.equal(PartitionHead.INDEX, ItemValue.of(oldVersion)))
                 .when(ItemCondition.equal(
                         PartitionHead.MAX_TIMESTAMP,
-                        ItemValue.of(head.sealedMax().maxTimestampMs())))
+                        ItemValue.of(head.timeIndex().maxTimestampMs())))
                 .when(ItemCondition.equal(
                         PartitionHead.MAX_TIMESTAMP_FROM_OFFSET,
-                        ItemValue.of(head.sealedMax().fromOffset())))
+                        ItemValue.of(head.timeIndex().fromOffset())))
                 .set(PartitionHead.INDEX, ItemValue.of(newVersion))
                 .set(PartitionHead.MAX_TIMESTAMP, ItemValue.of(maxTimestampMs))
                 .set(PartitionHead.MAX_TIMESTAMP_FROM_OFFSET, ItemValue.of(fromOffset))
@@ -128,8 +128,8 @@ final class TimeIndexBuilder {
      * first. It also cannot if all pages and segments were deleted meanwhile, which resets the maximum timestamp.
      */
     boolean canContinueWith(PartitionHead head) {
-        return head.sealedMax().indexVersion() == oldVersion
-                && head.sealedMax().fromOffset() <= fromOffset
+        return head.timeIndex().indexVersion() == oldVersion
+                && head.timeIndex().fromOffset() <= fromOffset
                 && head.offsets().sealed() >= builtTo;
     }
 

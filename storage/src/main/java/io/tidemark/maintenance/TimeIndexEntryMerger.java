@@ -33,7 +33,7 @@ final class TimeIndexEntryMerger {
         if (entries.size() < 2) {
             return;
         }
-        long version = head.sealedMax().indexVersion();
+        long version = head.timeIndex().indexVersion();
         TimeIndexEntry lowest = entries.get(0);
         TimeIndexEntry highest = entries.get(entries.size() - 1);
         TimeIndexEntry replacement =
@@ -57,7 +57,7 @@ final class TimeIndexEntryMerger {
      * That is harmless: a missed entry stays in the index and is still valid.
      */
     private List<TimeIndexEntry> entries(PartitionId partition, PartitionHead head, List<BatchReferencePage> merged) {
-        long version = head.sealedMax().indexVersion();
+        long version = head.timeIndex().indexVersion();
         long toMs = merged.stream()
                 .mapToLong(BatchReferencePage::maxTimestampMs)
                 .max()

@@ -147,7 +147,7 @@ public final class PartitionSnapshot {
      * must start at the log start.
      */
     public Optional<TimeIndexEntry> indexEntry(long timestampMs) {
-        long version = head.sealedMax().indexVersion();
+        long version = head.timeIndex().indexVersion();
         if (version == 0) {
             return Optional.empty();
         }

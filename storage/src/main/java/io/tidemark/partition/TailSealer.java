@@ -74,7 +74,7 @@ public final class TailSealer {
 
     private void putIndexEntry(PartitionId partition, PartitionHead head, BatchReferencePage page) {
         indexEntry(head, page).ifPresent(entry -> {
-            ItemKey key = TimeIndexEntry.key(partition, head.sealedMax().indexVersion(), entry.timestampMs());
+            ItemKey key = TimeIndexEntry.key(partition, head.timeIndex().indexVersion(), entry.timestampMs());
             items.put(key, entry.encode(), List.of());
         });
     }
@@ -85,18 +85,18 @@ public final class TailSealer {
      * no time index.
      */
     static Optional<TimeIndexEntry> indexEntry(PartitionHead head, BatchReferencePage page) {
-        PartitionHead.SealedMax sealedMax = head.sealedMax();
-        long previousMaxMs = sealedMax.maxTimestampMs();
-        if (sealedMax.indexVersion() == 0) {
+        PartitionHead.TimeIndexState timeIndex = head.timeIndex();
+        long previousMaxMs = timeIndex.maxTimestampMs();
+        if (timeIndex.indexVersion() == 0) {
             return Optional.empty();
         }
         return page.firstOffsetAbove(previousMaxMs)
                 .map(offset ->
-                        new TimeIndexEntry(page.maxTimestampMs(), offset, previousMaxMs, sealedMax.fromOffset()));
+                        new TimeIndexEntry(page.maxTimestampMs(), offset, previousMaxMs, timeIndex.fromOffset()));
     }
 
     private static ItemUpdate commit(PartitionHead head, BatchReferencePage page) {
-        long previousMaxMs = head.sealedMax().maxTimestampMs();
+        long previousMaxMs = head.timeIndex().maxTimestampMs();
         return ItemUpdate.builder()
                 .when(ItemFormatVersion.currentCondition())
                 .when(ItemCondition.equal(

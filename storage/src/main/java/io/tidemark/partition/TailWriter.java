@@ -74,7 +74,7 @@ public final class TailWriter {
      * @param added the number of batches or markers that the update has appended
      */
     public void appended(TopicName topic, PartitionId partition, PartitionHead head, int added) {
-        scheduleIfBegun(topic, partition, head, added);
+        scheduleIfTailWasEmpty(topic, partition, head, added);
         int length = head.tail().size();
         if (length / SEAL_LENGTH <= (length - added) / SEAL_LENGTH) {
             return;
@@ -121,7 +121,7 @@ public final class TailWriter {
      * Schedules maintenance if the tail was empty before this append. Scheduling once per tail is enough, and saves
      * requests.
      */
-    public void scheduleIfBegun(TopicName topic, PartitionId partition, PartitionHead head, int added) {
+    public void scheduleIfTailWasEmpty(TopicName topic, PartitionId partition, PartitionHead head, int added) {
         longestTail.accumulateAndGet(head.tail().size(), Math::max);
         if (head.tail().size() == added) {
             scheduleMaintenance(topic, partition);

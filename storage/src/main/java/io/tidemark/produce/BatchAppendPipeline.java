@@ -14,7 +14,7 @@ import io.tidemark.partition.TopicAndPartitionFinder;
 import io.tidemark.partition.TopicAndPartitionFinder.ResolvedPartition;
 import io.tidemark.produce.AppendDecision.Prerequisite;
 import io.tidemark.produce.GroupCommitAppender.Outcome;
-import io.tidemark.produce.PendingBatch.BegunTransaction;
+import io.tidemark.produce.PendingBatch.UnconfirmedTransaction;
 import io.tidemark.producer.ProducerAndTransactionNumber;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
@@ -132,15 +132,15 @@ final class BatchAppendPipeline {
         if (first.isEmpty()) {
             return;
         }
-        List<BegunTransaction> begun = new ArrayList<>();
+        List<UnconfirmedTransaction> begun = new ArrayList<>();
         ParallelTaskRunner.map(environment.executor(), first, batch -> {
-                    AtomicReference<Optional<BegunTransaction>> result = new AtomicReference<>(Optional.empty());
+                    AtomicReference<Optional<UnconfirmedTransaction>> result = new AtomicReference<>(Optional.empty());
                     batch.guard(() -> result.set(prepare(batch)));
                     return result.get();
                 })
                 .forEach(transaction -> transaction.ifPresent(begun::add));
         begun.stream()
-                .collect(groupingBy(BegunTransaction::key, LinkedHashMap::new, toList()))
+                .collect(groupingBy(UnconfirmedTransaction::key, LinkedHashMap::new, toList()))
                 .values()
                 .forEach(this::addToTransaction);
     }
@@ -150,7 +150,7 @@ final class BatchAppendPipeline {
      *
      * @return the transaction to which the partition must be added before the append, if any
      */
-    private Optional<BegunTransaction> prepare(PendingBatch batch) {
+    private Optional<UnconfirmedTransaction> prepare(PendingBatch batch) {
         for (int i = 0; i < MAX_ATTEMPTS && batch.answer().isEmpty(); i++) {
             Optional<CachedHead> seen = heads.cachedOrRead(batch.partition());
             if (seen.isEmpty()) {
@@ -163,7 +163,7 @@ final class BatchAppendPipeline {
                 return Optional.empty();
             }
             if (decision == Prerequisite.TRANSACTION) {
-                return Optional.of(new BegunTransaction(batch, seen.get().head()));
+                return Optional.of(new UnconfirmedTransaction(batch, seen.get().head()));
             }
             follow(decision, seen.get().head(), batch);
         }
@@ -196,7 +196,7 @@ final class BatchAppendPipeline {
     }
 
     /** Adds partitions to one producer's transaction, with a single call to the transaction coordinator. */
-    private void addToTransaction(List<BegunTransaction> partitions) {
+    private void addToTransaction(List<UnconfirmedTransaction> partitions) {
         PendingBatch first = partitions.get(0).batch();
         List<ResolvedPartition> found =
                 partitions.stream().map(begun -> begun.batch().found()).toList();
@@ -210,7 +210,7 @@ final class BatchAppendPipeline {
                                 found,
                                 first.addsPartitions()));
         long logicalTime = heads.nextLogicalTime();
-        for (BegunTransaction begun : partitions) {
+        for (UnconfirmedTransaction begun : partitions) {
             if (answer instanceof ResultOrError.Success<ProducerAndTransactionNumber> success) {
                 begun.batch().transactionConfirmed(success.value(), begun.head(), logicalTime);
             } else {
@@ -275,7 +275,7 @@ final class BatchAppendPipeline {
     private void commit(List<PendingBatch> batches) {
         for (PendingBatch batch : batches) {
             batch.queuePosition()
-                    .ifPresent(queuePosition -> queuePosition.followPrevious(environment.sleeper()::await));
+                    .ifPresent(queuePosition -> queuePosition.awaitPreviousReady(environment.sleeper()::await));
         }
         for (List<PendingBatch> left = batches; !left.isEmpty(); left = unanswered(left)) {
             if (left.size() > 1) {
@@ -336,7 +336,7 @@ final class BatchAppendPipeline {
         if (isLate(batch)) {
             // The request's deadline has passed, so skip the sealing. Still schedule maintenance if the tail was empty,
             // because appends to a non-empty tail never schedule it.
-            tails.scheduleIfBegun(topic, batch.partition(), appended.head(), appended.added());
+            tails.scheduleIfTailWasEmpty(topic, batch.partition(), appended.head(), appended.added());
         } else {
             tails.appended(topic, batch.partition(), appended.head(), appended.added());
         }

@@ -33,7 +33,7 @@ final class PendingBatch {
     private Optional<BatchReference.InObject> reference = Optional.empty();
     private OffloadedState offloaded = new OffloadedState(0, Optional.empty());
     private Optional<ConfirmedTransaction> confirmed = Optional.empty();
-    private Optional<ProducerAndTransactionNumber> firstMet;
+    private Optional<ProducerAndTransactionNumber> firstSeenTransaction;
     private boolean isSentAgain;
     private boolean outcomeUnknown;
     private boolean isDuplicate;
@@ -45,7 +45,7 @@ final class PendingBatch {
         this.found = found;
         this.content = content;
         this.client = client;
-        this.firstMet = client.leader().flatMap(ProduceRequest.Leader::transaction);
+        this.firstSeenTransaction = client.leader().flatMap(ProduceRequest.Leader::transaction);
     }
 
     /** The fields of the {@link ProduceRequest} that apply to all its batches. */
@@ -95,7 +95,7 @@ final class PendingBatch {
      *
      * @param head the partition head, read before asking the coordinator
      */
-    record BegunTransaction(PendingBatch batch, PartitionHead head) {
+    record UnconfirmedTransaction(PendingBatch batch, PartitionHead head) {
         ProducerEpoch producer() {
             return TransactionalBatchRules.producerEpoch(
                     batch.content().producer().orElseThrow());
@@ -218,10 +218,10 @@ final class PendingBatch {
      *     ended before the batch arrived, so the batch does not remember it.
      */
     boolean mayJoin(ProducerAndTransactionNumber transaction, boolean isCurrent) {
-        if (firstMet.isEmpty() && isCurrent) {
-            firstMet = Optional.of(transaction);
+        if (firstSeenTransaction.isEmpty() && isCurrent) {
+            firstSeenTransaction = Optional.of(transaction);
         }
-        return firstMet.isEmpty() || firstMet.get().equals(transaction);
+        return firstSeenTransaction.isEmpty() || firstSeenTransaction.get().equals(transaction);
     }
 
     /**

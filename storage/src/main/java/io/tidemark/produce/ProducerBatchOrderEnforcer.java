@@ -102,7 +102,7 @@ final class ProducerBatchOrderEnforcer {
          * Waits until the producer's previous batch for this partition is also ready to commit. Then one head update
          * can append both batches.
          */
-        void followPrevious(Consumer<CompletableFuture<?>> waiter) {
+        void awaitPreviousReady(Consumer<CompletableFuture<?>> waiter) {
             previous.map(BatchFutures::ready).ifPresent(waiter);
             own.ready().complete(true);
         }

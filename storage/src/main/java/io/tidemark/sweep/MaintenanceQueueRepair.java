@@ -115,7 +115,7 @@ final class MaintenanceQueueRepair {
         boolean hasRetention = config.retentionTime().isPresent()
                 || config.retentionSizeBytes().isPresent();
         return checked.hasObsoleteItems()
-                || head.sealedMax().indexVersion() == 0
+                || head.timeIndex().indexVersion() == 0
                 || !head.tail().isEmpty()
                 || Math.max(offsets.low(), offsets.merged()) < offsets.sealed()
                 || (config.isCompacted() && offsets.cleaned() < offsets.merged())

@@ -212,7 +212,7 @@ public final class OrphanObjectSweep {
                         .toList());
                 listed += found.size();
                 cursor = found.isEmpty()
-                        ? cursor.afterGroup()
+                        ? cursor.nextRange()
                         : cursor.listedTo(found.get(found.size() - 1).key());
                 if (!save(cursor)) {
                     return Optional.empty();

@@ -73,7 +73,7 @@ final class TransactionStateStore {
      * @param after returns only ids after this one; if empty, begins with the first id
      */
     List<TransactionItem> list(Optional<TransactionalId> after, int limit) {
-        PriorityQueue<MergeInput> sources =
+        PriorityQueue<QueryResults> sources =
                 new PriorityQueue<>(Comparator.comparing(source -> source.next().key(), ItemKey.BY_SORT_KEY));
         for (ItemRangeQuery range : TransactionItem.ranges(ITEMS_PER_QUERY)) {
             ItemRangeQuery rest =
@@ -82,7 +82,7 @@ final class TransactionStateStore {
         }
         List<TransactionItem> found = new ArrayList<>();
         while (found.size() < limit && !sources.isEmpty()) {
-            MergeInput first = sources.remove();
+            QueryResults first = sources.remove();
             found.add(TransactionItem.decode(first.next().key(), first.next().item()));
             addNext(sources, first.rest());
         }
@@ -96,9 +96,9 @@ final class TransactionStateStore {
         }
     }
 
-    private static void addNext(PriorityQueue<MergeInput> sources, ItemIterator rest) {
+    private static void addNext(PriorityQueue<QueryResults> sources, ItemIterator rest) {
         if (rest.hasNext()) {
-            sources.add(new MergeInput(rest.next(), rest));
+            sources.add(new QueryResults(rest.next(), rest));
         }
     }
 
@@ -162,5 +162,5 @@ final class TransactionStateStore {
      * The remaining results of one query. Transactional ids are spread over several DynamoDB partition keys. So
      * {@link #list} runs one query per key, and combines the results in sorted order.
      */
-    private record MergeInput(ItemQueryResult.ItemWithKey next, ItemIterator rest) {}
+    private record QueryResults(ItemQueryResult.ItemWithKey next, ItemIterator rest) {}
 }

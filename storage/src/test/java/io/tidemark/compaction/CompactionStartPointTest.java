@@ -86,7 +86,7 @@ final class CompactionStartPointTest {
         PartitionHead head = new PartitionHead(
                 new PartitionHead.Offsets(low, 400, 400, 400, cleaned),
                 List.of(),
-                new PartitionHead.SealedMax(-1, 1, 0),
+                new PartitionHead.TimeIndexState(-1, 1, 0),
                 new PartitionHead.Fencing(0, 0, 0),
                 0,
                 Map.of(),

@@ -27,10 +27,10 @@ final class OrphanSweepCursorTest {
 
     @Test
     void cursorAdvancesToTheNextRangeOfKeyPrefixes() {
-        OrphanSweepCursor next = UNDER_WAY.afterGroup();
+        OrphanSweepCursor next = UNDER_WAY.nextRange();
 
         assertThat(next).isEqualTo(new OrphanSweepCursor(UNDER_WAY.begunAt(), 128, 256, "", false));
-        assertThat(next.listedTo("segments/y").afterGroup().done()).isTrue();
+        assertThat(next.listedTo("segments/y").nextRange().done()).isTrue();
     }
 
     @Test
@@ -39,8 +39,8 @@ final class OrphanSweepCursorTest {
 
         assertThat(begin.isAtBeginning()).isTrue();
         assertThat(begin.listedTo("data/00/x").isAtBeginning()).isFalse();
-        assertThat(begin.narrowedTo(10).afterGroup().isAtBeginning()).isFalse();
-        assertThat(begin.afterGroup().isAtBeginning()).isFalse();
+        assertThat(begin.narrowedTo(10).nextRange().isAtBeginning()).isFalse();
+        assertThat(begin.nextRange().isAtBeginning()).isFalse();
     }
 
     @Test

@@ -28,7 +28,7 @@ final class PartitionHeadTest {
     private static final PartitionHead HEAD = new PartitionHead(
             new PartitionHead.Offsets(40, 1_045, 42, 41, 39),
             List.of(SMALL, LARGE, TIMELESS),
-            new PartitionHead.SealedMax(1_699_999_999_999L, 2, 38),
+            new PartitionHead.TimeIndexState(1_699_999_999_999L, 2, 38),
             new PartitionHead.Fencing(1_700_000_000_001L, 3, 1_006),
             123_456,
             Map.of(5L, ONE_BATCH, 900L, THREE_BATCHES),

@@ -99,7 +99,7 @@ final class DeleteRecordsTest {
 
         delete(process, 15);
 
-        assertThat(env.head(0).sealedMax()).isEqualTo(new PartitionHead.SealedMax(115, 1, 0));
+        assertThat(env.head(0).timeIndex()).isEqualTo(new PartitionHead.TimeIndexState(115, 1, 0));
     }
 
     @Test
@@ -107,10 +107,10 @@ final class DeleteRecordsTest {
         append(20);
 
         delete(process, 16);
-        assertThat(env.head(0).sealedMax()).isEqualTo(new PartitionHead.SealedMax(-1, 1, 16));
+        assertThat(env.head(0).timeIndex()).isEqualTo(new PartitionHead.TimeIndexState(-1, 1, 16));
 
         delete(process, 19);
-        assertThat(env.head(0).sealedMax()).isEqualTo(new PartitionHead.SealedMax(-1, 1, 19));
+        assertThat(env.head(0).timeIndex()).isEqualTo(new PartitionHead.TimeIndexState(-1, 1, 19));
     }
 
     @Test
@@ -138,9 +138,9 @@ final class DeleteRecordsTest {
 
         assertThat(delete(env.process(faults), 3)).isEqualTo(ResultOrError.of(3L));
         assertThat(env.head(0).offsets().sealed()).isEqualTo(16);
-        assertThat(env.head(0).sealedMax())
+        assertThat(env.head(0).timeIndex())
                 .as("deleted within the sealed batches")
-                .isEqualTo(new PartitionHead.SealedMax(114, 1, 0));
+                .isEqualTo(new PartitionHead.TimeIndexState(114, 1, 0));
     }
 
     @Test

@@ -109,7 +109,7 @@ final class LogWithStoreCallCounter {
     }
 
     private void sealed(long timestampMs) {
-        PartitionHead.SealedMax max = head().sealedMax();
+        PartitionHead.TimeIndexState max = head().timeIndex();
         if (timestampMs > max.maxTimestampMs()) {
             put(
                     max.indexVersion(),

@@ -61,7 +61,7 @@ enum MaintenanceStepConflict {
                         env.head().offsets().high());
                 env.append(ConcurrentChangeEnvironment.CONTESTED, ConcurrentChangeEnvironment.PAGE, 3);
             },
-            head -> head.sealedMax().fromOffset() > 0),
+            head -> head.timeIndex().fromOffset() > 0),
     /** Test case: one process compacts a segment that another process is about to delete. */
     REMOVE(
             MaintenanceStepName.REMOVE,

@@ -152,7 +152,7 @@ final class MaintenanceStepConflictTest {
      * because the sweep may change that field in the same maintenance run.
      */
     private static List<Object> withoutObjectCutoff(PartitionHead head) {
-        return List.of(head.offsets(), head.sealedMax(), head.tail(), head.producers(), head.sizeBytes());
+        return List.of(head.offsets(), head.timeIndex(), head.tail(), head.producers(), head.sizeBytes());
     }
 
     /**

@@ -113,7 +113,7 @@ final class PartitionWithWorkStaysQueuedTest {
         MaintenanceReport report = run(new FaultInjector());
 
         assertThat(report.done()).containsEntry(MaintenanceStepName.REBUILD_INDEX, 1);
-        assertThat(env.head(topic.partition(0)).sealedMax().indexVersion()).isEqualTo(1);
+        assertThat(env.head(topic.partition(0)).timeIndex().indexVersion()).isEqualTo(1);
     }
 
     /**

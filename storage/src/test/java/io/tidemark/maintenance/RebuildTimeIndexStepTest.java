@@ -89,7 +89,7 @@ final class RebuildTimeIndexStepTest {
         MaintenanceStepResult outcome = log.env.run(rebuild(log), log.head());
 
         assertThat(outcome instanceof MaintenanceStepResult.Done).isEqualTo(due);
-        assertThat(log.head().sealedMax().indexVersion()).isEqualTo(due ? 2 : 1);
+        assertThat(log.head().timeIndex().indexVersion()).isEqualTo(due ? 2 : 1);
     }
 
     @Test
@@ -99,8 +99,8 @@ final class RebuildTimeIndexStepTest {
 
         log.env.run(rebuild(log), log.head());
 
-        assertThat(log.head().sealedMax())
-                .isEqualTo(new PartitionHead.SealedMax(LogWithStoreCallCounter.timestampMs(9), 1, 0));
+        assertThat(log.head().timeIndex())
+                .isEqualTo(new PartitionHead.TimeIndexState(LogWithStoreCallCounter.timestampMs(9), 1, 0));
         assertThat(log.entries(1)).isEqualTo(expected(0, 10, 0));
     }
 
@@ -147,8 +147,8 @@ final class RebuildTimeIndexStepTest {
                         Set.of(MaintenanceStepName.REBUILD_INDEX, MaintenanceStepName.REMOVE),
                         Set.of(log.env.topic.name())));
 
-        assertThat(log.head().sealedMax())
-                .isEqualTo(new PartitionHead.SealedMax(
+        assertThat(log.head().timeIndex())
+                .isEqualTo(new PartitionHead.TimeIndexState(
                         LogWithStoreCallCounter.timestampMs(PARTS - 1), 3, LogWithStoreCallCounter.begin(2)));
     }
 
@@ -188,8 +188,8 @@ final class RebuildTimeIndexStepTest {
 
         log.env.run(rebuild(log), log.head());
 
-        assertThat(log.head().sealedMax())
-                .isEqualTo(new PartitionHead.SealedMax(
+        assertThat(log.head().timeIndex())
+                .isEqualTo(new PartitionHead.TimeIndexState(
                         LogWithStoreCallCounter.timestampMs(PARTS), 2, LogWithStoreCallCounter.begin(1)));
         assertThat(log.entries(2)).isEqualTo(expected(1, PARTS + 1, LogWithStoreCallCounter.begin(1)));
         assertThat(log.entries(1)).isEmpty();
@@ -213,8 +213,8 @@ final class RebuildTimeIndexStepTest {
         assertThat(cost.itemWrites().puts()).isEqualTo(parts < 2 ? PARTS : PARTS - parts);
         assertThat(log.entries(2)).isEqualTo(expected(1, PARTS + 1, LogWithStoreCallCounter.begin(1)));
         assertThat(log.entries(1)).isEmpty();
-        assertThat(log.head().sealedMax())
-                .isEqualTo(new PartitionHead.SealedMax(
+        assertThat(log.head().timeIndex())
+                .isEqualTo(new PartitionHead.TimeIndexState(
                         LogWithStoreCallCounter.timestampMs(PARTS), 2, LogWithStoreCallCounter.begin(1)));
     }
 
@@ -250,7 +250,7 @@ final class RebuildTimeIndexStepTest {
             assertThat(runs).isLessThan(PARTS);
         }
 
-        assertThat(log.head().sealedMax().maxTimestampMs()).isEqualTo(LogWithStoreCallCounter.timestampMs(PARTS - 1));
+        assertThat(log.head().timeIndex().maxTimestampMs()).isEqualTo(LogWithStoreCallCounter.timestampMs(PARTS - 1));
         assertThat(log.entries(2)).containsAll(expected(2, PARTS, LogWithStoreCallCounter.begin(2)));
     }
 
@@ -263,8 +263,8 @@ final class RebuildTimeIndexStepTest {
 
         log.env.run(rebuild(log), log.head());
 
-        assertThat(log.head().sealedMax())
-                .isEqualTo(new PartitionHead.SealedMax(
+        assertThat(log.head().timeIndex())
+                .isEqualTo(new PartitionHead.TimeIndexState(
                         LogWithStoreCallCounter.timestampMs(PARTS), 2, LogWithStoreCallCounter.begin(4)));
         assertThat(log.entries(2).subList(0, 2)).allMatch(left -> left.offset() < LogWithStoreCallCounter.begin(4));
         assertThat(log.entries(2).subList(2, PARTS - 1))
@@ -293,8 +293,8 @@ final class RebuildTimeIndexStepTest {
 
         log.env.run(rebuild(log), log.head());
 
-        assertThat(log.head().sealedMax())
-                .isEqualTo(new PartitionHead.SealedMax(
+        assertThat(log.head().timeIndex())
+                .isEqualTo(new PartitionHead.TimeIndexState(
                         SweepEnvironment.START.toEpochMilli(), 2, LogWithStoreCallCounter.begin(PARTS + 2)));
     }
 
@@ -312,7 +312,7 @@ final class RebuildTimeIndexStepTest {
 
         log.env.run(rebuild(log), log.head());
 
-        assertThat(log.head().sealedMax().indexVersion()).isEqualTo(11);
+        assertThat(log.head().timeIndex().indexVersion()).isEqualTo(11);
         for (long version : List.of(1L, 2L, 9L, 10L)) {
             assertThat(log.entries(version)).as("version %d", version).isEmpty();
         }

@@ -42,7 +42,7 @@ final class TailSealerTest {
         assertThat(outcome).isEqualTo(new ConditionalWriteResult.Applied<>(after));
         assertThat(after.offsets()).isEqualTo(new PartitionHead.Offsets(0, 3, 3, 0, 0));
         assertThat(after.tail()).isEmpty();
-        assertThat(after.sealedMax()).isEqualTo(new PartitionHead.SealedMax(300, 1, 0));
+        assertThat(after.timeIndex()).isEqualTo(new PartitionHead.TimeIndexState(300, 1, 0));
         assertThat(page(0)).isEqualTo(new BatchReferencePage(0, before.tail()));
         assertThat(log().entries()).containsExactly(new TimeIndexEntry(300, 0, -1, 0));
     }
@@ -69,7 +69,7 @@ final class TailSealerTest {
         seal.seal(partition, env.head(0));
 
         assertThat(log().entries()).hasSize(1);
-        assertThat(env.head(0).sealedMax().maxTimestampMs()).isEqualTo(500);
+        assertThat(env.head(0).timeIndex().maxTimestampMs()).isEqualTo(500);
     }
 
     @Test
@@ -78,7 +78,7 @@ final class TailSealerTest {
         seal.seal(partition, env.head(0));
 
         assertThat(log().entries()).isEmpty();
-        assertThat(env.head(0).sealedMax().maxTimestampMs()).isEqualTo(-1);
+        assertThat(env.head(0).timeIndex().maxTimestampMs()).isEqualTo(-1);
     }
 
     @Test
@@ -124,7 +124,7 @@ final class TailSealerTest {
         assertThat(page(0).references()).hasSize(1);
         assertThat(env.head(0).offsets().sealed()).isEqualTo(1);
         assertThat(env.head(0).tail()).hasSize(2);
-        assertThat(env.head(0).sealedMax().maxTimestampMs()).isEqualTo(300);
+        assertThat(env.head(0).timeIndex().maxTimestampMs()).isEqualTo(300);
         assertThat(log().entries()).contains(new TimeIndexEntry(300, 0, -1, 0));
         assertSound();
     }
@@ -139,7 +139,7 @@ final class TailSealerTest {
         seal.seal(partition, env.head(0));
 
         assertThat(log().entries()).contains(new TimeIndexEntry(300, 0, -1, 0));
-        assertThat(env.head(0).sealedMax().maxTimestampMs()).isEqualTo(300);
+        assertThat(env.head(0).timeIndex().maxTimestampMs()).isEqualTo(300);
         assertSound();
     }
 
@@ -155,7 +155,7 @@ final class TailSealerTest {
 
         assertThat(env.head(0).offsets().sealed()).isEqualTo(3);
         assertThat(env.head(0).tail()).isEmpty();
-        assertThat(env.head(0).sealedMax().maxTimestampMs()).isEqualTo(500);
+        assertThat(env.head(0).timeIndex().maxTimestampMs()).isEqualTo(500);
         assertSound();
     }
 
@@ -195,7 +195,7 @@ final class TailSealerTest {
         deleteTo(2);
 
         assertThat(seal.seal(partition, seen)).isInstanceOf(ConditionalWriteResult.ConditionFailed.class);
-        assertThat(env.head(0).sealedMax()).isEqualTo(new PartitionHead.SealedMax(-1, 1, 2));
+        assertThat(env.head(0).timeIndex()).isEqualTo(new PartitionHead.TimeIndexState(-1, 1, 2));
 
         append(400);
         seal.seal(partition, env.head(0));
@@ -216,7 +216,7 @@ final class TailSealerTest {
         seal.seal(partition, env.head(0));
 
         assertThat(env.head(0).offsets().sealed()).isEqualTo(3);
-        assertThat(env.head(0).sealedMax()).isEqualTo(new PartitionHead.SealedMax(950, 1, 2));
+        assertThat(env.head(0).timeIndex()).isEqualTo(new PartitionHead.TimeIndexState(950, 1, 2));
         assertSound();
     }
 
@@ -228,7 +228,7 @@ final class TailSealerTest {
         seal.seal(partition, seen);
         deleteTo(1);
 
-        assertThat(env.head(0).sealedMax()).isEqualTo(new PartitionHead.SealedMax(900, 1, 0));
+        assertThat(env.head(0).timeIndex()).isEqualTo(new PartitionHead.TimeIndexState(900, 1, 0));
         assertSound();
     }
 

@@ -119,7 +119,7 @@ final class AppendDecisionTest {
         PartitionHead fenced = new PartitionHead(
                 head.offsets(),
                 head.tail(),
-                head.sealedMax(),
+                head.timeIndex(),
                 new PartitionHead.Fencing(0, 1, 0),
                 0,
                 Map.of(),
@@ -241,7 +241,7 @@ final class AppendDecisionTest {
         return new PartitionHead(
                 new PartitionHead.Offsets(0, 1_000, 1_000, 0, 0),
                 List.<BatchReference>of(),
-                new PartitionHead.SealedMax(5, 1, 0),
+                new PartitionHead.TimeIndexState(5, 1, 0),
                 new PartitionHead.Fencing(objectCutoffMs, 0, 0),
                 900,
                 Map.of(),
@@ -254,7 +254,7 @@ final class AppendDecisionTest {
         return new PartitionHead(
                 new PartitionHead.Offsets(0, 1_000, 1_000, 0, 0),
                 List.of(),
-                new PartitionHead.SealedMax(5, 1, 0),
+                new PartitionHead.TimeIndexState(5, 1, 0),
                 new PartitionHead.Fencing(0, 0, offloadedBelow),
                 900,
                 producers,

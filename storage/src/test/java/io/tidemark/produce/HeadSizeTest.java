@@ -57,7 +57,7 @@ final class HeadSizeTest {
         PartitionHead fullest = new PartitionHead(
                 new PartitionHead.Offsets(FAR, FAR, FAR, FAR, FAR),
                 Collections.nCopies(AppendDecision.MAX_TAIL_LENGTH, LONGEST),
-                new PartitionHead.SealedMax(FAR, FAR, FAR),
+                new PartitionHead.TimeIndexState(FAR, FAR, FAR),
                 new PartitionHead.Fencing(FAR, FAR, FAR),
                 FAR,
                 producers,

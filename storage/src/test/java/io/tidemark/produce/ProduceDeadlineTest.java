@@ -131,12 +131,12 @@ final class ProduceDeadlineTest {
     @Test
     void longestTailMetricIsResetWhenItIsRead() {
         Tidemark process = env.process();
-        assertThat(process.takeSealLag()).isZero();
+        assertThat(process.takeLongestTail()).isZero();
         for (int i = 0; i < 3; i++) {
             value(produce(process, 0, plain("a" + i, i)));
         }
-        assertThat(process.takeSealLag()).isEqualTo(3);
-        assertThat(process.takeSealLag()).isZero();
+        assertThat(process.takeLongestTail()).isEqualTo(3);
+        assertThat(process.takeLongestTail()).isZero();
     }
 
     private StoreInterceptor passingTheDeadlineAt(Predicate<StoreCall> meant) {

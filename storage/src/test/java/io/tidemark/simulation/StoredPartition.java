@@ -78,7 +78,7 @@ public record StoredPartition(
         assertThat(batches)
                 .noneMatch(batch -> batch.lastOffset() >= head.offsets().low()
                         && batch.baseOffset() < sealed
-                        && batch.maxTimestampMs() > head.sealedMax().maxTimestampMs());
+                        && batch.maxTimestampMs() > head.timeIndex().maxTimestampMs());
     }
 
     /** Decodes an item if it belongs to the index for lookups by timestamp. Returns empty for all other items. */

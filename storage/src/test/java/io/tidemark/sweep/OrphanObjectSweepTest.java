@@ -282,13 +282,13 @@ final class OrphanObjectSweepTest {
         PartitionMaintenanceTask kept = onlyEntry(topic, 1);
         env.passes(HOUR);
 
-        assertThat(env.swept().dueRestored()).isEqualTo(1);
+        assertThat(env.swept().queueEntriesRestored()).isEqualTo(1);
 
         assertThat(entries(topic, 0))
                 .containsExactly(PartitionMaintenanceTask.notBefore(topic.name(), topic.partition(0), env.now()));
         assertThat(entries(topic, 1)).containsExactly(kept);
         assertThat(entries(topic, 2)).as("nothing was written").isEmpty();
-        assertThat(env.swept().dueRestored())
+        assertThat(env.swept().queueEntriesRestored())
                 .as("the second sweep restores nothing")
                 .isZero();
     }

@@ -35,7 +35,7 @@ public record MetricLogLine(String namespace, String functionName, Map<String, S
      * Returns whether the JSON log line with the metrics already uses this field name. A custom CloudWatch dimension
      * becomes a field of the same line, so it needs another name.
      */
-    public static boolean hasField(String name) {
+    public static boolean isReservedName(String name) {
         return OTHER_FIELDS.contains(name)
                 || name.startsWith(ERRORS_OF)
                 || Arrays.stream(InvocationMetric.values())

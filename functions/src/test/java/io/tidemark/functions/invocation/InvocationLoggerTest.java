@@ -84,7 +84,7 @@ class InvocationLoggerTest {
         });
 
         last().fieldNames()
-                .forEachRemaining(name -> assertThat(MetricLogLine.hasField(name))
+                .forEachRemaining(name -> assertThat(MetricLogLine.isReservedName(name))
                         .as(name)
                         .isNotEqualTo(Set.of("Stage", "Team").contains(name)));
     }
