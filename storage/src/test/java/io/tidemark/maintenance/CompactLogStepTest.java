@@ -45,7 +45,7 @@ final class CompactLogStepTest {
         assertThat(compacted.offsetAt(-3)).contains(7L);
         assertThat(compacted.offsetAt(-2)).contains(0L);
         assertThat(compacted.offsets().cleaned()).isEqualTo(7);
-        compacted.assertSound("compacted");
+        compacted.assertConsistent("compacted");
         assertThat(compacted.compact().done())
                 .as("a second compaction has nothing to do")
                 .isEmpty();
@@ -71,7 +71,7 @@ final class CompactLogStepTest {
 
         assertThat(compacted.existingOffsets()).containsExactly(4L);
         assertThat(compacted.fetch(0, A_LOT).nextOffset()).isEqualTo(5);
-        compacted.assertSound("the tombstone is gone");
+        compacted.assertConsistent("the tombstone is gone");
     }
 
     @Test
@@ -94,11 +94,11 @@ final class CompactLogStepTest {
         assertThat(compacted.fetch(0, 0).batches())
                 .singleElement()
                 .satisfies(batch -> assertThat(batch.baseOffset()).isEqualTo(3));
-        compacted.assertSound("emptied");
+        compacted.assertConsistent("emptied");
         compacted.deleteBefore(1);
-        compacted.assertSound("log start within an emptied segment");
+        compacted.assertConsistent("log start within an emptied segment");
         compacted.append("k=z@1");
-        compacted.assertSound("filled again");
+        compacted.assertConsistent("filled again");
     }
 
     @Test
@@ -229,7 +229,7 @@ final class CompactLogStepTest {
         compacted.merge();
         int passes = new CompactWithMap(compacted, mapSizeBytes).all();
 
-        compacted.assertSound("map of " + mapSizeBytes);
+        compacted.assertConsistent("map of " + mapSizeBytes);
         assertThat(passes > 1).isEqualTo(mapSizeBytes < 1_000);
         List<StoredRecord> there = compacted.fetchAll(0, A_LOT);
         assertThat(there).extracting(StoredRecord::key).doesNotHaveDuplicates();
@@ -278,7 +278,7 @@ final class CompactLogStepTest {
                 .isZero();
         assertThat(compacted.head(compacted.partition).sizeBytes())
                 .isEqualTo(compacted.segments().get(0).sizeBytes());
-        compacted.assertSound("retention");
+        compacted.assertConsistent("retention");
     }
 
     /** Runs compaction with a limit on the memory that it may use for record keys. */
@@ -299,7 +299,7 @@ final class CompactLogStepTest {
             while (again() instanceof MaintenanceStepResult.Done done) {
                 passes++;
                 if (passes % 10 == 1) {
-                    compacted.assertSound("pass " + passes);
+                    compacted.assertConsistent("pass " + passes);
                 }
                 assertThat(done.more()
                                 || compacted.offsets().cleaned()

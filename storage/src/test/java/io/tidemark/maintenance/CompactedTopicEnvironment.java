@@ -282,16 +282,16 @@ final class CompactedTopicEnvironment extends SweepEnvironment {
                         .toList());
     }
 
-    void assertSound(String where) {
+    void assertConsistent(String where) {
         assertAudited(where);
-        assertExact(where);
+        assertNoRecordLost(where);
     }
 
     /**
      * Checks that no record is missing or wrong. Fetches and lookups by timestamp must give the same results as a
      * search through all stored records.
      */
-    void assertExact(String where) {
+    void assertNoRecordLost(String where) {
         long low = offsets().low();
         List<StoredRecord> existing = fetchAll(low, 1 << 20);
         assertThat(existing)

@@ -111,7 +111,7 @@ final class CompactionCrashTest {
         assertThat(report.skipped())
                 .filteredOn(incident -> !incident.step().equals(Optional.of(MaintenanceStepName.SEAL)))
                 .isEmpty();
-        compacted.assertSound("appends all the while");
+        compacted.assertConsistent("appends all the while");
     }
 
     /**
@@ -206,7 +206,7 @@ final class CompactionCrashTest {
      * @param callIndex index of the store call at which the test injected a crash or concurrent change
      */
     private static void assertSoundAfterCall(CompactedTopicEnvironment compacted, int callIndex, String where) {
-        compacted.assertExact(where);
+        compacted.assertNoRecordLost(where);
         if (callIndex % 4 == 0) {
             compacted.assertAudited(where);
         }

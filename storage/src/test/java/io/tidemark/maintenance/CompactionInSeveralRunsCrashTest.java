@@ -114,7 +114,7 @@ final class CompactionInSeveralRunsCrashTest {
     }
 
     private static void assertSoundAndCompleted(CompactedTopicEnvironment compacted, int at, String where) {
-        compacted.assertExact(where);
+        compacted.assertNoRecordLost(where);
         if (at % 4 == 0) {
             compacted.assertAudited(where);
         }

@@ -36,7 +36,7 @@ final class CompactionInSeveralRunsTest {
         int runs = 1;
         for (; limited.run(storeCallsPerRun) instanceof MaintenanceStepResult.Unfinished; runs++) {
             assertThat(other.offsets().cleaned()).isLessThan(end);
-            other.assertExact("seed " + seed + ", run " + runs);
+            other.assertNoRecordLost("seed " + seed + ", run " + runs);
         }
 
         assertThat(runs).isGreaterThan(1);
@@ -110,7 +110,7 @@ final class CompactionInSeveralRunsTest {
 
         assertThat(runs).isGreaterThan(1);
         assertThat(remainingKeys(compacted)).doesNotHaveDuplicates();
-        compacted.assertSound("by the schedule");
+        compacted.assertConsistent("by the schedule");
     }
 
     /**
@@ -166,7 +166,7 @@ final class CompactionInSeveralRunsTest {
 
         assertThat(remainingKeys(compacted)).doesNotHaveDuplicates();
         assertThat(limited.cursor()).as("the next pass deletes the cursor").isEmpty();
-        compacted.assertSound("overtaken");
+        compacted.assertConsistent("overtaken");
     }
 
     private static CompactionCursor skippingAllSegments(CompactionCursor cursor, CompactedTopicEnvironment compacted) {
@@ -198,7 +198,7 @@ final class CompactionInSeveralRunsTest {
 
         assertThat(compacted.offsets().cleaned()).isEqualTo(compacted.offsets().merged());
         assertThat(remainingKeys(compacted)).doesNotHaveDuplicates();
-        compacted.assertSound("with a smaller map");
+        compacted.assertConsistent("with a smaller map");
     }
 
     @Test
@@ -220,7 +220,7 @@ final class CompactionInSeveralRunsTest {
         assertThat(compacted.offsets().cleaned()).isEqualTo(mapped);
         limited.runUntilIdle(LimitedCompactionRunner.ENDLESS);
         assertThat(remainingKeys(compacted)).doesNotHaveDuplicates();
-        compacted.assertSound("merged meanwhile");
+        compacted.assertConsistent("merged meanwhile");
     }
 
     @Test
@@ -239,7 +239,7 @@ final class CompactionInSeveralRunsTest {
         assertThat(compacted.compact().done()).containsEntry(MaintenanceStepName.COMPACT, 2);
 
         assertThat(remainingKeys(compacted)).doesNotHaveDuplicates().doesNotContain(Optional.empty());
-        compacted.assertSound("compacted again");
+        compacted.assertConsistent("compacted again");
     }
 
     @ParameterizedTest

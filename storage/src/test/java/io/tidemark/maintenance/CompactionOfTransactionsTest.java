@@ -32,7 +32,7 @@ final class CompactionOfTransactionsTest {
         compacted.compact();
 
         assertThat(compacted.existingOffsets()).containsExactly(0L, 1L);
-        compacted.assertSound("compacted");
+        compacted.assertConsistent("compacted");
     }
 
     /**
@@ -53,7 +53,7 @@ final class CompactionOfTransactionsTest {
         assertThat(compacted.offsets().merged()).isEqualTo(2);
         assertThat(compacted.offsets().cleaned()).isEqualTo(2);
         assertThat(compacted.existingOffsets()).containsExactly(0L, 2L);
-        compacted.assertSound("compacted");
+        compacted.assertConsistent("compacted");
         assertThat(consumeCommitted(compacted, A_LOT))
                 .extracting(StoredRecord::offset)
                 .containsExactly(0L);
@@ -78,7 +78,7 @@ final class CompactionOfTransactionsTest {
         compacted.end(FIRST, true);
         compacted.compact();
         assertThat(compacted.existingOffsets()).containsExactly(3L, 4L);
-        compacted.assertSound("committed");
+        compacted.assertConsistent("committed");
     }
 
     @Test
@@ -110,7 +110,7 @@ final class CompactionOfTransactionsTest {
         assertThat(markers(compacted)).containsExactly(commit + " stamped");
         appendAndCompact(compacted, "x=5@108");
         assertThat(markers(compacted)).isEmpty();
-        compacted.assertSound("no marker is left");
+        compacted.assertConsistent("no marker is left");
         assertThat(consumeCommitted(compacted, 0)).extracting(StoredRecord::key).doesNotHaveDuplicates();
     }
 
@@ -158,7 +158,7 @@ final class CompactionOfTransactionsTest {
      * newest committed record of each key. It must get no aborted records.
      */
     static void check(CompactedTopicEnvironment compacted, String where) {
-        compacted.assertSound(where);
+        compacted.assertConsistent(where);
         long stable = compacted.head(compacted.partition).lastStableOffset();
         for (int sizeBytes : new int[] {0, 200, A_LOT}) {
             List<StoredRecord> consumed = consumeCommitted(compacted, sizeBytes);

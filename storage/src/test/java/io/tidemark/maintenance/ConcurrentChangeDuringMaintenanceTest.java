@@ -58,7 +58,7 @@ final class ConcurrentChangeDuringMaintenanceTest {
             MaintenanceReport report = maintained.runDue(watched);
 
             assertThat(report.failed()).as(where).isEmpty();
-            maintained.assertSound(where);
+            maintained.assertConsistent(where);
             maintained.assertAllWorkCompleted(where);
         }
     }
@@ -86,6 +86,6 @@ final class ConcurrentChangeDuringMaintenanceTest {
                 .filteredOn(incident -> !incident.step().equals(Optional.of(MaintenanceStepName.SEAL)))
                 .isEmpty();
         assertThat(report.failed()).isEmpty();
-        maintained.assertSound("appends all the while");
+        maintained.assertConsistent("appends all the while");
     }
 }

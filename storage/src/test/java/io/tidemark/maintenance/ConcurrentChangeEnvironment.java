@@ -103,7 +103,7 @@ final class ConcurrentChangeEnvironment extends SweepEnvironment {
      * Checks that the stored items and objects are consistent, and that no record is missing. Lookups by timestamp must
      * give the same results as a search through all records.
      */
-    void assertSound(String where) {
+    void assertConsistent(String where) {
         assertAudited(where);
         for (int partition = 0; partition < PARTITIONS; partition++) {
             List<Long> times = timestampsMs.get(partition);

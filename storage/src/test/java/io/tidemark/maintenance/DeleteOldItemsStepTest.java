@@ -25,7 +25,7 @@ final class DeleteOldItemsStepTest {
     @ValueSource(ints = {1, 2, 40, 150})
     void deletingSegmentsDoesNotScanTheWholeLog(int removed) {
         LogWithStoreCallCounter log = new LogWithStoreCallCounter(PARTS, 0);
-        log.moveLow(removed);
+        log.moveLogStart(removed);
 
         StoreUsage cost = log.costOf(new DeleteOldItemsStep(log.items()));
 
@@ -39,7 +39,7 @@ final class DeleteOldItemsStepTest {
     @Test
     void deletingPagesDoesNotScanTheWholeLog() {
         LogWithStoreCallCounter log = new LogWithStoreCallCounter(0, PARTS);
-        log.moveLow(3);
+        log.moveLogStart(3);
 
         StoreUsage cost = log.costOf(new DeleteOldItemsStep(log.items()));
 
@@ -71,7 +71,7 @@ final class DeleteOldItemsStepTest {
         log.page(LogWithStoreCallCounter.timestampMs(1) + 1);
         log.page(LogWithStoreCallCounter.timestampMs(3) + 1);
         log.page(LogWithStoreCallCounter.timestampMs(9));
-        log.moveLow(6);
+        log.moveLogStart(6);
         assertThat(offsets(log)).isEqualTo(List.of(0L, 10L, 50L, 20L, 30L, 60L, 40L, 70L));
 
         MaintenanceStepResult outcome = log.env.run(new DeleteOldItemsStep(log.items()), log.head());
@@ -91,14 +91,14 @@ final class DeleteOldItemsStepTest {
         TimeIndexEntry late = new TimeIndexEntry(
                 LogWithStoreCallCounter.timestampMs(2), 20, LogWithStoreCallCounter.timestampMs(1), 0);
         log.put(1, late);
-        log.moveLow(5);
+        log.moveLogStart(5);
 
         log.env.run(new DeleteOldItemsStep(log.items()), log.head());
         assertThat(log.entries(1))
                 .as("without deleted data, index entries are not checked")
                 .contains(late);
 
-        log.moveLow(6);
+        log.moveLogStart(6);
         log.env.run(new DeleteOldItemsStep(log.items()), log.head());
         assertThat(offsets(log)).containsExactly(70L);
     }
@@ -106,7 +106,7 @@ final class DeleteOldItemsStepTest {
     @Test
     void nextCleanupRemovesTimeIndexEntriesLeftByACrash() {
         LogWithStoreCallCounter log = new LogWithStoreCallCounter(PARTS, 0);
-        log.moveLow(5);
+        log.moveLogStart(5);
         log.env.run(new DeleteOldItemsStep(log.items()), log.head());
         for (int part = 0; part < 5; part++) {
             log.put(
@@ -117,7 +117,7 @@ final class DeleteOldItemsStepTest {
                             LogWithStoreCallCounter.timestampMs(part - 1),
                             0));
         }
-        log.moveLow(6);
+        log.moveLogStart(6);
 
         log.env.run(new DeleteOldItemsStep(log.items()), log.head());
 
@@ -127,7 +127,7 @@ final class DeleteOldItemsStepTest {
     @Test
     void maintenanceReadsNoItemsIfNothingIsBelowLogStart() {
         LogWithStoreCallCounter log = new LogWithStoreCallCounter(PARTS, 50);
-        log.moveLow(7);
+        log.moveLogStart(7);
         log.env.run(new DeleteOldItemsStep(log.items()), log.head());
 
         StoreUsage cost = log.costOf(new DeleteOldItemsStep(log.items()));

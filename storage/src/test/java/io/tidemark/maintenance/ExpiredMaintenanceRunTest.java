@@ -81,7 +81,7 @@ final class ExpiredMaintenanceRunTest {
 
         /** Checks that the partitions are still in the maintenance queue, so that later runs complete the work. */
         void assertNextRunsCompleteTheWork(String where) {
-            env.assertSound(where);
+            env.assertConsistent(where);
             for (Duration time : List.of(Duration.ZERO, Duration.ofHours(25), Duration.ofHours(25))) {
                 env.passes(time);
                 MaintenanceReport report = env.runDue(StoreInterceptor.NONE);
@@ -89,7 +89,7 @@ final class ExpiredMaintenanceRunTest {
                 assertThat(report.failed()).as(where).isEmpty();
             }
             assertThat(conflict.isDone(env)).as(where).isTrue();
-            env.assertSound(where + ", and what came next");
+            env.assertConsistent(where + ", and what came next");
         }
 
         @Override

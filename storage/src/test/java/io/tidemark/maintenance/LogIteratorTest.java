@@ -59,7 +59,7 @@ final class LogIteratorTest {
         assertThat(env.head().offsets().low())
                 .as("the merged segment has new records")
                 .isZero();
-        env.assertSound("after the step");
+        env.assertConsistent("after the step");
     }
 
     @Test
@@ -70,7 +70,7 @@ final class LogIteratorTest {
         assertThatThrownBy(() -> new TimeIndexBuilder(env.items(), seen.partition(), seen.head())
                         .extendTo(seen.head(), () -> false))
                 .isInstanceOf(StalePartitionHeadException.class);
-        env.assertSound("after the step");
+        env.assertConsistent("after the step");
     }
 
     @Test

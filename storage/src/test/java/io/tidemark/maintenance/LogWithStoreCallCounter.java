@@ -78,7 +78,7 @@ final class LogWithStoreCallCounter {
     }
 
     /** Moves the log start to the segment or page with this index, counted from 0. Earlier ones stay in the store. */
-    void moveLow(int part) {
+    void moveLogStart(int part) {
         set(ItemUpdate.builder().set(PartitionHead.LOW, ItemValue.of(begin(part))));
     }
 

@@ -26,7 +26,7 @@ final class MaintenanceCrashTest {
             } catch (StoreUnavailableException stopped) {
                 assertThat(stopping.count()).as(where).isGreaterThanOrEqualTo(at);
             }
-            maintained.assertSound(where);
+            maintained.assertConsistent(where);
             maintained.assertAllWorkCompleted(where);
         }
     }

@@ -68,7 +68,7 @@ final class MaintenanceStepConflictTest {
             assertThat(report.done()).as("other partitions, %s", where).containsEntry(conflict.step, OTHERS);
             assertThat(withoutObjectCutoff(env.head())).as(where).isEqualTo(withoutObjectCutoff(committed.get(0)));
             assertThat(env.itemsOf(env.contested)).as(where).containsAll(itemsOfOther);
-            env.assertSound(where);
+            env.assertConsistent(where);
             assertNextRunsCompleteTheStep(conflict, env, where);
         });
     }
@@ -98,7 +98,7 @@ final class MaintenanceStepConflictTest {
             assertThat(report.done().getOrDefault(conflict.step, 0))
                     .as("other partitions, %s", where)
                     .isGreaterThanOrEqualTo(OTHERS);
-            env.assertSound(where);
+            env.assertConsistent(where);
             assertNextRunsCompleteTheStep(conflict, env, where);
         });
     }
@@ -142,7 +142,7 @@ final class MaintenanceStepConflictTest {
             MaintenanceReport report = env.runDue(StoreInterceptor.NONE);
             assertThat(report.skipped()).as(where).isEmpty();
             assertThat(report.failed()).as(where).isEmpty();
-            env.assertSound(where + ", " + time + " later");
+            env.assertConsistent(where + ", " + time + " later");
         }
         assertThat(conflict.isDone(env)).as(where).isTrue();
     }

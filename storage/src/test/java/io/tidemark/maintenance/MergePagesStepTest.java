@@ -82,7 +82,7 @@ final class MergePagesStepTest {
         assertThat(segment(0).lastOffset()).isEqualTo(3 * PAGE - 1);
         assertThat(List.of(hasPage(0), hasPage(PAGE), hasPage(2 * PAGE))).containsOnly(false);
         assertThat(run(env.items())).isEqualTo(MaintenanceStepResult.idle());
-        env.assertSound("merged");
+        env.assertConsistent("merged");
     }
 
     @Test
@@ -119,7 +119,7 @@ final class MergePagesStepTest {
         assertThat(hasPage(PAGE)).as("the page after the committed segment").isTrue();
         run(env.items());
         assertThat(env.head().offsets().merged()).isEqualTo(3 * PAGE);
-        env.assertSound("adopted");
+        env.assertConsistent("adopted");
     }
 
     /**
@@ -150,7 +150,7 @@ final class MergePagesStepTest {
         assertThat(objects()).as("the committed segment and an orphan").hasSize(2);
         assertThat(env.head().offsets().merged()).isEqualTo(PAGE);
         assertThat(hasPage(PAGE)).isTrue();
-        env.assertSound("adopted");
+        env.assertConsistent("adopted");
     }
 
     @Test
@@ -179,7 +179,7 @@ final class MergePagesStepTest {
         assertThat(segment.blocks().get(0).baseOffset()).isEqualTo(PAGE);
         assertThat(segment.lastOffset()).isEqualTo(3 * PAGE - 1);
         assertThat(hasPage(0)).as("the page is left for DeleteOldItemsStep").isTrue();
-        env.assertSound("cut");
+        env.assertConsistent("cut");
     }
 
     /**

@@ -71,7 +71,7 @@ final class PendingMaintenanceEnvironment extends SweepEnvironment {
      * Checks that the stored data is consistent, and that no record is missing. Lookups by timestamp must give the same
      * results as a search through all records.
      */
-    void assertSound(String where) {
+    void assertConsistent(String where) {
         assertAudited(where);
         long low = offsets().low();
         assertThat(offsets().high()).as(where).isEqualTo(timestampsMs.size());
@@ -98,7 +98,7 @@ final class PendingMaintenanceEnvironment extends SweepEnvironment {
             MaintenanceReport report = runDue(StoreInterceptor.NONE);
             assertThat(report.failed()).as(where).isEmpty();
             assertThat(report.skipped()).as(where).isEmpty();
-            assertSound(where + ", after run " + run);
+            assertConsistent(where + ", after run " + run);
         }
         swept();
         passes(DAY);

@@ -111,12 +111,12 @@ final class RebuildTimeIndexStepTest {
     @Test
     void oneDeletionTriggersOnlyOneTimeIndexRebuild() {
         LogWithStoreCallCounter log = logWithLargestTimestampFirst();
-        log.moveLow(1);
+        log.moveLogStart(1);
         log.env.run(rebuild(log), log.head());
 
         assertThat(log.env.run(rebuild(log), log.head())).isEqualTo(MaintenanceStepResult.idle());
 
-        log.moveLow(2);
+        log.moveLogStart(2);
         assertThat(log.env.run(rebuild(log), log.head())).isEqualTo(MaintenanceStepResult.idle());
     }
 
@@ -135,9 +135,9 @@ final class RebuildTimeIndexStepTest {
         for (int i = 2; i < PARTS; i++) {
             log.page(LogWithStoreCallCounter.timestampMs(i));
         }
-        log.moveLow(1);
-        FaultInjector faults =
-                new FaultInjector().beforeFirst(call -> call.kind() == StoreCall.Kind.UPDATE, () -> log.moveLow(2));
+        log.moveLogStart(1);
+        FaultInjector faults = new FaultInjector()
+                .beforeFirst(call -> call.kind() == StoreCall.Kind.UPDATE, () -> log.moveLogStart(2));
         ItemStore items = new InterceptedItemStore(log.plain(), faults);
 
         SweepEnvironment env = log.env;
@@ -162,29 +162,29 @@ final class RebuildTimeIndexStepTest {
         log.set(LogStartUpdateBuilder.move(log.head(), log.head().offsets().high()));
         log.page(LogWithStoreCallCounter.timestampMs(1));
         log.page(LogWithStoreCallCounter.timestampMs(2));
-        log.moveLow(PARTS + 2);
+        log.moveLogStart(PARTS + 2);
 
         assertThat(log.env.run(rebuild(log), log.head())).isEqualTo(MaintenanceStepResult.idle());
 
-        log.moveLow(PARTS + 3);
+        log.moveLogStart(PARTS + 3);
         assertThat(log.env.run(rebuild(log), log.head())).isInstanceOf(MaintenanceStepResult.Done.class);
     }
 
     @Test
     void decidingWhetherToRebuildReadsOnlySegmentsAndPagesBelowLogStart() {
         LogWithStoreCallCounter log = new LogWithStoreCallCounter(150, 150);
-        log.moveLow(4);
+        log.moveLogStart(4);
 
         assertThat(log.costOf(rebuild(log)).itemReads().returned()).isEqualTo(4);
 
-        log.moveLow(153);
+        log.moveLogStart(153);
         assertThat(log.costOf(rebuild(log)).itemReads().returned()).isEqualTo(153);
     }
 
     @Test
     void rebuiltIndexListsEveryRemainingPageIfTimestampsIncrease() {
         LogWithStoreCallCounter log = logWithLargestTimestampFirst();
-        log.moveLow(1);
+        log.moveLogStart(1);
 
         log.env.run(rebuild(log), log.head());
 
@@ -199,7 +199,7 @@ final class RebuildTimeIndexStepTest {
     @ValueSource(ints = {0, 1, 2, PARTS - 1})
     void maintenanceResumesAnInterruptedTimeIndexRebuild(int parts) {
         LogWithStoreCallCounter log = logWithLargestTimestampFirst();
-        log.moveLow(1);
+        log.moveLogStart(1);
         PartitionHead before = log.head();
 
         assertThat(runWithTimeFor(log, parts)).isInstanceOf(MaintenanceStepResult.Unfinished.class);
@@ -221,7 +221,7 @@ final class RebuildTimeIndexStepTest {
     @Test
     void timeIndexRebuildCompletesDespiteRepeatedTimeouts() {
         LogWithStoreCallCounter log = logWithLargestTimestampFirst();
-        log.moveLow(1);
+        log.moveLogStart(1);
         int runs = 0;
         // Each attempt times out after three pages. The next attempt reads the last of them again, and two new pages.
         while (runWithTimeFor(log, 3) instanceof MaintenanceStepResult.Unfinished) {
@@ -242,9 +242,9 @@ final class RebuildTimeIndexStepTest {
         for (int i = 2; i < PARTS; i++) {
             log.page(LogWithStoreCallCounter.timestampMs(i));
         }
-        log.moveLow(1);
+        log.moveLogStart(1);
         runWithTimeFor(log, 1);
-        log.moveLow(2);
+        log.moveLogStart(2);
 
         for (int runs = 0; runWithTimeFor(log, 3) instanceof MaintenanceStepResult.Unfinished; runs++) {
             assertThat(runs).isLessThan(PARTS);
@@ -257,9 +257,9 @@ final class RebuildTimeIndexStepTest {
     @Test
     void interruptedTimeIndexRebuildRestartsIfIndexedRecordsWereDeleted() {
         LogWithStoreCallCounter log = logWithLargestTimestampFirst();
-        log.moveLow(1);
+        log.moveLogStart(1);
         runWithTimeFor(log, 2);
-        log.moveLow(4);
+        log.moveLogStart(4);
 
         log.env.run(rebuild(log), log.head());
 
@@ -284,12 +284,12 @@ final class RebuildTimeIndexStepTest {
     @Test
     void interruptedTimeIndexRebuildRestartsIfAllRecordsWereDeleted() {
         LogWithStoreCallCounter log = logWithLargestTimestampFirst();
-        log.moveLow(1);
+        log.moveLogStart(1);
         runWithTimeFor(log, 2);
         log.set(LogStartUpdateBuilder.move(log.head(), log.head().offsets().high()));
         log.page(SweepEnvironment.START.plus(FAR).toEpochMilli());
         log.page(SweepEnvironment.START.toEpochMilli());
-        log.moveLow(PARTS + 2);
+        log.moveLogStart(PARTS + 2);
 
         log.env.run(rebuild(log), log.head());
 
@@ -302,7 +302,7 @@ final class RebuildTimeIndexStepTest {
     @Test
     void rebuildDeletesAllOldVersionsOfTheTimeIndex() {
         LogWithStoreCallCounter log = logWithLargestTimestampFirst();
-        log.moveLow(1);
+        log.moveLogStart(1);
         log.set(ItemUpdate.builder().set(PartitionHead.INDEX, ItemValue.of(10)));
         TimeIndexEntry left =
                 new TimeIndexEntry(LogWithStoreCallCounter.timestampMs(3), LogWithStoreCallCounter.begin(3), -1, 0);

@@ -148,7 +148,7 @@ class CompactionMatchesKafkaIT {
         open.end(pair.topic(), true);
         pair.compactBefore(filler);
 
-        assertThat(pair.placesLeft()).containsExactly("4..4", "5..5", "6..6", "7..7");
+        assertThat(pair.assertSameOffsetRanges()).containsExactly("4..4", "5..5", "6..6", "7..7");
     }
 
     /** Returns a batch that is as large as a whole segment of the broker. So it always starts a new segment. */

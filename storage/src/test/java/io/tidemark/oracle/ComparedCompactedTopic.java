@@ -119,7 +119,7 @@ final class ComparedCompactedTopic {
      * Asserts that the batches in Kafka and in Tidemark have the same offset ranges. Returns the ranges, such as
      * {@code 4..5}.
      */
-    List<String> placesLeft() {
+    List<String> assertSameOffsetRanges() {
         List<String> brokers = places(both.broker());
         assertThat(places(both.compared())).isEqualTo(brokers);
         return brokers;

@@ -90,7 +90,7 @@ final class TailSealerTest {
         assertThat(seal.seal(partition, seen)).isInstanceOf(ConditionalWriteResult.Applied.class);
         assertThat(env.head(0).offsets().sealed()).isEqualTo(1);
         assertThat(env.head(0).tail()).hasSize(1);
-        assertSound();
+        assertConsistent();
     }
 
     @Test
@@ -126,7 +126,7 @@ final class TailSealerTest {
         assertThat(env.head(0).tail()).hasSize(2);
         assertThat(env.head(0).timeIndex().maxTimestampMs()).isEqualTo(300);
         assertThat(log().entries()).contains(new TimeIndexEntry(300, 0, -1, 0));
-        assertSound();
+        assertConsistent();
     }
 
     @Test
@@ -140,7 +140,7 @@ final class TailSealerTest {
 
         assertThat(log().entries()).contains(new TimeIndexEntry(300, 0, -1, 0));
         assertThat(env.head(0).timeIndex().maxTimestampMs()).isEqualTo(300);
-        assertSound();
+        assertConsistent();
     }
 
     @Test
@@ -156,7 +156,7 @@ final class TailSealerTest {
         assertThat(env.head(0).offsets().sealed()).isEqualTo(3);
         assertThat(env.head(0).tail()).isEmpty();
         assertThat(env.head(0).timeIndex().maxTimestampMs()).isEqualTo(500);
-        assertSound();
+        assertConsistent();
     }
 
     @Test
@@ -173,7 +173,7 @@ final class TailSealerTest {
                 PartitionHead seen = env.head(0);
                 assertThatThrownBy(() -> dying.seal(partition, seen)).isInstanceOf(StoreUnavailableException.class);
                 append(timeMs + 20);
-                assertSound();
+                assertConsistent();
 
                 if (!env.head(0).tail().isEmpty()) {
                     seal.seal(partition, env.head(0));
@@ -181,7 +181,7 @@ final class TailSealerTest {
                 faults.applyLateCalls();
 
                 assertThat(env.head(0).tail()).as("%s at call %d", loss, call).hasSizeLessThan(2);
-                assertSound();
+                assertConsistent();
             }
         }
     }
@@ -200,7 +200,7 @@ final class TailSealerTest {
         append(400);
         seal.seal(partition, env.head(0));
         assertThat(log().entries()).contains(new TimeIndexEntry(500, 1, -1, 2));
-        assertSound();
+        assertConsistent();
     }
 
     @Test
@@ -217,7 +217,7 @@ final class TailSealerTest {
 
         assertThat(env.head(0).offsets().sealed()).isEqualTo(3);
         assertThat(env.head(0).timeIndex()).isEqualTo(new PartitionHead.TimeIndexState(950, 1, 2));
-        assertSound();
+        assertConsistent();
     }
 
     @Test
@@ -229,7 +229,7 @@ final class TailSealerTest {
         deleteTo(1);
 
         assertThat(env.head(0).timeIndex()).isEqualTo(new PartitionHead.TimeIndexState(900, 1, 0));
-        assertSound();
+        assertConsistent();
     }
 
     private void append(long... timestampsMs) {
@@ -263,7 +263,7 @@ final class TailSealerTest {
         return StoredPartition.read(items, partition);
     }
 
-    private void assertSound() {
+    private void assertConsistent() {
         items.assertAllTrue(partition);
     }
 }

@@ -100,7 +100,7 @@ final class LostReplyTest {
             gate.lose(StoreCall::isHeadUpdate, 2 + i, Loss.NO_EFFECT);
         }
         ResultOrError<BatchAppendResult> answer = trial.append(batch, gate);
-        trial.assertSound(answer, "unclear after " + loss);
+        trial.assertConsistent(answer, "unclear after " + loss);
         return answer;
     }
 
@@ -116,7 +116,7 @@ final class LostReplyTest {
             }
             StoreCall lost = gate.calls().get(call - 1);
             String what = loss + " of call " + call + ", " + lost + ", " + before + " before, warm " + warm;
-            trial.assertSound(answer, what);
+            trial.assertConsistent(answer, what);
             if (lost.isHeadUpdate() || lost.kind() == Kind.PUT) {
                 assertThat(answer).as(what).isInstanceOf(ResultOrError.Success.class);
             }
@@ -136,7 +136,8 @@ final class LostReplyTest {
                 outer.applyLateCalls();
                 inner.applyLateCalls();
                 bothLost |= outer.triggered() && inner.triggered();
-                trial.assertSound(answer, first + " of call " + one + ", then " + second + " " + behind + " later");
+                trial.assertConsistent(
+                        answer, first + " of call " + one + ", then " + second + " " + behind + " later");
             }
         }
     }
@@ -147,7 +148,7 @@ final class LostReplyTest {
         FaultInjector gate = new FaultInjector().lose(StoreCall::isHeadUpdate, 1, loss);
         ResultOrError<BatchAppendResult> answer = trial.append(batch, gate);
         gate.applyLateCalls();
-        trial.assertSound(answer, loss.toString());
+        trial.assertConsistent(answer, loss.toString());
         assertThat(answer).isInstanceOf(ResultOrError.Success.class);
         return gate.calls().stream().filter(StoreCall::isHeadUpdate).count();
     }
@@ -179,7 +180,7 @@ final class LostReplyTest {
             return answer;
         }
 
-        void assertSound(ResultOrError<BatchAppendResult> answer, String what) {
+        void assertConsistent(ResultOrError<BatchAppendResult> answer, String what) {
             for (int i = 0; i < 20; i++) {
                 value(produce(process, 0, plain("after" + i, 800 + i)));
             }

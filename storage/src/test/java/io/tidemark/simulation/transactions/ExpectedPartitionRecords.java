@@ -75,7 +75,7 @@ final class ExpectedPartitionRecords {
                 .forEach(batch -> take(batch, head));
         Map<ProducerAndTransactionNumber, Long> ended = new HashMap<>(open);
         ended.keySet().removeAll(head.transactions().open().keySet());
-        ended.forEach(this::checkReleased);
+        ended.forEach(this::checkEnded);
         open.keySet().removeAll(ended.keySet());
         assertThat(head.transactions().open()).as("open transactions").isEqualTo(open);
         assertThat(open.keySet())
@@ -165,7 +165,7 @@ final class ExpectedPartitionRecords {
      * Checks that an ended transaction has its commit or abort marker. An aborted transaction must also have an
      * {@link AbortedTransaction} item, which lets READ_COMMITTED consumers skip its records.
      */
-    private void checkReleased(ProducerAndTransactionNumber transaction, long firstOffset) {
+    private void checkEnded(ProducerAndTransactionNumber transaction, long firstOffset) {
         assertThat(markers).as("%s has its marker", transaction).containsKey(transaction);
         if (!coordinator.decision(transaction).orElseThrow()) {
             long marker = Optional.ofNullable(markers.get(transaction)).orElseThrow();

@@ -98,7 +98,7 @@ final class TransactionSimulation {
         configure("retention.ms", "-1");
         checkAtRest();
         store.close();
-        return heldOffsets();
+        return sumOfHighWatermarks();
     }
 
     private void configure(String name, String value) {
@@ -107,7 +107,7 @@ final class TransactionSimulation {
                 .alterConfigs(TopicEnvironment.TOPIC, List.of(TopicConfigChange.set(name, value))));
     }
 
-    private long heldOffsets() {
+    private long sumOfHighWatermarks() {
         long offsets = 0;
         for (int i = 0; i < model.partitionCount(); i++) {
             offsets += model.partition(i).now().high();
