@@ -294,11 +294,11 @@ final class RequestCostTest {
 
         @Override
         public <T> T intercept(StoreCall call, Supplier<T> action) {
-            objects += call.kind() == StoreCall.Kind.PUT_OBJECT ? 1 : 0;
-            seals += call.kind() == StoreCall.Kind.PUT && call.key().contains(" B#") ? 1 : 0;
+            objects += call.kind() == StoreCall.CallType.PUT_OBJECT ? 1 : 0;
+            seals += call.kind() == StoreCall.CallType.PUT && call.key().contains(" B#") ? 1 : 0;
             long micros = HALF_CALL_MICROS / 2 + random.nextLong(HALF_CALL_MICROS);
             Duration halfCall =
-                    Duration.of(call.kind() == StoreCall.Kind.PUT_OBJECT ? 5 * micros : micros, ChronoUnit.MICROS);
+                    Duration.of(call.kind() == StoreCall.CallType.PUT_OBJECT ? 5 * micros : micros, ChronoUnit.MICROS);
             time.sleep(halfCall);
             T answer = action.get();
             time.sleep(halfCall);

@@ -11,7 +11,7 @@ import io.tidemark.layout.OrphanSweepCursor;
  * @param objectsListed number of objects that were checked
  * @param objectsDeleted number of objects that were deleted, because no item refers to them
  * @param bytesDeleted total size of the deleted objects
- * @param queueEntriesRestored number of missing maintenance tasks that were scheduled again. The sweep does this as a second
+ * @param queueEntriesRestored number of missing tasks that were scheduled again. The sweep does this as a second
  *     job; see {@link MaintenanceQueueRepair}.
  * @param cursor where the next run continues
  */

@@ -13,7 +13,7 @@ import io.tidemark.maintenance.MaintenanceRunner;
 import io.tidemark.maintenance.MaintenanceStepName;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.simulation.FaultInjector;
-import io.tidemark.simulation.StoreCall.Kind;
+import io.tidemark.simulation.StoreCall.CallType;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.simulation.TransactionWritingProcess;
 import io.tidemark.store.ConditionalWriteResult;
@@ -55,7 +55,7 @@ final class TransactionAuditTest {
         value(process.write(0, OPEN, 0)); // offset 5
         value(process.write(0, ABORTING, 0)); // offset 6
         TransactionWritingProcess failing =
-                new TransactionWritingProcess(env, new FaultInjector().fail(call -> call.kind() == Kind.PUT));
+                new TransactionWritingProcess(env, new FaultInjector().fail(call -> call.kind() == CallType.PUT));
         assertThatThrownBy(() -> failing.abort(0, ABORTING)).hasMessageContaining("blocked"); // offset 7
     }
 

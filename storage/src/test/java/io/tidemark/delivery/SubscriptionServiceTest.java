@@ -140,7 +140,7 @@ final class SubscriptionServiceTest {
         env.subscribe();
         FaultInjector changing = new FaultInjector()
                 .beforeFirst(
-                        call -> call.kind() == StoreCall.Kind.UPDATE
+                        call -> call.kind() == StoreCall.CallType.UPDATE
                                 && call.key().startsWith("V "),
                         () -> value(subscriptions.pause(TOPIC, NAME)));
         SubscriptionRequest request = new SubscriptionRequest(
@@ -169,7 +169,7 @@ final class SubscriptionServiceTest {
     void newSubscriptionIncludesConcurrentlyAddedPartitions() {
         FaultInjector growing = new FaultInjector()
                 .beforeFirst(
-                        call -> call.kind() == StoreCall.Kind.UPDATE && call.isFor(TopicItem.key(TOPIC)),
+                        call -> call.kind() == StoreCall.CallType.UPDATE && call.isFor(TopicItem.key(TOPIC)),
                         env::subscribe);
         value(env.log.process(growing).topics().grow(TOPIC, 4, false));
         env.append(3, "a");
@@ -195,7 +195,7 @@ final class SubscriptionServiceTest {
         env.subscribe();
         value(subscriptions.pause(TOPIC, NAME));
         FaultInjector crash = new FaultInjector()
-                .fail(call -> call.kind() == StoreCall.Kind.UPDATE && call.isFor(TopicItem.key(TOPIC)));
+                .fail(call -> call.kind() == StoreCall.CallType.UPDATE && call.isFor(TopicItem.key(TOPIC)));
         assertThatThrownBy(() -> env.log.process(crash).topics().grow(TOPIC, 3, false))
                 .isInstanceOf(StoreUnavailableException.class);
         value(subscriptions.resume(TOPIC, NAME));

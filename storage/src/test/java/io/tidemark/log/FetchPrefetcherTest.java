@@ -8,7 +8,7 @@ import io.tidemark.Tidemark;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.record.Bytes;
 import io.tidemark.simulation.FaultInjector;
-import io.tidemark.simulation.StoreCall.Kind;
+import io.tidemark.simulation.StoreCall.CallType;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.simulation.TransactionWritingProcess;
 import io.tidemark.store.ConditionWaiter;
@@ -46,7 +46,7 @@ final class FetchPrefetcherTest {
 
         FetchedBatches answer = (FetchedBatches) fetch(oneBatch(2));
 
-        assertThat(calls.count(Kind.GET_OBJECT)).isOne();
+        assertThat(calls.count(CallType.GET_OBJECT)).isOne();
         assertThat(answer.offsets()).isEqualTo(new PartitionOffsets(2, 5, 5));
         assertThat(answer.nextOffset()).isEqualTo(3);
         assertThat(answer.batches().get(0).bytesWithOffset())
@@ -93,7 +93,7 @@ final class FetchPrefetcherTest {
         prefetch(request(compacted, 0, 1));
         prefetch(request(PARTITION, 0, FetchPrefetcher.MAX_ANSWER_BYTES + 1));
 
-        assertThat(calls.count(Kind.GET_OBJECT)).isZero();
+        assertThat(calls.count(CallType.GET_OBJECT)).isZero();
     }
 
     @Test
@@ -103,16 +103,16 @@ final class FetchPrefetcherTest {
         for (int offset = 0; offset <= limit; offset++) {
             prefetch(oneBatch(offset));
         }
-        assertThat(calls.count(Kind.GET_OBJECT)).isEqualTo(limit);
+        assertThat(calls.count(CallType.GET_OBJECT)).isEqualTo(limit);
 
         fetch(oneBatch(0));
         prefetch(oneBatch(limit));
-        assertThat(calls.count(Kind.GET_OBJECT)).isEqualTo(limit + 1);
+        assertThat(calls.count(CallType.GET_OBJECT)).isEqualTo(limit + 1);
 
         env.passes(FetchPrefetcher.MAX_AGE);
         server.prefetcher().removeExpired();
         prefetch(oneBatch(limit + 1));
-        assertThat(calls.count(Kind.GET_OBJECT)).isEqualTo(limit + 2);
+        assertThat(calls.count(CallType.GET_OBJECT)).isEqualTo(limit + 2);
     }
 
     @Test
@@ -124,13 +124,13 @@ final class FetchPrefetcherTest {
 
         prefetch(oneBatch(0));
 
-        assertThat(calls.count(Kind.GET_OBJECT)).isOne();
+        assertThat(calls.count(CallType.GET_OBJECT)).isOne();
     }
 
     @Test
     void fetchSucceedsAfterFailedPrefetch() {
         append(PARTITION, 2);
-        calls.beforeFirst(call -> call.kind() == Kind.GET_OBJECT, () -> {
+        calls.beforeFirst(call -> call.kind() == CallType.GET_OBJECT, () -> {
             throw new StoreUnavailableException(StoreUnavailableException.Effect.NONE, "outage");
         });
         prefetch(oneBatch(0));
@@ -147,7 +147,7 @@ final class FetchPrefetcherTest {
 
         assertThat(fetch(oneBatch(0))).isInstanceOf(FetchedBatches.class);
         queued.get(0).run();
-        assertThat(calls.count(Kind.GET_OBJECT)).isOne();
+        assertThat(calls.count(CallType.GET_OBJECT)).isOne();
     }
 
     @Test
@@ -155,7 +155,7 @@ final class FetchPrefetcherTest {
         append(PARTITION, 2);
         FutureTask<FetchResult> answer = new FutureTask<>(() -> fetch(oneBatch(0)));
         Thread consumer = new Thread(answer);
-        calls.beforeFirst(call -> call.kind() == Kind.GET_OBJECT, () -> {
+        calls.beforeFirst(call -> call.kind() == CallType.GET_OBJECT, () -> {
             consumer.start();
             ConditionWaiter.holds(
                     "the fetch waits", () -> answer.isDone() || consumer.getState() == Thread.State.WAITING);
@@ -164,7 +164,7 @@ final class FetchPrefetcherTest {
         prefetch(oneBatch(0));
 
         assertThat(answer).succeedsWithin(ConditionWaiter.PATIENCE).isInstanceOf(FetchedBatches.class);
-        assertThat(calls.count(Kind.GET_OBJECT)).isOne();
+        assertThat(calls.count(CallType.GET_OBJECT)).isOne();
     }
 
     @Test
@@ -176,7 +176,7 @@ final class FetchPrefetcherTest {
 
         assertThat(((FetchedBatches) fetch(oneBatch(0))).abortedTransactions())
                 .containsExactly(new FetchedBatches.AbortedRecords(PRODUCER.producerId(), 0));
-        assertThat(calls.count(Kind.GET_OBJECT)).isOne();
+        assertThat(calls.count(CallType.GET_OBJECT)).isOne();
     }
 
     @Test

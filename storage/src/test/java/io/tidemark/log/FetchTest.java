@@ -13,7 +13,7 @@ import io.tidemark.record.Bytes;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.simulation.FaultInjector;
-import io.tidemark.simulation.StoreCall.Kind;
+import io.tidemark.simulation.StoreCall.CallType;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.store.RuntimeEnvironment;
@@ -178,7 +178,7 @@ final class FetchTest {
         FaultInjector faults = new FaultInjector();
 
         assertRefused(fetch(env.process(faults), TopicEnvironment.partition(0), Optional.empty()), 56);
-        assertThat(faults.count(Kind.GET_OBJECT)).isEqualTo(PartitionReader.MAX_ATTEMPTS);
+        assertThat(faults.count(CallType.GET_OBJECT)).isEqualTo(PartitionReader.MAX_ATTEMPTS);
     }
 
     @Test
@@ -202,7 +202,7 @@ final class FetchTest {
         for (int i = 0; i < 40; i++) {
             append(1);
         }
-        FaultInjector faults = new FaultInjector().beforeFirst(call -> call.kind() == Kind.QUERY, () -> {
+        FaultInjector faults = new FaultInjector().beforeFirst(call -> call.kind() == CallType.QUERY, () -> {
             TopicEnvironment.value(process.deleteRecords(new DeleteRecordsRequest(
                             TopicEnvironment.TOPIC,
                             List.of(new DeleteRecordsRequest.PartitionDeletion(0, Optional.of(16L)))))

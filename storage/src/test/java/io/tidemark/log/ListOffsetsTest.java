@@ -14,7 +14,7 @@ import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.FaultInjector;
-import io.tidemark.simulation.StoreCall.Kind;
+import io.tidemark.simulation.StoreCall.CallType;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.simulation.TransactionWritingProcess;
@@ -179,7 +179,7 @@ final class ListOffsetsTest {
     void storeFailureInOnePartitionDoesNotAffectLookupsInOthers() {
         value(produce(process, 0, plain("a", 100)));
         value(produce(process, 1, plain("b", 200)));
-        Tidemark cut = env.process(new FaultInjector().fail(call -> call.kind() == Kind.GET_OBJECT));
+        Tidemark cut = env.process(new FaultInjector().fail(call -> call.kind() == CallType.GET_OBJECT));
 
         List<ResultOrError<OffsetLookupResult>> answers =
                 cut.listOffsets(request(entry(0, 50, Optional.empty()), entry(1, LATEST, Optional.empty())));

@@ -10,7 +10,7 @@ import io.tidemark.log.FetchedBatches.AbortedRecords;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.simulation.FaultInjector;
-import io.tidemark.simulation.StoreCall.Kind;
+import io.tidemark.simulation.StoreCall.CallType;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.simulation.TransactionWritingProcess;
 import java.util.ArrayList;
@@ -122,7 +122,7 @@ final class ReadCommittedFetchTest {
         for (long next = 0; next < 501; ) {
             FaultInjector counted = new FaultInjector();
             FetchedBatches fetched = new TransactionWritingProcess(env, counted).fetchCommitted(0, next);
-            assertThat(counted.count(Kind.QUERY)).isLessThanOrEqualTo(20);
+            assertThat(counted.count(CallType.QUERY)).isLessThanOrEqualTo(20);
             assertThat(fetched.nextOffset()).isGreaterThan(next);
             fetched.batches().forEach(batch -> offsets.add(batch.baseOffset()));
             aborted.add(fetched.abortedTransactions().size());
@@ -188,12 +188,13 @@ final class ReadCommittedFetchTest {
         FaultInjector counted = new FaultInjector();
         TransactionWritingProcess reader = new TransactionWritingProcess(env, counted);
         reader.fetchCommitted(0, 0);
-        long cold = counted.count(Kind.GET) + counted.count(Kind.QUERY);
+        long cold = counted.count(CallType.GET) + counted.count(CallType.QUERY);
 
         reader.fetchCommitted(0, 0);
-        assertThat(counted.count(Kind.GET) + counted.count(Kind.QUERY) - cold).isEqualTo(2);
+        assertThat(counted.count(CallType.GET) + counted.count(CallType.QUERY) - cold)
+                .isEqualTo(2);
         reader.fetchCommitted(0, 2);
-        assertThat(counted.count(Kind.GET) + counted.count(Kind.QUERY) - cold)
+        assertThat(counted.count(CallType.GET) + counted.count(CallType.QUERY) - cold)
                 .as("only the head at the end of the log")
                 .isEqualTo(3);
     }

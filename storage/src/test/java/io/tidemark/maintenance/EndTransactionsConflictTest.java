@@ -140,11 +140,11 @@ final class EndTransactionsConflictTest {
     }
 
     private static StoreCall read() {
-        return new StoreCall(StoreCall.Kind.GET, key());
+        return new StoreCall(StoreCall.CallType.GET, key());
     }
 
     private static StoreCall commit() {
-        return new StoreCall(StoreCall.Kind.PUT, key());
+        return new StoreCall(StoreCall.CallType.PUT, key());
     }
 
     private static String key() {

@@ -67,10 +67,10 @@ final class MaintenanceLagsTest {
         }
 
         assertThat(counted.calls())
-                .filteredOn(new StoreCall(StoreCall.Kind.PUT, "N run")::equals)
+                .filteredOn(new StoreCall(StoreCall.CallType.PUT, "N run")::equals)
                 .hasSize(3);
         assertThat(counted.calls())
-                .filteredOn(new StoreCall(StoreCall.Kind.GET, "N run")::equals)
+                .filteredOn(new StoreCall(StoreCall.CallType.GET, "N run")::equals)
                 .hasSize(1);
     }
 

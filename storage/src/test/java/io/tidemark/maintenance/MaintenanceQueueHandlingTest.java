@@ -102,7 +102,7 @@ final class MaintenanceQueueHandlingTest {
         try (CapturedLogMessages log = new CapturedLogMessages()) {
             report = run(
                     new FaultInjector().beforeEach((call, number) -> {
-                        if (call.key().startsWith(shard + " due#") && call.kind() == StoreCall.Kind.QUERY) {
+                        if (call.key().startsWith(shard + " due#") && call.kind() == StoreCall.CallType.QUERY) {
                             throw new StoreUnavailableException(Effect.NONE, "down");
                         }
                     }),
@@ -184,7 +184,7 @@ final class MaintenanceQueueHandlingTest {
                 topic.name(), topic.partition(0), env.now().minus(Duration.ofDays(1)));
         env.items().put(oldest.key(), oldest.encode(), List.of());
         StoreInterceptor faults = new FaultInjector().beforeEach((call, number) -> {
-            if (call.kind() == StoreCall.Kind.GET && call.key().startsWith(slow + " ")) {
+            if (call.kind() == StoreCall.CallType.GET && call.key().startsWith(slow + " ")) {
                 env.passes(BUDGET.multipliedBy(9).dividedBy(10));
             }
         });

@@ -180,10 +180,10 @@ enum MaintenanceStepConflict {
     boolean isCommit(StoreCall call, ConcurrentChangeEnvironment env) {
         String key = PartitionHead.key(env.contested).partitionKey();
         if (this == COMPACT_REMOVED_DATA) {
-            return call.kind() == StoreCall.Kind.PUT && call.key().startsWith(key + " S#");
+            return call.kind() == StoreCall.CallType.PUT && call.key().startsWith(key + " S#");
         }
         return step == MaintenanceStepName.REMOVE
-                ? call.kind() == StoreCall.Kind.DELETE && call.key().startsWith(key + " S#")
+                ? call.kind() == StoreCall.CallType.DELETE && call.key().startsWith(key + " S#")
                 : call.isHeadUpdate() && call.key().startsWith(key + " ");
     }
 
@@ -194,8 +194,8 @@ enum MaintenanceStepConflict {
     boolean isRead(StoreCall call, ConcurrentChangeEnvironment env) {
         String key = PartitionHead.key(env.contested).partitionKey();
         return step == MaintenanceStepName.REMOVE
-                ? call.kind() == StoreCall.Kind.QUERY && call.key().startsWith(key + " S#")
-                : call.kind() == StoreCall.Kind.GET && call.key().equals(key + " H");
+                ? call.kind() == StoreCall.CallType.QUERY && call.key().startsWith(key + " S#")
+                : call.kind() == StoreCall.CallType.GET && call.key().equals(key + " H");
     }
 
     private static boolean isCompacted(PartitionHead head) {

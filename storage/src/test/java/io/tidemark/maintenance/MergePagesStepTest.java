@@ -134,7 +134,9 @@ final class MergePagesStepTest {
         List<LogSegment> otherSegment = new ArrayList<>();
         ItemStore items = env.items(new FaultInjector()
                 .beforeFirst(
-                        call -> call.kind() == StoreCall.Kind.PUT && call.key().contains(" S#"), () -> {
+                        call -> call.kind() == StoreCall.CallType.PUT
+                                && call.key().contains(" S#"),
+                        () -> {
                             merge(env.items()).run(seenByTheOther);
                             otherSegment.add(segment(0));
                             // undo the competing merge's head update, to simulate a crash just before it

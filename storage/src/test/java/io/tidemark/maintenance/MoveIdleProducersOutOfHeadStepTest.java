@@ -33,7 +33,7 @@ import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.FaultInjector.Loss;
 import io.tidemark.simulation.ManualClock;
 import io.tidemark.simulation.StoreCall;
-import io.tidemark.simulation.StoreCall.Kind;
+import io.tidemark.simulation.StoreCall.CallType;
 import io.tidemark.simulation.TransactionWritingProcess;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.ItemQueryResult;
@@ -176,7 +176,7 @@ final class MoveIdleProducersOutOfHeadStepTest {
         heads.passes(MoveIdleProducersOutOfHeadStep.EXPIRATION);
         FaultInjector deletion = new FaultInjector()
                 .beforeFirst(
-                        call -> call.kind() == Kind.DELETE,
+                        call -> call.kind() == CallType.DELETE,
                         () -> offloadAll(idempotent(idAndSequence(5, 0, 1), "b", 2)));
 
         heads.runAll(step(heads.items(deletion)));

@@ -8,7 +8,7 @@ import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.PendingTopicPurge;
 import io.tidemark.layout.TopicItem;
 import io.tidemark.simulation.FaultInjector;
-import io.tidemark.simulation.StoreCall.Kind;
+import io.tidemark.simulation.StoreCall.CallType;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.metered.MeteredItemStore;
@@ -120,7 +120,7 @@ final class PurgeAndSweepRunnerTest {
     @CsvSource({"24, 0", "-24, 0", "0, 24", "0, -24", "24, -24"})
     void orphanSweepKeepsRecordsOfNewTopicDespiteClockSkew(int sweepHours, int writerHours) {
         Tidemark writer = env.process(StoreInterceptor.NONE, withClockAhead(writerHours));
-        FaultInjector sweep = new FaultInjector().beforeFirst(call -> call.kind() == Kind.LIST_OBJECTS, () -> {
+        FaultInjector sweep = new FaultInjector().beforeFirst(call -> call.kind() == CallType.LIST_OBJECTS, () -> {
             Topic topic = SweepEnvironment.value(writer.topics().create(new NewTopic("new", Optional.of(1), Map.of())));
             SweepEnvironment.value(SweepEnvironment.produce(writer, topic, 0, 5));
         });
@@ -151,7 +151,7 @@ final class PurgeAndSweepRunnerTest {
         Set<MaintenanceStepName> steps = Set.of(MaintenanceStepName.SEAL, MaintenanceStepName.MERGE);
         FaultInjector sweep = new FaultInjector()
                 .beforeFirst(
-                        call -> call.kind() == Kind.LIST_OBJECTS,
+                        call -> call.kind() == CallType.LIST_OBJECTS,
                         () -> new MaintenanceRunner(env.objects(), env.items(), withClockAhead(hours))
                                 .run(new MaintenanceRequest(BUDGET, steps, Set.of(topic.name()))));
 
@@ -167,7 +167,7 @@ final class PurgeAndSweepRunnerTest {
         MaintenanceRunner ahead = new MaintenanceRunner(env.objects(), env.items(), withClockAhead(24));
         FaultInjector creation = new FaultInjector()
                 .beforeFirst(
-                        call -> call.kind() == Kind.PUT && call.isFor(TopicItem.key(name)),
+                        call -> call.kind() == CallType.PUT && call.isFor(TopicItem.key(name)),
                         () -> ahead.run(new MaintenanceRequest(BUDGET, Set.of(MaintenanceStepName.PURGE), Set.of())));
 
         Topic topic = SweepEnvironment.value(

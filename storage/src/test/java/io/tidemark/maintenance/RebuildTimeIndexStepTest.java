@@ -137,7 +137,7 @@ final class RebuildTimeIndexStepTest {
         }
         log.moveLogStart(1);
         FaultInjector faults = new FaultInjector()
-                .beforeFirst(call -> call.kind() == StoreCall.Kind.UPDATE, () -> log.moveLogStart(2));
+                .beforeFirst(call -> call.kind() == StoreCall.CallType.UPDATE, () -> log.moveLogStart(2));
         ItemStore items = new InterceptedItemStore(log.plain(), faults);
 
         SweepEnvironment env = log.env;

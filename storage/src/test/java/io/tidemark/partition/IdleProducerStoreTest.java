@@ -21,7 +21,7 @@ import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreCall;
-import io.tidemark.simulation.StoreCall.Kind;
+import io.tidemark.simulation.StoreCall.CallType;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.store.ItemUpdate;
@@ -61,7 +61,7 @@ final class IdleProducerStoreTest {
     @Test
     void slowMoveOfProducerStateDoesNotOverwriteNewerState() {
         append(0);
-        FaultInjector slow = new FaultInjector().beforeFirst(call -> call.kind() == Kind.PUT, () -> {
+        FaultInjector slow = new FaultInjector().beforeFirst(call -> call.kind() == CallType.PUT, () -> {
             append(1);
             offloadAll(StoreInterceptor.NONE);
         });
@@ -78,7 +78,7 @@ final class IdleProducerStoreTest {
         offloadAll(StoreInterceptor.NONE);
         append(1);
         FaultInjector slow = new FaultInjector();
-        slow.beforeFirst(call -> slow.count(Kind.PUT) == 2, () -> {
+        slow.beforeFirst(call -> slow.count(CallType.PUT) == 2, () -> {
             append(2);
             offloadAll(StoreInterceptor.NONE);
         });

@@ -17,7 +17,7 @@ import io.tidemark.record.RecordHeader;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.simulation.FaultInjector;
-import io.tidemark.simulation.StoreCall.Kind;
+import io.tidemark.simulation.StoreCall.CallType;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.topic.TopicName;
 import java.util.ArrayList;
@@ -47,7 +47,7 @@ final class AppendRecordsTest {
                         ResultOrError.of(new RecordAppendResult(3, 2, 30)));
         assertThat(env.head(3).tail()).hasSize(1);
         assertThat(values(3)).containsExactly("a", "c", "d");
-        assertThat(gate.count(Kind.PUT_OBJECT)).isEqualTo(1);
+        assertThat(gate.count(CallType.PUT_OBJECT)).isEqualTo(1);
     }
 
     @Test
@@ -127,7 +127,7 @@ final class AppendRecordsTest {
 
     @Test
     void eachRecordGetsAnErrorIfTheTopicCannotBeRead() {
-        Tidemark cut = env.process(new FaultInjector().fail(call -> call.kind() == Kind.GET));
+        Tidemark cut = env.process(new FaultInjector().fail(call -> call.kind() == CallType.GET));
 
         List<ResultOrError<RecordAppendResult>> answers = cut.produceRecords(new ProduceRecordsRequest(
                 TopicEnvironment.TOPIC, List.of(to(0, "a", 1), keyed("b")), Optional.empty(), Optional.empty()));
@@ -143,7 +143,7 @@ final class AppendRecordsTest {
                 new TopicName("compacted"), List.of(anywhere("a"), anywhere("b")), Optional.empty(), Optional.empty()));
 
         answers.forEach(answer -> assertRefused(answer, KafkaError.INVALID_RECORD));
-        assertThat(gate.count(Kind.PUT_OBJECT)).isZero();
+        assertThat(gate.count(CallType.PUT_OBJECT)).isZero();
     }
 
     @Test
@@ -156,7 +156,7 @@ final class AppendRecordsTest {
                 Optional.empty());
 
         process.produceRecords(request).forEach(answer -> assertRefused(answer, KafkaError.INVALID_RECORD));
-        assertThat(gate.count(Kind.PUT_OBJECT)).isZero();
+        assertThat(gate.count(CallType.PUT_OBJECT)).isZero();
     }
 
     @Test
@@ -180,7 +180,7 @@ final class AppendRecordsTest {
 
         assertThat(answers).hasSize(2);
         answers.forEach(answer -> assertRefused(answer, KafkaError.INVALID_REQUEST));
-        assertThat(gate.count(Kind.UPDATE)).isZero();
+        assertThat(gate.count(CallType.UPDATE)).isZero();
     }
 
     @Test
@@ -227,7 +227,7 @@ final class AppendRecordsTest {
     @Test
     void requestWithoutRecordsReturnsAnEmptyList() {
         assertThat(produce()).isEmpty();
-        assertThat(gate.count(Kind.PUT_OBJECT)).isZero();
+        assertThat(gate.count(CallType.PUT_OBJECT)).isZero();
     }
 
     /** No client could read a record that does not fit into a fetch response. */

@@ -20,7 +20,7 @@ import io.tidemark.record.ResultOrError;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreCall;
-import io.tidemark.simulation.StoreCall.Kind;
+import io.tidemark.simulation.StoreCall.CallType;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.store.AttributePath;
@@ -49,8 +49,8 @@ final class AppendTest {
                         ResultOrError.of(new BatchAppendResult(0, 2, Optional.empty(), 0)),
                         ResultOrError.of(new BatchAppendResult(0, 0, Optional.empty(), 0)),
                         ResultOrError.of(new BatchAppendResult(0, 1, Optional.empty(), 0)));
-        assertThat(gate.count(Kind.PUT_OBJECT)).isEqualTo(1);
-        assertThat(gate.count(Kind.UPDATE)).isEqualTo(3);
+        assertThat(gate.count(CallType.PUT_OBJECT)).isEqualTo(1);
+        assertThat(gate.count(CallType.UPDATE)).isEqualTo(3);
         assertThat(values(0)).containsExactly("a.0");
         assertThat(values(1)).containsExactly("b.0", "b.1");
         assertThat(values(2)).containsExactly("c.0", "c.1", "c.2");
@@ -85,8 +85,8 @@ final class AppendTest {
 
         assertRefused(produce(env.process(gate), 7, plain("none", 1)), KafkaError.UNKNOWN_TOPIC_OR_PARTITION);
 
-        assertThat(gate.count(Kind.PUT_OBJECT)).isZero();
-        assertThat(gate.count(Kind.UPDATE)).isZero();
+        assertThat(gate.count(CallType.PUT_OBJECT)).isZero();
+        assertThat(gate.count(CallType.UPDATE)).isZero();
         assertThat(env.process().produce(request())).isEmpty();
     }
 
@@ -115,18 +115,18 @@ final class AppendTest {
 
     @Test
     void batchIsNotAppendedIfItsObjectCannotBeStored() {
-        FaultInjector gate = new FaultInjector().fail(call -> call.kind() == Kind.PUT_OBJECT);
+        FaultInjector gate = new FaultInjector().fail(call -> call.kind() == CallType.PUT_OBJECT);
 
         assertRefused(produce(env.process(gate), 0, plain("a", 10)), KafkaError.KAFKA_STORAGE_ERROR);
 
-        assertThat(gate.count(Kind.UPDATE)).isZero();
+        assertThat(gate.count(CallType.UPDATE)).isZero();
         assertThat(env.head(0).offsets().high()).isZero();
     }
 
     @Test
     void appendFailsIfItsObjectKeyIsAlreadyTaken() {
         StoreInterceptor gate = new FaultInjector().beforeEach((call, number) -> {
-            if (call.kind() == Kind.PUT_OBJECT) {
+            if (call.kind() == CallType.PUT_OBJECT) {
                 assertThat(env.objects().putIfAbsent(call.key(), Bytes.utf8("another's")))
                         .isTrue();
             }
@@ -184,17 +184,17 @@ final class AppendTest {
 
         value(produce(process, 0, plain("a", 10)));
 
-        assertThat(risen.count(Kind.PUT_OBJECT)).isEqualTo(2);
+        assertThat(risen.count(CallType.PUT_OBJECT)).isEqualTo(2);
         assertThat(values(0)).containsExactly("a.0");
         value(produce(process, 0, plain("b", 11)));
-        assertThat(risen.count(Kind.PUT_OBJECT))
+        assertThat(risen.count(CallType.PUT_OBJECT))
                 .as("the next object is new enough")
                 .isEqualTo(3);
     }
 
     @Test
     void appendToAFullTailFailsUntilTheTailCanBeSealed() {
-        FaultInjector gate = new FaultInjector().fail(call -> call.kind() == Kind.PUT);
+        FaultInjector gate = new FaultInjector().fail(call -> call.kind() == CallType.PUT);
         Tidemark process = env.process(gate);
         for (int i = 0; i < AppendDecision.MAX_TAIL_LENGTH; i++) {
             value(produce(process, 0, plain("a" + i, i)));
@@ -236,12 +236,12 @@ final class AppendTest {
 
     @Test
     void failedPageWriteIsRetriedByALaterAppend() {
-        FaultInjector gate = new FaultInjector().fail(call -> call.kind() == Kind.PUT);
+        FaultInjector gate = new FaultInjector().fail(call -> call.kind() == CallType.PUT);
         Tidemark process = env.process(gate);
         for (int i = 0; i < 31; i++) {
             value(produce(process, 0, plain("a" + i, i)));
         }
-        assertThat(gate.count(Kind.PUT)).as("due entry, page, index entry").isEqualTo(3);
+        assertThat(gate.count(CallType.PUT)).as("due entry, page, index entry").isEqualTo(3);
         gate.heal();
 
         value(produce(process, 0, plain("a31", 31)));

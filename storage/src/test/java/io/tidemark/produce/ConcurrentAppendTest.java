@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.Tidemark;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.simulation.FaultInjector;
-import io.tidemark.simulation.StoreCall.Kind;
+import io.tidemark.simulation.StoreCall.CallType;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.store.ItemUpdate;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -18,7 +18,7 @@ final class ConcurrentAppendTest {
     private static final int TIMES = 20;
 
     private final TopicEnvironment env = TopicEnvironment.inMemory(1);
-    private final Tidemark others = env.process(new FaultInjector().fail(call -> call.kind() == Kind.PUT));
+    private final Tidemark others = env.process(new FaultInjector().fail(call -> call.kind() == CallType.PUT));
 
     @Test
     void appendSucceedsEvenIfOtherWritersKeepFillingTheTail() {

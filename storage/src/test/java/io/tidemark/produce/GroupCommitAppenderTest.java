@@ -21,7 +21,7 @@ import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.FaultInjector.Loss;
 import io.tidemark.simulation.StoreCall;
-import io.tidemark.simulation.StoreCall.Kind;
+import io.tidemark.simulation.StoreCall.CallType;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.simulation.TransactionWritingProcess;
@@ -76,7 +76,7 @@ final class GroupCommitAppenderTest {
     void lostResponseCausesNoDuplicatesIfObjectsAreStoredLocally(Loss loss) throws InterruptedException {
         FaultInjector local = new FaultInjector()
                 .local()
-                .beforeFirst(call -> call.kind() == Kind.PUT_OBJECT, () -> time.sleep(SLOW_CALL))
+                .beforeFirst(call -> call.kind() == CallType.PUT_OBJECT, () -> time.sleep(SLOW_CALL))
                 .lose(StoreCall::isHeadUpdate, 2, loss);
         Tidemark server = env.process(local, new RuntimeEnvironment(env.clock(), new Random(3), time, Runnable::run));
 
@@ -90,12 +90,12 @@ final class GroupCommitAppenderTest {
 
         assertThat(offsets).containsExactly(0L, 1L, 3L, 4L);
         assertThat(values()).containsExactly("a.0", "b.0", "b.1", "c.0", "d.0", "d.1");
-        assertThat(local.count(Kind.PUT_OBJECT)).isEqualTo(2);
+        assertThat(local.count(CallType.PUT_OBJECT)).isEqualTo(2);
     }
 
     @Test
     void waitingBatchIsUploadedAgainIfTheSweepDeletesItsObject() throws InterruptedException {
-        faults.beforeFirst(call -> faults.count(Kind.PUT_OBJECT) == 2, () -> time.sleep(SLOW_CALL.dividedBy(2)));
+        faults.beforeFirst(call -> faults.count(CallType.PUT_OBJECT) == 2, () -> time.sleep(SLOW_CALL.dividedBy(2)));
         beforeSecondUpdate(() -> env.maintain(
                 StoreInterceptor.NONE,
                 new MaintenanceRequest(Duration.ofMinutes(1), Set.of(MaintenanceStepName.SWEEP), Set.of())));
@@ -106,7 +106,7 @@ final class GroupCommitAppenderTest {
                 () -> env.passes(Duration.ofHours(2)),
                 () -> value(produce(process, 0, plain("young", 3)))));
 
-        assertThat(faults.count(Kind.PUT_OBJECT))
+        assertThat(faults.count(CallType.PUT_OBJECT))
                 .as("the old batch is stored again")
                 .isEqualTo(4);
         assertThat(values()).containsExactly("first.0", "young.0", "old.0");

@@ -11,7 +11,7 @@ import io.tidemark.record.NewRecord;
 import io.tidemark.record.ProducerIdAndSequence;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.FaultInjector;
-import io.tidemark.simulation.StoreCall.Kind;
+import io.tidemark.simulation.StoreCall.CallType;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.topic.TopicName;
 import java.util.ArrayList;
@@ -73,12 +73,12 @@ final class IdempotencyKeyTest {
         assertThat(env.process(gate).produceRecords(request(compacted, List.of(valid, entry(ANY_PARTITION, NO_KEY)))))
                 .hasSize(2)
                 .allSatisfy(answer -> assertThat(answer).isInstanceOf(ResultOrError.Failure.class));
-        assertThat(gate.count(Kind.PUT_OBJECT)).isZero();
+        assertThat(gate.count(CallType.PUT_OBJECT)).isZero();
 
         env.process(gate)
                 .produceRecords(request(compacted, List.of(valid, valid)))
                 .forEach(TopicEnvironment::value);
-        assertThat(gate.count(Kind.PUT_OBJECT)).isEqualTo(1);
+        assertThat(gate.count(CallType.PUT_OBJECT)).isEqualTo(1);
     }
 
     @Test

@@ -20,7 +20,7 @@ import io.tidemark.record.StoredRecord;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.FaultInjector.Loss;
 import io.tidemark.simulation.StoreCall;
-import io.tidemark.simulation.StoreCall.Kind;
+import io.tidemark.simulation.StoreCall.CallType;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.store.ConditionWaiter;
@@ -55,8 +55,8 @@ final class IdempotentAppendTest {
         assertThat(value(produce(restarted, 0, first))).isEqualTo(new BatchAppendResult(2, 4, Optional.empty(), 0));
         assertThat(value(produce(restarted, 0, second))).isEqualTo(new BatchAppendResult(5, 5, Optional.empty(), 0));
 
-        assertThat(gate.count(Kind.PUT_OBJECT)).isZero();
-        assertThat(gate.count(Kind.UPDATE)).isZero();
+        assertThat(gate.count(CallType.PUT_OBJECT)).isZero();
+        assertThat(gate.count(CallType.UPDATE)).isZero();
         assertThat(env.head(0).offsets().high()).isEqualTo(6);
     }
 

@@ -74,7 +74,7 @@ final class LostAppendReplyResolverTest {
     @Test
     void resolverSkipsPagesOlderThanTheAppend() {
         appendOthers(64);
-        FaultInjector pages = new FaultInjector().fail(call -> call.kind() == StoreCall.Kind.QUERY);
+        FaultInjector pages = new FaultInjector().fail(call -> call.kind() == StoreCall.CallType.QUERY);
 
         assertThat(find(pages, 64)).isEqualTo(new Result.NotAppended());
         assertThat(find(pages, 63)).as("needs the last page").isEqualTo(new Result.Unclear());

@@ -14,7 +14,7 @@ import io.tidemark.record.StoredRecord;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.FaultInjector.Loss;
 import io.tidemark.simulation.StoreCall;
-import io.tidemark.simulation.StoreCall.Kind;
+import io.tidemark.simulation.StoreCall.CallType;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TopicEnvironment;
 import java.util.List;
@@ -117,7 +117,7 @@ final class LostReplyTest {
             StoreCall lost = gate.calls().get(call - 1);
             String what = loss + " of call " + call + ", " + lost + ", " + before + " before, warm " + warm;
             trial.assertConsistent(answer, what);
-            if (lost.isHeadUpdate() || lost.kind() == Kind.PUT) {
+            if (lost.isHeadUpdate() || lost.kind() == CallType.PUT) {
                 assertThat(answer).as(what).isInstanceOf(ResultOrError.Success.class);
             }
         }

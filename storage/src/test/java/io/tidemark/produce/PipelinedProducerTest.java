@@ -14,7 +14,7 @@ import io.tidemark.record.ResultOrError;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreCall;
-import io.tidemark.simulation.StoreCall.Kind;
+import io.tidemark.simulation.StoreCall.CallType;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.store.ConditionWaiter;
@@ -82,7 +82,7 @@ final class PipelinedProducerTest {
     @Test
     void storageErrorAlsoFailsTheNextPipelinedBatch() {
         CountDownLatch bothSent = new CountDownLatch(1);
-        FaultInjector faults = new FaultInjector().beforeFirst(call -> call.kind() == Kind.PUT_OBJECT, () -> {
+        FaultInjector faults = new FaultInjector().beforeFirst(call -> call.kind() == CallType.PUT_OBJECT, () -> {
             ConditionWaiter.open(bothSent);
             throw new StoreUnavailableException(Effect.NONE, "the first object cannot be written");
         });
@@ -106,7 +106,7 @@ final class PipelinedProducerTest {
         CountDownLatch othersFailed = new CountDownLatch(1);
         AtomicInteger puts = new AtomicInteger();
         FaultInjector faults = new FaultInjector().beforeEach((call, number) -> {
-            int put = call.kind() == Kind.PUT_OBJECT ? puts.incrementAndGet() : 0;
+            int put = call.kind() == CallType.PUT_OBJECT ? puts.incrementAndGet() : 0;
             if (put == 1) {
                 ConditionWaiter.open(othersFailed);
             } else if (put == 2) {
@@ -136,7 +136,7 @@ final class PipelinedProducerTest {
 
         assertThat(offsets).containsExactly(0L, 1L, 2L, 3L, 4L, 5L, 6L);
         assertThat(env.head(0).offsets().high()).isEqualTo(7);
-        assertThat(faults.count(Kind.PUT_OBJECT)).isEqualTo(1);
+        assertThat(faults.count(CallType.PUT_OBJECT)).isEqualTo(1);
     }
 
     @Test
@@ -183,7 +183,7 @@ final class PipelinedProducerTest {
 
         @Override
         public <T> T intercept(StoreCall call, Supplier<T> action) {
-            if (call.kind() == Kind.PUT_OBJECT) {
+            if (call.kind() == CallType.PUT_OBJECT) {
                 LockSupport.parkNanos(random.nextInt(100_000));
             }
             return action.get();

@@ -16,7 +16,7 @@ import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.FaultInjector.Loss;
 import io.tidemark.simulation.StoreCall;
-import io.tidemark.simulation.StoreCall.Kind;
+import io.tidemark.simulation.StoreCall.CallType;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TopicEnvironment;
 import java.time.Duration;
@@ -50,26 +50,26 @@ final class ProduceDeadlineTest {
         assertLate(produceWithin(process, plain("a", 10)));
         assertLate(process.produceRecords(records().within(deadline)).get(0));
 
-        assertThat(gate.count(Kind.PUT_OBJECT)).isZero();
-        assertThat(gate.count(Kind.UPDATE)).isZero();
+        assertThat(gate.count(CallType.PUT_OBJECT)).isZero();
+        assertThat(gate.count(CallType.UPDATE)).isZero();
     }
 
     @Test
     void batchIsNotCommittedIfItsObjectIsStoredAfterTheDeadline() {
         FaultInjector gate = new FaultInjector();
-        StoreInterceptor slow = passingTheDeadlineAt(call -> call.kind() == Kind.PUT_OBJECT);
+        StoreInterceptor slow = passingTheDeadlineAt(call -> call.kind() == CallType.PUT_OBJECT);
 
         assertLate(produceWithin(env.process(gate.before(slow)), plain("a", 10)));
 
-        assertThat(gate.count(Kind.PUT_OBJECT)).isOne();
-        assertThat(gate.count(Kind.UPDATE)).isZero();
+        assertThat(gate.count(CallType.PUT_OBJECT)).isOne();
+        assertThat(gate.count(CallType.UPDATE)).isZero();
         assertThat(env.head(0).offsets().high()).isZero();
     }
 
     @Test
     void batchIsNotCommittedIfTheDeadlinePassesWhileTheHeadIsRead() {
         StoreInterceptor slow = passingTheDeadlineAt(
-                call -> call.kind() == Kind.GET && call.key().endsWith(" H"));
+                call -> call.kind() == CallType.GET && call.key().endsWith(" H"));
 
         assertLate(produceWithin(env.process(slow), plain("a", 10)));
 
@@ -101,7 +101,7 @@ final class ProduceDeadlineTest {
 
         value(produceWithin(env.process(gate.before(slow)), plain("a", 10)));
 
-        assertThat(gate.count(Kind.PUT)).as("due entries").isOne();
+        assertThat(gate.count(CallType.PUT)).as("due entries").isOne();
     }
 
     @Test

@@ -10,7 +10,7 @@ import io.tidemark.record.StoredRecord;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.FaultInjector.Loss;
 import io.tidemark.simulation.StoreCall;
-import io.tidemark.simulation.StoreCall.Kind;
+import io.tidemark.simulation.StoreCall.CallType;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.simulation.VirtualTime;
 import io.tidemark.store.RuntimeEnvironment;
@@ -95,7 +95,7 @@ final class TableTimeoutTest {
 
     /** Makes each put and update time out during the outage. About half of them still take effect. */
     private Optional<Loss> timeOutDuringOutage(StoreCall call) {
-        boolean isWrite = call.kind() == Kind.PUT || call.kind() == Kind.UPDATE;
+        boolean isWrite = call.kind() == CallType.PUT || call.kind() == CallType.UPDATE;
         if (!isWrite || !late) {
             time.sleep(USUAL_CALL);
             return Optional.empty();

@@ -250,7 +250,7 @@ public final class FaultInjector implements StoreInterceptor {
         return calls.size();
     }
 
-    public synchronized long count(StoreCall.Kind kind) {
+    public synchronized long count(StoreCall.CallType kind) {
         return calls.stream().filter(call -> call.kind() == kind).count();
     }
 

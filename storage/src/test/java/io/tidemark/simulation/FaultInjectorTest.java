@@ -2,7 +2,7 @@ package io.tidemark.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.simulation.StoreCall.Kind;
+import io.tidemark.simulation.StoreCall.CallType;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoreUnavailableException.Effect;
 import java.util.EnumMap;
@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Test;
 
 final class FaultInjectorTest {
     private static final int CALLS = 3_000;
-    private static final StoreCall WRITE = new StoreCall(Kind.UPDATE, "p s");
-    private static final StoreCall READ = new StoreCall(Kind.GET, "p s");
+    private static final StoreCall WRITE = new StoreCall(CallType.UPDATE, "p s");
+    private static final StoreCall READ = new StoreCall(CallType.GET, "p s");
 
     private final FaultInjector faults = new FaultInjector().loseAtRandom(new SplittableRandom(5), 3);
     private int applied;

@@ -1,6 +1,6 @@
 package io.tidemark.simulation;
 
-import io.tidemark.simulation.StoreCall.Kind;
+import io.tidemark.simulation.StoreCall.CallType;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;
@@ -29,39 +29,39 @@ public final class InterceptedItemStore implements ItemStore {
 
     @Override
     public Optional<Item> get(ItemKey key) {
-        return interceptor.intercept(StoreCall.of(Kind.GET, key), () -> items.get(key));
+        return interceptor.intercept(StoreCall.of(CallType.GET, key), () -> items.get(key));
     }
 
     @Override
     public Map<ItemKey, Item> getAll(Set<ItemKey> keys) {
         ItemKey first = Collections.min(keys);
-        return interceptor.intercept(StoreCall.of(Kind.GET_ALL, first), () -> items.getAll(keys));
+        return interceptor.intercept(StoreCall.of(CallType.GET_ALL, first), () -> items.getAll(keys));
     }
 
     @Override
     public Instant now(Clock processClock) {
         return interceptor.intercept(
-                StoreCall.of(Kind.GET, new ItemKey("now", "clock")), () -> items.now(processClock));
+                StoreCall.of(CallType.GET, new ItemKey("now", "clock")), () -> items.now(processClock));
     }
 
     @Override
     public ItemQueryResult query(ItemRangeQuery range) {
         return interceptor.intercept(
-                StoreCall.of(Kind.QUERY, new ItemKey(range.partition(), range.from())), () -> items.query(range));
+                StoreCall.of(CallType.QUERY, new ItemKey(range.partition(), range.from())), () -> items.query(range));
     }
 
     @Override
     public ConditionalWriteResult<Item> put(ItemKey key, Item item, List<ItemCondition> conditions) {
-        return interceptor.intercept(StoreCall.of(Kind.PUT, key), () -> items.put(key, item, conditions));
+        return interceptor.intercept(StoreCall.of(CallType.PUT, key), () -> items.put(key, item, conditions));
     }
 
     @Override
     public ConditionalWriteResult<Item> delete(ItemKey key, List<ItemCondition> conditions) {
-        return interceptor.intercept(StoreCall.of(Kind.DELETE, key), () -> items.delete(key, conditions));
+        return interceptor.intercept(StoreCall.of(CallType.DELETE, key), () -> items.delete(key, conditions));
     }
 
     @Override
     public ConditionalWriteResult<Item> update(ItemKey key, ItemUpdate update) {
-        return interceptor.intercept(StoreCall.of(Kind.UPDATE, key), () -> items.update(key, update));
+        return interceptor.intercept(StoreCall.of(CallType.UPDATE, key), () -> items.update(key, update));
     }
 }

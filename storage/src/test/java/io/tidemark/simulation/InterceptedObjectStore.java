@@ -1,7 +1,7 @@
 package io.tidemark.simulation;
 
 import io.tidemark.record.Bytes;
-import io.tidemark.simulation.StoreCall.Kind;
+import io.tidemark.simulation.StoreCall.CallType;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.ObjectWriter;
 import io.tidemark.store.StoredObject;
@@ -23,12 +23,13 @@ public final class InterceptedObjectStore implements ObjectStore {
 
     @Override
     public boolean putIfAbsent(String key, Bytes content) {
-        return interceptor.intercept(new StoreCall(Kind.PUT_OBJECT, key), () -> objects.putIfAbsent(key, content));
+        return interceptor.intercept(new StoreCall(CallType.PUT_OBJECT, key), () -> objects.putIfAbsent(key, content));
     }
 
     @Override
     public ObjectWriter write(String key) {
-        ObjectWriter writer = interceptor.intercept(new StoreCall(Kind.BEGIN_OBJECT, key), () -> objects.write(key));
+        ObjectWriter writer =
+                interceptor.intercept(new StoreCall(CallType.BEGIN_OBJECT, key), () -> objects.write(key));
         return new ObjectWriter() {
             @Override
             public void append(Bytes part) {
@@ -37,7 +38,7 @@ public final class InterceptedObjectStore implements ObjectStore {
 
             @Override
             public boolean commitIfAbsent() {
-                return interceptor.intercept(new StoreCall(Kind.PUT_OBJECT, key), writer::commitIfAbsent);
+                return interceptor.intercept(new StoreCall(CallType.PUT_OBJECT, key), writer::commitIfAbsent);
             }
 
             @Override
@@ -49,7 +50,7 @@ public final class InterceptedObjectStore implements ObjectStore {
 
     @Override
     public Optional<Bytes> get(String key, long position, int length) {
-        return interceptor.intercept(new StoreCall(Kind.GET_OBJECT, key), () -> objects.get(key, position, length));
+        return interceptor.intercept(new StoreCall(CallType.GET_OBJECT, key), () -> objects.get(key, position, length));
     }
 
     @Override
@@ -60,12 +61,12 @@ public final class InterceptedObjectStore implements ObjectStore {
     @Override
     public List<StoredObject> list(String prefix, String after, int limit) {
         return interceptor.intercept(
-                new StoreCall(Kind.LIST_OBJECTS, prefix), () -> objects.list(prefix, after, limit));
+                new StoreCall(CallType.LIST_OBJECTS, prefix), () -> objects.list(prefix, after, limit));
     }
 
     @Override
     public void delete(List<String> keys) {
-        interceptor.intercept(new StoreCall(Kind.DELETE_OBJECTS, String.join(" ", keys)), () -> {
+        interceptor.intercept(new StoreCall(CallType.DELETE_OBJECTS, String.join(" ", keys)), () -> {
             objects.delete(keys);
             return keys.size();
         });

@@ -8,8 +8,8 @@ import java.util.Locale;
  *
  * @param key partition key and sort key of an item, or key of an object
  */
-public record StoreCall(Kind kind, String key) {
-    public enum Kind {
+public record StoreCall(CallType kind, String key) {
+    public enum CallType {
         GET,
         GET_ALL,
         QUERY,
@@ -27,17 +27,17 @@ public record StoreCall(Kind kind, String key) {
      * Describes a call that reads or writes the item with this key. If the item holds a small object, the call counts
      * as an object call. For example, GET becomes GET_OBJECT.
      */
-    static StoreCall of(Kind kind, ItemKey key) {
+    static StoreCall of(CallType kind, ItemKey key) {
         boolean isObject = key.partitionKey().startsWith("D#");
         return new StoreCall(isObject ? ofObject(kind) : kind, key.partitionKey() + " " + key.sortKey());
     }
 
-    private static Kind ofObject(Kind kind) {
+    private static CallType ofObject(CallType kind) {
         return switch (kind) {
-            case GET, GET_ALL -> Kind.GET_OBJECT;
-            case QUERY -> Kind.LIST_OBJECTS;
-            case PUT -> Kind.PUT_OBJECT;
-            case DELETE -> Kind.DELETE_OBJECTS;
+            case GET, GET_ALL -> CallType.GET_OBJECT;
+            case QUERY -> CallType.LIST_OBJECTS;
+            case PUT -> CallType.PUT_OBJECT;
+            case DELETE -> CallType.DELETE_OBJECTS;
             default -> throw new IllegalArgumentException(kind + " of an object");
         };
     }
@@ -67,7 +67,7 @@ public record StoreCall(Kind kind, String key) {
      * consumers.
      */
     public boolean isHeadUpdate() {
-        return kind == Kind.UPDATE && key.endsWith(" H");
+        return kind == CallType.UPDATE && key.endsWith(" H");
     }
 
     @Override

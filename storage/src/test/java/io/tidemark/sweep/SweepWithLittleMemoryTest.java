@@ -43,7 +43,7 @@ final class SweepWithLittleMemoryTest {
         env.create("orders", 1);
         env.garbage(Duration.ofHours(2));
         FaultInjector faults =
-                new FaultInjector().beforeFirst(call -> call.kind() == StoreCall.Kind.LIST_OBJECTS, env::swept);
+                new FaultInjector().beforeFirst(call -> call.kind() == StoreCall.CallType.LIST_OBJECTS, env::swept);
         OrphanObjectSweep overtaken =
                 new OrphanObjectSweep(env.objects(faults), env.items(), env.environment(), OrphanObjectSweep.MIN_GRACE);
 

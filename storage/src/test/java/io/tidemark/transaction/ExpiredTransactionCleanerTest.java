@@ -227,7 +227,9 @@ final class ExpiredTransactionCleanerTest {
         TestTransactionalProducer client = TestTransactionalProducer.started(process);
         FaultInjector faults = new FaultInjector()
                 .beforeFirst(
-                        call -> call.kind() == StoreCall.Kind.PUT && call.key().startsWith("X#"), () -> {
+                        call -> call.kind() == StoreCall.CallType.PUT
+                                && call.key().startsWith("X#"),
+                        () -> {
                             env.clock().advance(TestTransactionalProducer.TIMEOUT);
                             maintain();
                         });
@@ -305,6 +307,6 @@ final class ExpiredTransactionCleanerTest {
     }
 
     private static boolean changesTheCoordinator(StoreCall call) {
-        return call.kind() == StoreCall.Kind.PUT && call.key().startsWith("X#");
+        return call.kind() == StoreCall.CallType.PUT && call.key().startsWith("X#");
     }
 }

@@ -140,7 +140,8 @@ final class TransactionCoordinatorTest {
         TestTransactionalProducer other = first.on(env.process());
         FaultInjector faults = new FaultInjector()
                 .beforeFirst(
-                        call -> call.kind() == StoreCall.Kind.PUT && call.key().startsWith("X#"),
+                        call -> call.kind() == StoreCall.CallType.PUT
+                                && call.key().startsWith("X#"),
                         () -> assertThat(value(other.init())).hasToString("0.1"));
 
         assertThat(error(first.on(env.process(faults)).init())).isEqualTo(KafkaError.CONCURRENT_TRANSACTIONS);
@@ -214,7 +215,7 @@ final class TransactionCoordinatorTest {
                 assertThat(calls).filteredOn(StoreCall::isHeadUpdate).hasSize(2 * headUpdates);
                 assertThat(calls).filteredOn(call -> call.key().contains(" A#")).hasSize(2 * abortedItems);
                 assertThat(calls)
-                        .filteredOn(call -> call.kind() == StoreCall.Kind.PUT_OBJECT)
+                        .filteredOn(call -> call.kind() == StoreCall.CallType.PUT_OBJECT)
                         .hasSize(1);
                 assertThat(calls).hasSize(3 + 2 * headUpdates + 2 * abortedItems + 1);
             }
@@ -231,7 +232,7 @@ final class TransactionCoordinatorTest {
 
         assertThat(faults.calls().subList(before, faults.calls().size()))
                 .extracting(StoreCall::kind)
-                .containsExactly(StoreCall.Kind.PUT_OBJECT, StoreCall.Kind.UPDATE);
+                .containsExactly(StoreCall.CallType.PUT_OBJECT, StoreCall.CallType.UPDATE);
     }
 
     @Test

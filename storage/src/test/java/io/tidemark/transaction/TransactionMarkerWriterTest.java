@@ -21,7 +21,7 @@ import io.tidemark.record.StoredBatch;
 import io.tidemark.record.TransactionResult;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreCall;
-import io.tidemark.simulation.StoreCall.Kind;
+import io.tidemark.simulation.StoreCall.CallType;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.simulation.TransactionWritingProcess;
 import io.tidemark.store.ItemQueryResult;
@@ -46,16 +46,16 @@ final class TransactionMarkerWriterTest {
         TransactionWritingProcess newProcess = new TransactionWritingProcess(env, counted);
         // Load the topic into the cache now, so that reading it does not add to the store calls counted below.
         newProcess.commit(0, OTHER);
-        long reads = counted.count(Kind.GET);
-        long updates = counted.count(Kind.UPDATE);
+        long reads = counted.count(CallType.GET);
+        long updates = counted.count(CallType.UPDATE);
 
         newProcess.commit(0, FIRST);
-        assertThat(counted.count(Kind.UPDATE)).isEqualTo(updates + 1);
+        assertThat(counted.count(CallType.UPDATE)).isEqualTo(updates + 1);
         newProcess.abort(1, FIRST);
-        assertThat(counted.count(Kind.UPDATE)).isEqualTo(updates + 3);
-        assertThat(counted.count(Kind.PUT)).isEqualTo(1);
-        assertThat(counted.count(Kind.GET)).isEqualTo(reads);
-        assertThat(counted.count(Kind.QUERY)).isZero();
+        assertThat(counted.count(CallType.UPDATE)).isEqualTo(updates + 3);
+        assertThat(counted.count(CallType.PUT)).isEqualTo(1);
+        assertThat(counted.count(CallType.GET)).isEqualTo(reads);
+        assertThat(counted.count(CallType.QUERY)).isZero();
         assertThat(env.head(0).transactions()).isEqualTo(OpenTransactions.NONE);
         assertThat(env.head(1).transactions()).isEqualTo(OpenTransactions.NONE);
     }
@@ -87,7 +87,7 @@ final class TransactionMarkerWriterTest {
     @Test
     void lastStableOffsetDoesNotAdvanceUntilTheAbortCompletes() {
         value(process.write(0, FIRST, 0));
-        FaultInjector faults = new FaultInjector().fail(call -> call.kind() == Kind.PUT);
+        FaultInjector faults = new FaultInjector().fail(call -> call.kind() == CallType.PUT);
         TransactionWritingProcess failing = new TransactionWritingProcess(env, faults);
 
         assertThatThrownBy(() -> failing.abort(0, FIRST)).hasMessageContaining("blocked");
@@ -221,7 +221,7 @@ final class TransactionMarkerWriterTest {
     void commitFailsIfTransactionAlreadyHasAnAbortMarker() {
         value(process.write(0, FIRST, 0));
         TransactionWritingProcess failing =
-                new TransactionWritingProcess(env, new FaultInjector().fail(call -> call.kind() == Kind.PUT));
+                new TransactionWritingProcess(env, new FaultInjector().fail(call -> call.kind() == CallType.PUT));
         assertThatThrownBy(() -> failing.abort(0, FIRST)).hasMessageContaining("blocked");
 
         assertThatThrownBy(() -> process.commit(0, FIRST))

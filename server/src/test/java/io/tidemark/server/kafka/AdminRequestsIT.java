@@ -74,7 +74,7 @@ final class AdminRequestsIT {
 
     @Test
     void requestForAllTopicsClosesTheConnectionIfTheStoreFails() throws Exception {
-        FaultInjector outage = new FaultInjector().fail(call -> call.kind() == StoreCall.Kind.QUERY);
+        FaultInjector outage = new FaultInjector().fail(call -> call.kind() == StoreCall.CallType.QUERY);
         try (TestServer failing = new TestServer(NetworkLimits.DEFAULT, outage);
                 RawClient client = new RawClient(failing.port())) {
             client.send(MetadataRequest.Builder.allTopics().build());

@@ -62,7 +62,7 @@ final class AlterConfigsIT {
         TopicAdmin other = server.process().topics();
         List<TopicConfigChange> changes = List.of(TopicConfigChange.set(POLICY, "delete"));
         faults.beforeFirst(
-                call -> call.kind() == StoreCall.Kind.UPDATE,
+                call -> call.kind() == StoreCall.CallType.UPDATE,
                 () -> other.alterConfigs(new TopicName(TOPIC.name()), changes));
 
         alter(OpType.APPEND, POLICY, "compact");

@@ -69,7 +69,7 @@ final class ClosedConnectionIT {
     void delayedCommitOfDisconnectedClientDoesNotCommitItsNextTransaction() throws IOException {
         // After this request, the server has the transaction in its cache, and commits without a read.
         assertThat(call(requests.addPartition(3, 1))).containsOnlyKeys(Errors.NONE);
-        sendAndDisconnectDuring(StoreCall.Kind.PUT, requests.commit(4));
+        sendAndDisconnectDuring(StoreCall.CallType.PUT, requests.commit(4));
         value(otherProcess.endTransaction(
                 new EndTransactionRequest(NAME, producer.producerId(), producer.epoch(), true, false)));
         openTransaction();
@@ -79,13 +79,13 @@ final class ClosedConnectionIT {
 
     @Test
     void commitHasNoEffectIfClientDisconnectsDuringStoreRead() throws IOException {
-        sendAndDisconnectDuring(StoreCall.Kind.GET, requests.commit(4));
+        sendAndDisconnectDuring(StoreCall.CallType.GET, requests.commit(4));
         assertRequestEndsWithoutEffect();
     }
 
     @Test
     void addPartitionsHasNoEffectIfClientDisconnectsDuringStoreRead() throws IOException {
-        sendAndDisconnectDuring(StoreCall.Kind.GET, requests.addPartition(3, 1));
+        sendAndDisconnectDuring(StoreCall.CallType.GET, requests.addPartition(3, 1));
         assertRequestEndsWithoutEffect();
     }
 
@@ -93,19 +93,19 @@ final class ClosedConnectionIT {
     void addOffsetsHasNoEffectIfClientDisconnectsDuringStoreRead() throws IOException {
         // This request creates __consumer_offsets.
         call(new FindCoordinatorRequest.Builder(new FindCoordinatorRequestData().setKey(NAME)).build((short) 3));
-        sendAndDisconnectDuring(StoreCall.Kind.GET, requests.addOffsets(3));
+        sendAndDisconnectDuring(StoreCall.CallType.GET, requests.addOffsets(3));
         assertRequestEndsWithoutEffect();
     }
 
     @Test
     void initProducerIdHasNoEffectIfClientDisconnectsDuringStoreRead() throws IOException {
-        sendAndDisconnectDuring(StoreCall.Kind.GET, OlderClientRequests.initProducerId(NAME));
+        sendAndDisconnectDuring(StoreCall.CallType.GET, OlderClientRequests.initProducerId(NAME));
         assertRequestEndsWithoutEffect();
     }
 
     @Test
     void produceHasNoEffectIfClientDisconnectsDuringStoreRead() throws IOException {
-        sendAndDisconnectDuring(StoreCall.Kind.GET, requests.produce(9, 0));
+        sendAndDisconnectDuring(StoreCall.CallType.GET, requests.produce(9, 0));
         assertRequestEndsWithoutEffect();
     }
 
@@ -119,7 +119,7 @@ final class ClosedConnectionIT {
      * Sends the request, and blocks the server's first read (GET) or write (PUT) of the stored transaction. Then
      * disconnects the client.
      */
-    private void sendAndDisconnectDuring(StoreCall.Kind kind, AbstractRequest request) throws IOException {
+    private void sendAndDisconnectDuring(StoreCall.CallType kind, AbstractRequest request) throws IOException {
         store.beforeFirst(
                 call -> call.kind() == kind && call.isFor(TRANSACTION_KEY), () -> ConditionWaiter.open(storeMayAnswer));
         try (RawClient client = new RawClient(server.port())) {

@@ -46,7 +46,7 @@ final class ExpiredServerHeartbeatIT {
     private static final int TIMEOUT_MS = 600_000;
 
     private final FaultInjector failingHeartbeats = new FaultInjector()
-            .fail(call -> call.kind() == StoreCall.Kind.UPDATE && call.isFor(ServerRegistrationItem.key(1)));
+            .fail(call -> call.kind() == StoreCall.CallType.UPDATE && call.isFor(ServerRegistrationItem.key(1)));
 
     @Test
     void transactionalRequestsGetRetriableErrorsIfServerHeartbeatIsStale() throws Exception {

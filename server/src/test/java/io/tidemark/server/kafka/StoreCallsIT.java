@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.server.kafka.network.NetworkLimits;
 import io.tidemark.simulation.StoreCall;
-import io.tidemark.simulation.StoreCall.Kind;
+import io.tidemark.simulation.StoreCall.CallType;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.store.ConditionWaiter;
 import io.tidemark.store.SeededTestRunner;
@@ -42,8 +42,8 @@ final class StoreCallsIT {
 
     /** Counts the server's store calls by kind, such as GET or PUT. */
     private static final class CallCounter implements StoreInterceptor {
-        private final Map<Kind, Integer> calls = new ConcurrentHashMap<>();
-        private final Set<Kind> callsOfNetworkThread = ConcurrentHashMap.newKeySet();
+        private final Map<CallType, Integer> calls = new ConcurrentHashMap<>();
+        private final Set<CallType> callsOfNetworkThread = ConcurrentHashMap.newKeySet();
         private boolean isLocal;
 
         @Override
@@ -60,7 +60,7 @@ final class StoreCallsIT {
             return action.get();
         }
 
-        int count(Kind kind) {
+        int count(CallType kind) {
             return calls.getOrDefault(kind, 0);
         }
     }
@@ -74,7 +74,7 @@ final class StoreCallsIT {
 
         @Override
         public <T> T intercept(StoreCall call, Supplier<T> action) {
-            if (call.kind() == Kind.PUT_OBJECT) {
+            if (call.kind() == CallType.PUT_OBJECT) {
                 begun.countDown();
                 try {
                     assertThat(begun.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
@@ -117,8 +117,8 @@ final class StoreCallsIT {
                 assertThat(consumer.poll(Duration.ofSeconds(TIMEOUT_SECONDS))).hasSize(1);
             }
         }
-        assertThat(calls.count(Kind.PUT_OBJECT)).isEqualTo(10);
-        assertThat(calls.count(Kind.GET_OBJECT)).isZero();
+        assertThat(calls.count(CallType.PUT_OBJECT)).isEqualTo(10);
+        assertThat(calls.count(CallType.GET_OBJECT)).isZero();
     }
 
     @ParameterizedTest
@@ -140,7 +140,7 @@ final class StoreCallsIT {
 
             consumer.call(fetchOfOneBatch(partition, 0));
             if (!hasLocalStores) {
-                ConditionWaiter.holds("the second batch is prefetched", () -> calls.count(Kind.GET_OBJECT) >= 2);
+                ConditionWaiter.holds("the second batch is prefetched", () -> calls.count(CallType.GET_OBJECT) >= 2);
             }
             for (int offset = 1; offset < 4; offset++) {
                 FetchResponse answer = (FetchResponse) consumer.call(fetchOfOneBatch(partition, offset));
@@ -155,10 +155,11 @@ final class StoreCallsIT {
             }
         }
 
-        assertThat(calls.count(Kind.GET_OBJECT)).isEqualTo(4);
+        assertThat(calls.count(CallType.GET_OBJECT)).isEqualTo(4);
         // The server's network thread may read local stores itself. It must not call remote stores, because waiting for
         // AWS would block other connections.
-        assertThat(calls.callsOfNetworkThread).isEqualTo(hasLocalStores ? Set.of(Kind.GET, Kind.GET_OBJECT) : Set.of());
+        assertThat(calls.callsOfNetworkThread)
+                .isEqualTo(hasLocalStores ? Set.of(CallType.GET, CallType.GET_OBJECT) : Set.of());
     }
 
     @ParameterizedTest
@@ -190,7 +191,7 @@ final class StoreCallsIT {
 
             consumer.call(fetch(fetched, batches, batches * bytesPerBatch));
 
-            assertThat(calls.callsOfNetworkThread.contains(Kind.GET)).isEqualTo(usesNetworkThread);
+            assertThat(calls.callsOfNetworkThread.contains(CallType.GET)).isEqualTo(usesNetworkThread);
         }
     }
 
@@ -231,7 +232,7 @@ final class StoreCallsIT {
         // While a fetch waits, the server polls all its partitions with one GET_ALL call. It polls once per second,
         // plus 3 more times per second during the first 8 seconds.
         int expected = idleSeconds + 3 * Math.min(idleSeconds, 8);
-        assertThat(calls.count(Kind.GET_ALL)).isBetween(expected / 4 + 1, expected + 4);
-        assertThat(calls.count(Kind.GET)).isLessThan(10);
+        assertThat(calls.count(CallType.GET_ALL)).isBetween(expected / 4 + 1, expected + 4);
+        assertThat(calls.count(CallType.GET)).isLessThan(10);
     }
 }

@@ -69,7 +69,8 @@ final class SimulatedFunction {
     SubscriberInvoker calledBy(SimulatedProcess process) {
         return (function, records) -> {
             try {
-                return process.callOutside(new StoreCall(StoreCall.Kind.PUT_OBJECT, "function"), () -> handle(records));
+                return process.callOutside(
+                        new StoreCall(StoreCall.CallType.PUT_OBJECT, "function"), () -> handle(records));
             } catch (StoreUnavailableException e) {
                 return new SubscriberInvoker.Answer.Unavailable("lost", e.effect() == Effect.UNKNOWN);
             }

@@ -9,7 +9,7 @@ import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreCall;
-import io.tidemark.simulation.StoreCall.Kind;
+import io.tidemark.simulation.StoreCall.CallType;
 import io.tidemark.simulation.TopicEnvironment;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -40,7 +40,7 @@ final class ProduceQueueTest {
 
         assertThat(calls.calls().subList(before, calls.count()))
                 .extracting(StoreCall::kind)
-                .containsExactly(Kind.PUT_OBJECT, Kind.UPDATE);
+                .containsExactly(CallType.PUT_OBJECT, CallType.UPDATE);
     }
 
     @Test
@@ -58,7 +58,7 @@ final class ProduceQueueTest {
         assertThat(send(queue(Duration.ofDays(1)), 4, ProduceQueue.FULL_GROUP_BYTES))
                 .containsExactly(0L, 1L, 2L, 3L);
 
-        assertThat(calls.count(Kind.PUT_OBJECT)).isEqualTo(4);
+        assertThat(calls.count(CallType.PUT_OBJECT)).isEqualTo(4);
     }
 
     @Test
