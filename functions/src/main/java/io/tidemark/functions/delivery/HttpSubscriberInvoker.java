@@ -109,7 +109,7 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
         return LambdaKafkaEventCodec.answer(response.body(), records);
     }
 
-    /** Creates the HTTP client at the first delivery. It loads TLS certificates, which would slow the server's start. */
+    /** Creates the HTTP client at the first delivery. Loading its TLS certificates would delay the start. */
     private static final class LazyClient {
         private static final HttpClient HTTP = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
