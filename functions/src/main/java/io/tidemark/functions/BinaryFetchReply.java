@@ -62,7 +62,7 @@ final class BinaryFetchReply {
                                 .collect(joining(",")));
     }
 
-    /** Returns the aborted transactions that a client must know if the response ends just before {@code offset}. */
+    /** Returns the aborted transactions that begin before {@code offset}. Clients use them to skip aborted records. */
     private static List<AbortedRecords> aborted(FetchedBatches fetched, long offset) {
         return fetched.abortedTransactions().stream()
                 .filter(transaction -> transaction.firstOffset() < offset)

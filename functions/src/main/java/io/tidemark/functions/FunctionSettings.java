@@ -24,8 +24,8 @@ import java.util.stream.Stream;
  * @param handler the name of the handler that this process runs
  * @param clusterId the id of the cluster in URLs
  * @param commitMargin a write to the log must start at least this long before Lambda's timeout
- * @param maintenanceMargin maintenance stops starting steps this long before Lambda's timeout. The margin is limited to
- *     half of the invocation's time.
+ * @param maintenanceMargin maintenance starts no new work if less than this time is left until Lambda's timeout.
+ *     However, maintenance always gets at least half of the invocation's time.
  * @param metrics the formatter for metrics; absent if no metrics are sent
  */
 record FunctionSettings(
@@ -73,10 +73,7 @@ record FunctionSettings(
     private static final Pattern TABLE_NAME = Pattern.compile("[A-Za-z0-9_.-]{3,255}");
     private static final Pattern BUCKET_NAME = Pattern.compile("[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]");
 
-    /**
-     * Pattern for the name of an AWS region. It allows only characters of host names, because AWS's host names contain
-     * the region.
-     */
+    /** Pattern for an AWS region such as {@code eu-central-1}. The name must be valid as part of a host name. */
     private static final Pattern REGION_NAME = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
 
     private static final int MIN_TIME_MS = 100;

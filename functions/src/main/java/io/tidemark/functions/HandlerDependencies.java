@@ -26,8 +26,8 @@ import java.util.regex.Pattern;
  *
  * @param clusterId the id of the cluster in URLs: 1 to 64 letters, digits, '-' or '_'
  * @param clock gives the current time, which becomes the timestamp of records without a timestamp
- * @param maintenanceMargin maintenance stops starting steps this long before Lambda's timeout. The margin is limited to
- *     half of the invocation's time.
+ * @param maintenanceMargin maintenance starts no new work if less than this time is left until Lambda's timeout.
+ *     However, maintenance always gets at least half of the invocation's time.
  * @param delivery which subscriber functions are allowed, and how to invoke them
  */
 public record HandlerDependencies(

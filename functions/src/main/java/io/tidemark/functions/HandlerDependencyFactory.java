@@ -42,9 +42,10 @@ final class HandlerDependencyFactory {
     private Optional<SnapStartHooks> snapStartHooks = Optional.empty();
 
     /**
-     * Registers the SnapStart hooks at startup. Do not remove the unused parameter {@code service}: to pass it, Quarkus
-     * must create the {@link HandlerDependencies} now. An invalid setting therefore fails at startup, not at the first
-     * request.
+     * Registers the SnapStart hooks at startup.
+     *
+     * @param service unused, but do not remove it. It forces Quarkus to create the {@link HandlerDependencies} now. So
+     *     an invalid setting fails at startup, not at the first request.
      */
     void start(@Observes StartupEvent event, HandlerDependencies service) {
         snapStartHooks.ifPresent(Core.getGlobalContext()::register);

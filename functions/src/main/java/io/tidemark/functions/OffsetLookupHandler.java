@@ -31,8 +31,9 @@ public final class OffsetLookupHandler implements RequestHandler<APIGatewayV2HTT
     private static final String AT_TIMESTAMP = "timestamp";
 
     /**
-     * Allowed values of the query parameter {@code offset_type}, each with its number in Kafka's ListOffsets request.
-     * Kafka has no number for "earliest_and_latest" and "timestamp", so their 0 has no meaning.
+     * Maps each allowed value of the query parameter {@code offset_type} to its special timestamp in Kafka's
+     * ListOffsets request. "earliest_and_latest" and "timestamp" have no special timestamp; they map to 0 as a
+     * placeholder.
      */
     private static final Map<String, Long> TYPES = Map.of(
             BOTH,

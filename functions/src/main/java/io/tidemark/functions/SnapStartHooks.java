@@ -9,8 +9,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Hooks that Lambda's SnapStart runs before a snapshot and after a restore.
  *
- * <p>Each restored process reserves new producer ids. Otherwise, processes from the same snapshot would assign the same
- * ids.
+ * <p>A process reserves a range of producer ids in advance, and later assigns them to producers. After a restore, it
+ * drops that range. Otherwise, all processes from the same snapshot would assign the same ids.
  *
  * <p>Other state from the snapshot needs no reset. Random numbers differ between processes, because they come from the
  * operating system. Old cache entries, connections and credentials expire and are replaced.

@@ -32,8 +32,9 @@ import org.junit.jupiter.api.Test;
 /**
  * Tests that scheduled invocations without work are cheap: no logs, no metrics, and few or no store requests.
  *
- * <p>There are two kinds (see infra/modules/tidemark/schedule.tf). Maintenance runs every minute, even if the log is
- * idle. Each HTTP function gets an empty event once a day, because Lambda deactivates unused SnapStart versions.
+ * <p>Two kinds of schedule are tested (see infra/modules/tidemark/schedule.tf). One runs maintenance every minute, even
+ * if the log is idle. The other sends each HTTP function an empty event once a day. Without it, Lambda would deactivate
+ * unused SnapStart functions.
  */
 class DailyEmptyEventTest {
     private static final Logger LOG = Logger.getLogger("io.tidemark");
@@ -69,7 +70,10 @@ class DailyEmptyEventTest {
         assertThat(metricLines).isEmpty();
     }
 
-    /** Maintenance runs every minute, so its store reads cost money even if the log is idle. */
+    /**
+     * Maintenance runs every minute, so its reads cost money even if the log is idle. Each run reads all 16 shards of
+     * the queue of maintenance tasks.
+     */
     @Test
     void idleMaintenanceCostsOnlySixteenReadUnits() {
         MaintenanceHandler maintenance = new MaintenanceHandler(service);

@@ -235,8 +235,8 @@ class FetchHandlerTest {
     }
 
     /**
-     * Both records are stored in one batch, which is too large for a binary response (status 413). The client must
-     * still be able to fetch each record as JSON.
+     * Stores a record of the maximum size and a second record in one batch. This batch is too large for a binary
+     * response (status 413). The client must still be able to fetch each record as JSON.
      */
     @Test
     void largestAllowedRecordCanBeFetchedAsJson() {

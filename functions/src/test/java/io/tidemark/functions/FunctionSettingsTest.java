@@ -85,7 +85,7 @@ class FunctionSettingsTest {
     }
 
     @Test
-    void shortTimeoutPerStoreAttemptAlsoLowersTheConnectTimeout() {
+    void timeoutOf100MsPerAwsAttemptAlsoLowersTheConnectTimeout() {
         assertThat(((StoreLocation.AwsLocation) FunctionSettings.of(with("TIDEMARK_STORE_ATTEMPT_MS", "100"))
                                 .stores())
                         .settings()
@@ -95,7 +95,7 @@ class FunctionSettingsTest {
     }
 
     @Test
-    void longTimeoutPerStoreAttemptAlsoRaisesTheTimeoutOfTheWholeCall() {
+    void timeoutOf20SecondsPerAwsAttemptAlsoRaisesTheTotalTimeout() {
         assertThat(((StoreLocation.AwsLocation) FunctionSettings.of(with("TIDEMARK_STORE_ATTEMPT_MS", "20000"))
                                 .stores())
                         .settings()

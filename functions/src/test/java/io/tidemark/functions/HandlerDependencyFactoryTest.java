@@ -14,7 +14,7 @@ class HandlerDependencyFactoryTest {
     private Path directory;
 
     @Test
-    void embeddedStoreCanBeReopenedAfterClose() {
+    void localDataDirectoryCanBeOpenedAgainAfterTheFactoryIsClosed() {
         Map<String, String> variables =
                 Map.of("QUARKUS_LAMBDA_HANDLER", "admin", "TIDEMARK_STORE", "embedded:" + directory.resolve("data"));
         for (int i = 0; i < 2; i++) {

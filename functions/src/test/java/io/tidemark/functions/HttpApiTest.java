@@ -171,7 +171,7 @@ class HttpApiTest {
     }
 
     @Test
-    void corruptBatchExceptionReturns503WithKafkaErrorCorruptMessage() {
+    void corruptBatchInTheStoreReturns503WithKafkaErrorCorruptMessage() {
         APIGatewayV2HTTPResponse response = failing(new CorruptBatchException(KafkaError.CORRUPT_MESSAGE, "CRC at 5"));
         assertThat(response.getStatusCode()).isEqualTo(503);
         assertThat(StrictJsonMapper.read(response.getBody()).path("kafka_error").textValue())

@@ -60,7 +60,7 @@ class IdempotencyKeyHeaderTest {
     }
 
     @Test
-    void retryWithSameIdempotencyKeyWritesOnlyTheMissingPartitions() {
+    void retryWithSameIdempotencyKeySkipsPartitionsThatWereAlreadyWritten() {
         send("/records", "order 9", "{\"partition_id\":0}");
         send("/records", "order 9", TWO_PARTITIONS);
         send("/records", "order 9", TWO_PARTITIONS);

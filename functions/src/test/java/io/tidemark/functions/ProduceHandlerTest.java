@@ -189,7 +189,7 @@ class ProduceHandlerTest {
     }
 
     @Test
-    void incompleteBinaryBatchIsRejectedWithKafkasError() {
+    void incompleteBinaryBatchReturns422WithKafkaErrorInvalidRecord() {
         byte[] batch = BatchWriter.write(List.of(record("a")), CompressionCodec.UNCOMPRESSED, Optional.empty(), false)
                 .slice(0, 60)
                 .toByteArray();
@@ -209,7 +209,7 @@ class ProduceHandlerTest {
     }
 
     @Test
-    void repeatedIdempotentRequestReturnsTheSameOffsetsAndStoresNothing() {
+    void repeatedIdempotentRequestReturnsTheSameOffsetsAndStoresNoDuplicates() {
         String body =
                 "{\"partition_id\":0,\"producer_id\":5,\"producer_epoch\":0,\"base_sequence\":0}{\"partition_id\":0}";
         List<JsonNode> first = api.post(RECORDS, body).values();

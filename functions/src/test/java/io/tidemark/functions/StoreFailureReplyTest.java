@@ -44,7 +44,7 @@ class StoreFailureReplyTest {
     }
 
     @Test
-    void produceReturns200WithOneErrorIfOneOfTwoPartitionsFails() {
+    void produceReturns200WithAResultPerRecordIfOnlyOnePartitionFails() {
         failPartition(1);
 
         List<JsonNode> reports = api.post(RECORDS, BOTH).values();
@@ -95,8 +95,8 @@ class StoreFailureReplyTest {
     }
 
     /**
-     * Injects a fault: the store saves the first append, but its confirmation is lost. All later store calls fail, so
-     * Tidemark cannot find out whether the record was stored.
+     * Injects a fault: the item store saves the first append, but its response never reaches Tidemark. All later store
+     * calls fail, so Tidemark cannot find out whether the record was stored.
      */
     private void loseReplyToTheFirstAppend() {
         AtomicBoolean isDown = new AtomicBoolean();

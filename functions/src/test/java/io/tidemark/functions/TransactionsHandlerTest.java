@@ -49,7 +49,7 @@ class TransactionsHandlerTest {
     }
 
     @Test
-    void recordsOfAnAbortedTransactionAreNeverVisible() {
+    void readCommittedFetchSkipsRecordsOfAnAbortedTransaction() {
         init("pay");
         produce("pay", 0, 0, 0);
         assertThat(end("pay", 0, false).text())
@@ -98,7 +98,7 @@ class TransactionsHandlerTest {
     }
 
     @Test
-    void transactionalIdInThePathCanContainSlashAndColon() {
+    void transactionalIdInPathCanContainSlashAndColonWithoutApiGateway() {
         init("a/b:end");
         JsonNode described = api.get(TRANSACTIONS + "/a%2Fb%3Aend").json();
 
@@ -161,7 +161,7 @@ class TransactionsHandlerTest {
     }
 
     @Test
-    void transactionalIdWithSlashReturns404IfApiGatewayDecodedThePath() {
+    void transactionalIdWithSlashInPathReturns404BehindApiGateway() {
         init("a/b");
 
         assertThat(routed("GET", "", "a/b", "").status()).isEqualTo(404);
@@ -263,7 +263,7 @@ class TransactionsHandlerTest {
     }
 
     @Test
-    void postingToTransactionUrlWithoutAnActionReturns405() {
+    void postToTransactionUrlWithoutTheEndSuffixReturns405() {
         HttpAnswer rejected = api.post(TRANSACTIONS + "/pay", "{}");
 
         assertThat(rejected.status()).isEqualTo(405);

@@ -17,10 +17,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * Lambda handler that starts delivery to subscribers when a partition has new records.
+ * Lambda handler that starts sending a partition's new records to subscribers.
  *
- * <p>DynamoDB Streams invokes it when the item with a partition's state (the head) changes. A schedule also invokes it
- * every minute, to restart deliveries that crashed, never started, or are due for a retry.
+ * <p>DynamoDB Streams invokes this handler when the item with a partition's state (the head) changes. A schedule also
+ * invokes it every minute. These runs restart deliveries that crashed or never started, and retry failed ones.
  */
 @Named(DeliveryTriggerHandler.NAME)
 public final class DeliveryTriggerHandler implements RequestHandler<Map<String, Object>, Map<String, Object>> {

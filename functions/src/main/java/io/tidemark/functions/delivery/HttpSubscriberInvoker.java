@@ -109,7 +109,10 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
         return LambdaKafkaEventCodec.answer(response.body(), records);
     }
 
-    /** Creates the HTTP client at the first delivery. Loading its TLS certificates would delay the start. */
+    /**
+     * Creates the HTTP client only when it is first used. Creating it loads TLS certificates, which would make the
+     * server start more slowly.
+     */
     private static final class LazyClient {
         private static final HttpClient HTTP = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)

@@ -51,7 +51,8 @@ public final class LambdaSubscriberInvoker implements SubscriberInvoker, AutoClo
     /**
      * Returns a config that allows the subscriber functions in {@code settings}, and invokes them on AWS Lambda.
      *
-     * @param needsLambdaClient false if the process only manages subscriptions; the config then invokes no function
+     * @param needsLambdaClient whether this process invokes other Lambda functions. If false, the config only checks
+     *     whether subscriptions are allowed, and invokes nothing.
      */
     public static SubscriberInvocationConfig access(DeliverySettings settings, boolean needsLambdaClient) {
         Function<String, Optional<String>> refusal = SubscriberInvocationConfig.onlyListed(settings.allowed());

@@ -7,7 +7,10 @@ import io.tidemark.topic.TopicId;
 import java.util.Map;
 import java.util.Optional;
 
-/** The JSON input that the Lambda function {@code wake} sends to {@code deliver}. It names a subscribed partition. */
+/**
+ * The JSON event that starts sending the records of one partition to a subscriber. Tidemark's Lambda function
+ * {@code wake} notices new records, and sends this event to Tidemark's function {@code deliver}.
+ */
 public final class StartDeliveryEvent {
     private static final String TOPIC_ID = "topic_id";
     private static final String PARTITION = "partition_id";
@@ -25,7 +28,8 @@ public final class StartDeliveryEvent {
     /**
      * Returns the partition whose records must be delivered; empty if the event names none.
      *
-     * <p>A schedule sends an empty event once a day, because Lambda deactivates unused SnapStart functions.
+     * <p>An empty event is normal: a schedule sends one every day to keep the function active. Lambda deactivates
+     * SnapStart functions that are not invoked.
      */
     public static Optional<SubscriptionAndPartition> read(Map<String, Object> event) {
         if (!event.containsKey(TOPIC_ID)) {

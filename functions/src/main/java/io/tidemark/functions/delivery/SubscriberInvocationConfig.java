@@ -10,18 +10,19 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Says which subscriber functions are allowed, and how to invoke them.
+ * Says which subscriber functions are allowed, and how to invoke them. A subscriber function is a user's function that
+ * receives the records of a topic.
  *
  * @param refusal validates a function's ARN or URL, and returns an error message if the function is not allowed
  * @param maxPartitions limit on the sum of the partition counts of all subscriptions
- * @param start starts the delivery for a partition asynchronously
+ * @param start starts sending the records of one partition to a subscriber function, and does not wait for the result
  */
 public record SubscriberInvocationConfig(
         Function<String, Optional<String>> refusal,
         int maxPartitions,
         SubscriberInvoker invoker,
         Consumer<SubscriptionAndPartition> start) {
-    /** Config that turns delivery off. Subscriptions can be created for any ARN, but no function is invoked. */
+    /** Config for a process that invokes no subscriber functions. Users can still create subscriptions for any ARN. */
     public static final SubscriberInvocationConfig NONE = new SubscriberInvocationConfig(
             function -> function.startsWith("arn:")
                     ? Optional.empty()

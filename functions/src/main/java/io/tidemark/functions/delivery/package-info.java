@@ -1,6 +1,6 @@
 /**
- * The HTTP API for subscriptions, and the Lambda functions {@code wake} and {@code deliver}. Subscribers receive
- * records in the same event format as from Lambda's Kafka event source.
+ * The HTTP API for subscriptions, and the code that sends records to subscribers. Subscribers receive records in the
+ * same event format as from Lambda's Kafka event source.
  */
 @NullMarked
 package io.tidemark.functions.delivery;

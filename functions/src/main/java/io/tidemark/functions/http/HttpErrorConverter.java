@@ -36,9 +36,12 @@ public final class HttpErrorConverter {
     /**
      * Returns the value of a successful produce request.
      *
-     * <p>Errors are converted as in {@link #valueOf}, except for two that must not get status 503 ("retry").
-     * CORRUPT_MESSAGE gets 422, because a retry with the same corrupt batch would fail again. If it is unknown whether
-     * the batch was stored, the status is 504, because a retry could store it twice.
+     * <p>Errors are converted as in {@link #valueOf}, except in two cases where status 503 ("retry") would be wrong:
+     *
+     * <ul>
+     *   <li>The batch is corrupt: status 422. A retry would fail again.
+     *   <li>It is unknown whether the batch was stored: status 504. A retry could store it twice.
+     * </ul>
      *
      * @throws HttpErrorException with the HTTP error for Kafka's error, if the request failed
      */

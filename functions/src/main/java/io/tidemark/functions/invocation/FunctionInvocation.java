@@ -12,6 +12,7 @@ import java.util.TreeMap;
 
 /**
  * One invocation of a Lambda function, with its deadline, metrics and {@link Subject} (operation, topic, partition).
+ * The deadline is shortly before Lambda's timeout, so that a write that has started can still finish.
  *
  * <p>Only the thread that runs the handler may add metrics. Other threads may read the subject and the deadline.
  */
@@ -68,7 +69,7 @@ public final class FunctionInvocation {
         return deadline.hasPassed(clock);
     }
 
-    /** Returns the time left until the deadline, but at most {@code time}. */
+    /** Returns {@code time}, or less if the deadline (shortly before Lambda's timeout) comes sooner. */
     public Duration capToTimeLeft(Duration time) {
         return deadline.left(clock, time);
     }

@@ -111,7 +111,10 @@ public final class JsonFieldReader {
         return value.orElseThrow(() -> invalid(name, "is missing"));
     }
 
-    /** Returns the prefix for error messages about a field, such as {@code Record 1, key}. */
+    /**
+     * Returns the location of a field in the request body, for the start of an error message. For example,
+     * {@code Record 1, key} means the field {@code key} of the first record.
+     */
     public String at(String part) {
         return where + ", " + part;
     }

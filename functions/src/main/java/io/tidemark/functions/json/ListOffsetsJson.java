@@ -75,8 +75,8 @@ public final class ListOffsetsJson {
     }
 
     /**
-     * Converts the body to a {@link ListOffsetsRequest}, without the partitions that have an invalid topic name.
-     * {@link #toJson} later adds an error for each of them to the response.
+     * Converts the body to a {@link ListOffsetsRequest}. Leaves out partitions with an invalid topic name.
+     * {@link #toJson} later reports an error for each such partition.
      */
     public ListOffsetsRequest toRequest() {
         List<ListOffsetsRequest.OffsetQuery> requests = new ArrayList<>();

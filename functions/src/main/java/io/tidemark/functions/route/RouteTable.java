@@ -22,7 +22,7 @@ public final class RouteTable {
     private static final String TRANSACTION = CLUSTER + "/transactions/{transactional_id}";
 
     /**
-     * Replaces the transactional id in a path if the id is in the query string:
+     * Placeholder in a path that means: the transactional id is in the query string. Example:
      * {@code transactions/-?transactional_id=a%2Fb}. An id with a slash needs this form. API Gateway decodes
      * {@code %2F} in a path, and then finds no route.
      */
@@ -123,8 +123,9 @@ public final class RouteTable {
     private RouteTable() {}
 
     /**
-     * Returns the Lambda function that must answer a request. Returns one even if no route matches; that function then
-     * answers with 400, 404 or 405.
+     * Returns the Lambda function that must answer a request. If only the HTTP method is wrong, returns a function that
+     * serves the path; it answers with 405. If no route has the path, returns the admin function; it answers with 400
+     * or 404.
      *
      * @param method the HTTP method in upper case
      * @param rawPath the percent-encoded path

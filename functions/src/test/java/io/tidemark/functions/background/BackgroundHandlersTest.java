@@ -110,7 +110,7 @@ class BackgroundHandlersTest {
     }
 
     @Test
-    void scheduledCheckRestartsALostDeliveryAfterTwoMinutes() throws IOException {
+    void scheduledCheckRestartsDeliveryThatDidNotBeginWithinTwoMinutes() throws IOException {
         wake.handleRequest(event(STREAM_EVENT.formatted(topic.id())), left(60));
         started.clear();
 

@@ -81,7 +81,7 @@ class HttpSubscriberInvokerIT {
                 "429 | too many                                    | Unavailable",
                 "503 | later                                       | Unavailable",
             })
-    void httpResponseIsClassifiedAsHandledFailedOrUnavailable(int status, String body, String expected) {
+    void httpStatusAndBodyDecideWhetherTheDeliverySucceeded(int status, String body, String expected) {
         assertThat(answer(status, body).getClass().getSimpleName()).isEqualTo(expected);
     }
 
@@ -128,7 +128,7 @@ class HttpSubscriberInvokerIT {
     }
 
     @Test
-    void callThroughAClosedInvokerIsReportedAsUnavailable() {
+    void callAfterCloseReportsTheSubscriberAsUnavailable() {
         invoker.close();
         assertThat(invoker.call(url(), RECORDS)).isEqualTo(new Answer.Unavailable("the server is stopping", false));
     }

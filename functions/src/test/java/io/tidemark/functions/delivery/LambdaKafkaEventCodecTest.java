@@ -106,7 +106,7 @@ class LambdaKafkaEventCodecTest {
     }
 
     @Test
-    void subscriberResponseWithSeveralFailuresGivesTheEarliestFailedRecord() {
+    void firstFailedRecordIsTheLowestOffsetThatTheSubscriberListsAsFailed() {
         assertThat(answer("{\"batchItemFailures\":["
                         + "{\"itemIdentifier\":{\"partition\":\"orders-0\",\"offset\":18}},"
                         + "{\"itemIdentifier\":{\"partition\":\"orders-0\",\"offset\":16}}]}"))

@@ -80,7 +80,7 @@ class RouteTableTest {
     }
 
     @Test
-    void numberOfParsedPathSegmentsIsLimited() {
+    void pathWithAMillionSlashesIsSplitIntoFewerThan20Segments() {
         assertThat(PathTemplate.segmentsOf("/".repeat(1_000_000)).orElseThrow()).hasSizeLessThan(20);
     }
 }

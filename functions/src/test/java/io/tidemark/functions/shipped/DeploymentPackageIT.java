@@ -212,7 +212,7 @@ class DeploymentPackageIT {
     }
 
     @Test
-    void warmupCallsSucceedAndFunctionIsRestoredFromItsSnapshot() throws InterruptedException {
+    void snapStartFunctionWarmsUpWithoutErrorsAndIsRestoredOnce() throws InterruptedException {
         PackagedFunction function = function(FROM_SNAPSHOT);
         assertThat(function.restores()).isOne();
         String message = "\"all warm-up calls before the snapshot succeeded\"";
@@ -241,7 +241,7 @@ class DeploymentPackageIT {
     }
 
     @Test
-    void maintenanceAcceptsEveryKindOfScheduledEvent() {
+    void maintenanceAcceptsEventsFromSchedulesAndEmptyOrNullEvents() {
         for (String event : List.of(
                 "{\"version\":\"0\",\"id\":\"1\",\"detail-type\":\"Scheduled Event\",\"source\":\"aws.events\","
                         + "\"time\":\"2026-01-01T00:00:00Z\",\"resources\":[\"arn:aws:events:rule\"],\"detail\":{}}",

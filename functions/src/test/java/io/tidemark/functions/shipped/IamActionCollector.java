@@ -62,8 +62,8 @@ final class IamActionCollector {
     private static final String MAINTENANCE = "maintenance";
 
     /**
-     * Number of appends per topic. With this many, the produce function moves a partition's list of newest batches (the
-     * tail) into a page. So the IAM actions of that move are recorded too.
+     * Number of appends per topic. After 16 appends, the produce function moves a partition's list of newest batches
+     * into a separate item. This number is higher, so the IAM actions of that move are recorded too.
      */
     private static final int APPENDS = 35;
 
@@ -141,8 +141,8 @@ final class IamActionCollector {
     }
 
     private void records() {
-        // This record has the largest timestamp, and the next call of this method deletes it. Maintenance must then
-        // rebuild the index for lookups by time. So the IAM actions of that rebuild are recorded too.
+        // Maintenance rebuilds the index for time lookups if the record with the largest timestamp is deleted. Write
+        // such a record, to see the IAM actions of a rebuild. The next call of records() deletes the record.
         long start = call("POST", TOPICS + "/kept/records", recordJson(2000, LARGE_VALUE))
                 .path("offset")
                 .asLong();
@@ -216,8 +216,8 @@ final class IamActionCollector {
     }
 
     /**
-     * Calls the subscription routes and delivers records. Also causes two rare actions that need permissions: creating
-     * a deleted dead-letter topic again, and writing dead letters to S3.
+     * Calls the subscription routes and delivers records. First deletes the dead-letter topic, which holds the records
+     * that the subscriber rejected. Tidemark must create it again, so those IAM actions are recorded too.
      */
     private void deliver() {
         call("DELETE", TOPICS + "/kept.roles.dead", "");
@@ -252,8 +252,8 @@ final class IamActionCollector {
     }
 
     /**
-     * Simulates a subscriber that rejects large records. Writing them to the dead-letter topic needs an S3 upload, so
-     * the IAM actions of that upload are recorded too.
+     * Simulates a subscriber that rejects large records. Tidemark then copies these records to the dead-letter topic.
+     * This needs an S3 upload, so the IAM actions of that upload are recorded too.
      */
     private static SubscriberInvoker.Answer answer(String function, List<DeliveredRecord> records) {
         for (int i = 0; i < records.size(); i++) {

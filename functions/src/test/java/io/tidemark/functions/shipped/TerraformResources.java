@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
  *
  * @param functions configurations by function name
  * @param routes function names by route key, such as {@code GET /v3/clusters}
- * @param schedules the scheduled event of each function, by function name
+ * @param schedules the JSON event that a schedule sends to a function, by function name
  */
 record TerraformResources(Map<String, Function> functions, Map<String, String> routes, Map<String, String> schedules) {
 

@@ -23,9 +23,9 @@ import java.util.TreeSet;
  */
 public final class TerraformRolesCheck {
     /**
-     * Permissions that a role may have although this check sees no call that needs them. The value is the reason. A key
-     * such as {@code kms:Decrypt} applies to all functions. A key such as {@code produce s3:GetObject} applies only to
-     * the named function.
+     * Permissions that a role needs, but that this check never sees in use. Maps each permission to the reason for it.
+     * A key such as {@code kms:Decrypt} applies to all functions. A key such as {@code produce s3:GetObject} applies
+     * only to the named function.
      */
     private static final Map<String, String> NOT_CALLED = Map.ofEntries(
             Map.entry("logs:CreateLogStream", "Lambda writes the logs with the role of the function"),
