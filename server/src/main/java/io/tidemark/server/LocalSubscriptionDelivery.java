@@ -60,7 +60,7 @@ final class LocalSubscriptionDelivery implements AutoCloseable {
         this.isActive = location instanceof StorageBackend.Directory || location instanceof StorageBackend.Memory;
     }
 
-    /** Wraps the item store so that a change to a partition triggers delivery of its records. */
+    /** Wraps the item store so that a write to a partition starts the delivery to the partition's subscribers. */
     ItemStore watched(ItemStore items) {
         return isActive ? new HeadChangeNotifyingItemStore(items, this::changed) : items;
     }

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/** Where the server stores the data, or where an audit reads it. */
+/** Where the data is stored, for the commands {@code tidemark local} and {@code tidemark audit}. */
 sealed interface StorageBackend {
     Path DEFAULT_DIRECTORY = Path.of(".tidemark");
 

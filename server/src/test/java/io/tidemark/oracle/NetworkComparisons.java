@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
 /**
- * Repeats the tests that compare Tidemark with a Kafka broker. Here, Tidemark receives the same network requests as the
- * broker. In the original tests, it receives method calls.
+ * Compares Tidemark's server with a Kafka broker by sending the same network requests to both. Most nested classes
+ * inherit their tests from a class such as {@link ProduceMatchesKafkaIT}, which calls Tidemark's methods directly.
  */
 public abstract class NetworkComparisons {
     private static final List<AutoCloseable> OPEN = new ArrayList<>();
@@ -81,10 +81,10 @@ public abstract class NetworkComparisons {
     }
 
     /**
-     * Runs the inherited tests with only their reads over the network.
+     * Reads over the network, but writes by calling Tidemark's methods directly.
      *
-     * <p>The writes cannot use the network: they have producer ids from the Kafka broker, which Tidemark's server would
-     * reject. {@link RandomTransactionsOverNetwork} tests writes over the network.
+     * <p>The written batches have producer ids that the Kafka broker assigned. Tidemark's server would reject these
+     * ids. {@link RandomTransactionsOverNetwork} tests writes over the network.
      */
     @Nested
     class TransactionReadsOverNetwork extends TransactionReadsMatchKafkaIT {

@@ -31,8 +31,8 @@ class AuditCommandIT {
     private record AuditOutput(int status, String out, String err) {}
 
     /**
-     * Creates two topics, each with one record. The value of the record is the name of its topic, so that tests can
-     * find its object.
+     * Creates two topics, each with one record. The record's value repeats the topic name, so tests can find the
+     * record's file by searching for that name.
      */
     @BeforeEach
     void fill() throws Exception {
@@ -44,7 +44,8 @@ class AuditCommandIT {
                 assertThat(api.post("/topics", "{\"topic_name\":\"" + topic + "\",\"configs\":" + configs + "}")
                                 .status())
                         .isEqualTo(201);
-                // The local store gives an object its own file only above 1 MiB. The tests damage that file.
+                // Make the value larger than 1 MiB. Only then does the local store put it into a separate file, which
+                // the tests can damage.
                 String text = topic.repeat(200_000);
                 assertThat(api.post(
                                         "/topics/" + topic + "/records",

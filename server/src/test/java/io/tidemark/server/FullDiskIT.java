@@ -77,8 +77,8 @@ class FullDiskIT {
                 if (answer.json().path("error_code").asInt() == 200) {
                     acknowledged.incrementAndGet();
                 } else if (answer.body().contains("disk")) {
-                    // A write counts as rejected only if its error names the disk. After any other error, the record
-                    // may still have been stored.
+                    // Count only errors whose message mentions the disk. After any other error, the record may still
+                    // have been stored.
                     statusesOfRejected.add(answer.status());
                     rejectedByDisk.incrementAndGet();
                 }

@@ -24,7 +24,7 @@ class LocalFunctionsTest {
     }
 
     @Test
-    void unknownPathGoesToAdminFunctionAndWrongMethodToFunctionOfThePath() {
+    void unknownPathGoesToAdminFunctionButWrongMethodIsRoutedByPath() {
         assertThat(function("GET", "/nowhere")).isEqualTo("admin");
         assertThat(function("PATCH", "/v3/clusters/c/topics/t/records")).isEqualTo("produce");
     }

@@ -41,7 +41,7 @@ class ServerSentEventStreamIT {
     }
 
     @Test
-    void streamSendsStoredAndNewRecordsUpToItsLimit() throws Exception {
+    void streamSendsStoredAndNewRecordsAndEndsAtTheRequestedLimit() throws Exception {
         produce("a", "tea");
         CompletableFuture<HttpResponse<Stream<String>>> stream = http.sendAsync(
                 request("a", "offset=earliest&limit=3").header("Accept", EVENTS).build(),
@@ -107,7 +107,7 @@ class ServerSentEventStreamIT {
     }
 
     @Test
-    void streamAboveTheLimitIsRejectedWithAnErrorThatNamesTheLimit() throws Exception {
+    void openingTooManyStreamsReturns503WithTheMaximumInTheMessage() throws Exception {
         try (LocalServer full = LocalServer.start(
                 ServerOptions.DEFAULT.withPort(0).withKafkaPort(0).withLocation(new StorageBackend.Memory()))) {
             new HttpApiClient(full.url()).post("/topics", "{\"topic_name\":\"g\"}");

@@ -19,8 +19,8 @@ class ShellScriptsTest {
     private static final Path COMPOSE = ROOT.resolve("localstack/compose.yaml");
 
     /**
-     * Name of LocalStack's Docker image. The test searches all files for it. The name is split here, so that the test
-     * does not find it in this file.
+     * Name of LocalStack's Docker image. A test checks that only the compose file contains this name. So the name is
+     * split here.
      */
     private static final String IMAGE = "localstack/" + "localstack:";
 
@@ -34,7 +34,7 @@ class ShellScriptsTest {
     }
 
     @Test
-    void dockerImageNameIsOnlyInTheComposeFile() throws IOException {
+    void localStackImageIsNamedOnlyInTheComposeFile() throws IOException {
         assertThat(files("java", "sh", "py", "yaml", "xml", "md", "tf"))
                 .filteredOn(ShellScriptsTest::containsTheImageName)
                 .containsExactly(COMPOSE);

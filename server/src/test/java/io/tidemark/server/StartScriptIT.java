@@ -174,7 +174,7 @@ class StartScriptIT {
                 .endsWith("no route to host\ntidemark: Maven cannot get the libraries; its messages are above\n");
     }
 
-    /** Returns a fake {@code java} command as shell code. It runs {@code commands} in place of the Java compiler. */
+    /** Returns shell code for a fake {@code java}. When asked to compile, it runs {@code commands} instead. */
     private static String compiler(String commands) {
         return """
             case "$*" in

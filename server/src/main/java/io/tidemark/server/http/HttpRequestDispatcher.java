@@ -63,7 +63,7 @@ public final class HttpRequestDispatcher implements AutoCloseable {
         this.largeCalls = largeCalls;
         this.invoke = invoke;
         this.gateway = gateway;
-        // Never stop the idle threads of this pool. Waiting for a task with a timeout would cost more CPU time.
+        // Keep idle threads forever. They then wait for tasks without a timeout, which costs less CPU time.
         small.allowCoreThreadTimeOut(false);
     }
 

@@ -11,10 +11,7 @@ import java.util.function.BooleanSupplier;
  */
 public final class LargeRequestConcurrencyLimiter {
     private final Semaphore free;
-    /**
-     * Tells whether the client of this thread's request has disconnected. Present only if the request is a fetch that
-     * waits for new records.
-     */
+    /** If this thread runs a long poll: a check that returns true once its client has disconnected. Otherwise empty. */
     private final ThreadLocal<Optional<BooleanSupplier>> current = ThreadLocal.withInitial(Optional::empty);
 
     public LargeRequestConcurrencyLimiter(int maxCalls) {
@@ -22,10 +19,11 @@ public final class LargeRequestConcurrencyLimiter {
     }
 
     /**
-     * Waits for a free permit, and then runs {@code call}.
+     * Runs {@code call} as soon as fewer than the maximum number of calls are running. Each running call holds one
+     * permit of a semaphore.
      *
-     * <p>Only a long poll gives its permit back while it sleeps. For an append that sleeps before a retry, this could
-     * deadlock. Other appends could take all permits and then wait for the sleeping one.
+     * <p>Only a long poll gives its permit back while it sleeps. An append that sleeps before a retry must keep its
+     * permit. Otherwise other appends could take all permits and then wait for the sleeping one: a deadlock.
      *
      * @param isAbandoned checks whether the client has disconnected; present only for a long poll
      */
@@ -43,8 +41,8 @@ public final class LargeRequestConcurrencyLimiter {
     }
 
     /**
-     * Returns the {@link Sleeper} that request handlers must use. With it, a long poll gives its permit back while it
-     * sleeps. After each sleep, the long poll is interrupted if its client has disconnected.
+     * Wraps a {@link Sleeper} so that a sleeping long poll does not count toward the limit. Request handlers must use
+     * the result. After each sleep, the long poll is interrupted if its client has disconnected.
      */
     public Sleeper releasingPermitDuringSleep(Sleeper sleeper) {
         return duration -> {
@@ -57,7 +55,7 @@ public final class LargeRequestConcurrencyLimiter {
             try {
                 sleeper.sleep(duration);
             } finally {
-                // Take a permit again. One will become free, because no running request ever waits for a long poll.
+                // Take a permit again. This cannot deadlock: requests that hold a permit never wait for a long poll.
                 free.acquireUninterruptibly();
             }
             if (isAbandoned.get().getAsBoolean()) {

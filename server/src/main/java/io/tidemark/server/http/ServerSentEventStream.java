@@ -33,7 +33,7 @@ final class ServerSentEventStream {
     private static final List<String> OWN_PARAMETERS = List.of("offset", "from", "limit", "max_wait_ms");
 
     private static final int MAX_FETCHED_RECORDS = 500;
-    /** Replaces a malformed {@code limit} parameter. The first fetch rejects -1, and the client gets that error. */
+    /** Value used for a malformed {@code limit} parameter. The first fetch rejects it, so the client gets an error. */
     private static final long INVALID = -1;
 
     private static final int UNAVAILABLE = 503;
@@ -80,8 +80,8 @@ final class ServerSentEventStream {
     }
 
     /**
-     * Returns whether the client asks for an event stream: its Accept header starts with {@code text/event-stream}. A
-     * later position does not count. Generated clients list both JSON and event streams, but expect JSON.
+     * Returns whether the client asks for an event stream: its Accept header must start with {@code text/event-stream}.
+     * Clients generated from the OpenAPI file list this type after JSON, and expect JSON.
      */
     static boolean isAskedFor(HttpRequest request) {
         return request.method().equals("GET")

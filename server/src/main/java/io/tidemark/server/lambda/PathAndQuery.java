@@ -56,8 +56,8 @@ public record PathAndQuery(String rawPath, String rawQuery) {
     }
 
     /**
-     * Percent-encodes all non-ASCII characters. The HTTP server does not decode UTF-8, so each character of
-     * {@code text} represents one byte of the URL.
+     * Percent-encodes all non-ASCII characters. The HTTP server passes each byte of the URL as one character. For
+     * example, "é" arrives as its two UTF-8 bytes, and becomes {@code %C3%A9}.
      */
     private static String ascii(String text) {
         StringBuilder encoded = new StringBuilder(text.length());

@@ -30,8 +30,8 @@ final class LargeRequestConcurrencyLimiterTest {
     }
 
     /**
-     * An append that sleeps before a retry must keep its permit. Otherwise other appends could take all permits and
-     * then wait for the sleeping one: a deadlock.
+     * An append that sleeps before a retry must still count toward the limit. Otherwise other appends could fill the
+     * limit and then wait for the sleeping one: a deadlock.
      */
     @Test
     void sleepingRequestCountsTowardsTheConcurrencyLimitUnlessLongPolling() throws InterruptedException {

@@ -73,13 +73,13 @@ final class AdminRequestsIT {
     }
 
     @Test
-    void requestForAllTopicsClosesTheConnectionIfTheStoreFails() throws Exception {
+    void metadataRequestForAllTopicsClosesTheConnectionIfTheStoreFails() throws Exception {
         FaultInjector outage = new FaultInjector().fail(call -> call.kind() == StoreCall.CallType.QUERY);
         try (TestServer failing = new TestServer(NetworkLimits.DEFAULT, outage);
                 RawClient client = new RawClient(failing.port())) {
             client.send(MetadataRequest.Builder.allTopics().build());
 
-            // A response could only show an empty topic list, which clients would read as "no topic exists".
+            // This response type has no field for the error. Clients would read its empty list as "no topic exists".
             assertThat(client.isClosedByServer()).isTrue();
         }
     }

@@ -31,8 +31,8 @@ final class AdvertisedAddressIT {
                 MetadataResponse metadata = (MetadataResponse) client.call(request);
 
                 assertThat(metadata.brokers()).extracting(Node::host).containsExactly("log.example.com");
-                // A standalone server does not add itself to the registry of servers. Otherwise, after a crash, it
-                // would have to wait until its old entry expires.
+                // A standalone server does not use the registry of servers. Otherwise, after a crash, it could mistake
+                // its earlier process for a live server until that entry expires.
                 assertThat(registry.all()).containsExactly(crashed);
             }
         }

@@ -210,8 +210,8 @@ final class BadInputIT {
                 RawClient client = new RawClient(patient.port())) {
             stalled.send(ByteBuffer.allocate(4).putInt(1 << 20).array());
 
-            // The unfinished 1 MiB request takes all memory for large requests. Ask twice, because the server may read
-            // it only after the first small request.
+            // The unfinished 1 MiB request takes all memory for large requests. Send two small requests, because the
+            // server may answer the first one before it notices the large request.
             assertServed(client);
             assertServed(client);
         }
@@ -228,7 +228,7 @@ final class BadInputIT {
     @Test
     void manyLargeRequestsAreAcceptedIfSentOneAfterAnother() throws IOException {
         try (RawClient client = client()) {
-            // Together, these requests have more fields than the server accepts at one time.
+            // Together, these requests exceed the server's limit on fields. So answered requests must no longer count.
             for (int i = 0; i < 40; i++) {
                 assertThat(client.call(metadata("a", 40_000))).isNotNull();
             }
@@ -253,7 +253,7 @@ final class BadInputIT {
     }
 
     @Test
-    void metadataRequestThatRepeatsATopicIdUnderManyNamesReturnsItOnce() throws IOException {
+    void metadataRequestThatRepeatsATopicIdReturnsTheTopicOnce() throws IOException {
         MetadataRequestData data = new MetadataRequestData();
         for (int i = 0; i < 10; i++) {
             data.topics()

@@ -67,7 +67,7 @@ final class ClosedConnectionIT {
 
     @Test
     void delayedCommitOfDisconnectedClientDoesNotCommitItsNextTransaction() throws IOException {
-        // After this request, the server has the transaction in its cache, and commits without a read.
+        // This request puts the transaction into the server's cache. So the commit below goes straight to its PUT.
         assertThat(call(requests.addPartition(3, 1))).containsOnlyKeys(Errors.NONE);
         sendAndDisconnectDuring(StoreCall.CallType.PUT, requests.commit(4));
         value(otherProcess.endTransaction(

@@ -64,8 +64,8 @@ final class ExpiredServerHeartbeatIT {
                 assertThat(errors(toOverdue, end(producer, false))).containsExactly(Errors.NOT_COORDINATOR);
                 assertThat(errors(toOverdue, init())).containsExactly(Errors.NOT_COORDINATOR);
 
-                // Sequence 2 is out of order, so the rejected Produce (sequence 1) appended nothing. The commit
-                // succeeds, so the rejected EndTxn aborted nothing.
+                // Check that the rejected requests had no effect. If the Produce with sequence number 1 had been
+                // stored, number 2 would be accepted now. If the abort had worked, the commit would fail.
                 assertThat(errors(toHealthy, produce(producer, 2)))
                         .containsExactly(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
                 assertThat(errors(toHealthy, end(producer, true))).containsExactly(Errors.NONE);

@@ -201,8 +201,8 @@ final class JavaClientIT {
             assertThat(offset(admin, partition, OffsetSpec.maxTimestamp())).isEqualTo(1);
             assertThat(offset(admin, partition, OffsetSpec.earliest())).isZero();
             assertThat(offset(admin, partition, OffsetSpec.latest())).isEqualTo(3);
-            // The next three lookups ask which records are in Kafka's tiered storage (KIP-405). For Tidemark, these are
-            // the records that maintenance has merged. There are none yet.
+            // The next three lookups are for Kafka's tiered storage (KIP-405). Tidemark reports the records in segments
+            // as tiered. This partition has no segment yet, so all its records count as local.
             assertThat(offset(admin, partition, OffsetSpec.earliestLocal())).isZero();
             assertThat(offset(admin, partition, OffsetSpec.latestTiered())).isEqualTo(-1);
             assertThat(offset(admin, partition, OffsetSpec.earliestPendingUpload()))

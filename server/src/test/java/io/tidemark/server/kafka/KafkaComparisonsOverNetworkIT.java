@@ -3,7 +3,7 @@ package io.tidemark.server.kafka;
 import io.tidemark.oracle.NetworkComparisons;
 
 /**
- * Runs the tests that compare the Kafka port with a real broker. They are slow, and the build starts this package
- * early. In the package {@code oracle} they would run last, while the other cores are idle.
+ * Runs {@link NetworkComparisons}. This subclass exists only to start these slow tests early. The build runs tests in
+ * reverse alphabetical order, so in their own package they would run last.
  */
 class KafkaComparisonsOverNetworkIT extends NetworkComparisons {}

@@ -33,8 +33,8 @@ public record BrokerSettings(
 
     /**
      * Returns whether this server can coordinate consumer groups. A server that runs alone always can. A server that
-     * shares its table and bucket with others needs an advertised address. The other servers use it to send clients to
-     * their group's coordinator.
+     * shares its table and bucket needs an advertised address. Other servers give this address to the clients whose
+     * group this server coordinates.
      */
     public boolean hasGroups() {
         return isAlone || advertised.isPresent();

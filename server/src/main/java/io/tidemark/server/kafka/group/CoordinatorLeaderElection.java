@@ -49,8 +49,8 @@ final class CoordinatorLeaderElection {
     private volatile Optional<CoordinatorMetadataUpdater> topicUpdater = Optional.empty();
 
     /**
-     * Fencing token that says which server leads a {@code __consumer_offsets} partition. It is stored with the
-     * partition's state, and appends with another token are rejected.
+     * Fencing token that says which server leads a {@code __consumer_offsets} partition. It is stored in the
+     * partition's head. An append succeeds only if it carries the stored token.
      *
      * @param incarnationId id of the server process; changes with each restart
      * @param election a counter, so that a process gets a new token each time it becomes the leader
@@ -99,9 +99,9 @@ final class CoordinatorLeaderElection {
     }
 
     /**
-     * Returns the running server that leads a partition of {@code __consumer_offsets}, if any. This server reports
-     * itself only after it has loaded the consumer groups from that partition. Otherwise clients would connect too
-     * early, and their asynchronous offset commits would fail.
+     * Returns the running server that leads a partition of {@code __consumer_offsets}, if any. Returns empty while this
+     * server is still loading the partition's groups, so that clients do not connect too early. An offset commit fails
+     * during the load, and clients do not retry asynchronous commits.
      */
     Optional<Broker> leader(int partition) {
         if (elected.contains(partition)) {
@@ -221,8 +221,8 @@ final class CoordinatorLeaderElection {
         long pauseMs = FIRST_RETRY.toMillis() << Math.min(before, MAX_RETRY_DOUBLINGS);
         LOG.warn("cannot load consumer groups, partition={} retryMs={}", partition.number(), pauseMs, reason);
         try {
-            // This server stays the leader while it waits. If it resigned, balance() would elect it again, and start a
-            // second load besides this retry.
+            // This server stays the leader until the retry. If it resigned, the next election would choose it again,
+            // and two loads would start.
             ScheduledFuture<?> unused = timer.schedule(() -> retry(partition.number()), pauseMs, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
             LOG.debug("will not retry loading consumer groups: the server is shutting down", e);

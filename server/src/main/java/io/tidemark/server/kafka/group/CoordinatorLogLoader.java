@@ -13,8 +13,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Loads the state of consumer groups from {@code __consumer_offsets}. Thread-safe.
  *
- * <p>If another server appended to a partition during the load, the loaded state could be stale. So each load first
- * writes a new fencing token into the partition head. Appends with an older token then fail.
+ * <p>The previous leader must not append during a load, or the loaded state would be stale. So each load first writes a
+ * new fencing token into the partition's head. Appends with an older token then fail.
  */
 final class CoordinatorLogLoader implements CoordinatorLoader<CoordinatorRecord> {
     private static final Logger LOG = LoggerFactory.getLogger(CoordinatorLogLoader.class);
@@ -47,10 +47,12 @@ final class CoordinatorLogLoader implements CoordinatorLoader<CoordinatorRecord>
     }
 
     /**
-     * Loads a partition of {@code __consumer_offsets} into Kafka's group coordinator, and completes {@code done}.
+     * Loads a partition of {@code __consumer_offsets} into Kafka's group coordinator, which waits for {@code done}.
      *
-     * <p>If a newer load of the partition has started meanwhile, {@code done} must stay incomplete. The coordinator
-     * does not check which load a result belongs to, and would accept the outdated one.
+     * <p>If a newer load of the partition has started meanwhile, this method must not complete {@code done}. The
+     * coordinator does not check which load a result belongs to, and would accept the outdated one.
+     *
+     * @param number identifies this attempt to load; it is not the partition number
      */
     private void load(
             CoordinatorPartitionState partition,

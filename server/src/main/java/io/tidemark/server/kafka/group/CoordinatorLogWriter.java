@@ -64,11 +64,11 @@ final class CoordinatorLogWriter implements PartitionWriter {
     }
 
     /**
-     * Makes the current transaction available to {@code append}, which runs later on another thread. Must run inside
+     * Remembers the current transaction for {@link #append}, which runs later on another thread. Must run inside
      * {@link #inTransaction}.
      *
-     * @return the key of the transaction in {@link #transactions}. Kafka's group coordinator passes it to
-     *     {@code append}.
+     * @return a key into {@link #transactions}. Kafka's group coordinator passes this key to {@code append}, which
+     *     looks up the transaction with it.
      */
     @Override
     public CompletableFuture<VerificationGuard> maybeStartTransactionVerification(
@@ -101,8 +101,8 @@ final class CoordinatorLogWriter implements PartitionWriter {
             return refused(partition, refused.details(), count);
         }
         if (isFirst) {
-            // TransactionEndNotifier scans this partition for the commit or abort markers of open transactions. None
-            // was open before this batch, so the next scan can start here.
+            // No transaction was open before this batch, so TransactionEndNotifier needs no earlier marker. Let its
+            // next search for markers start at this batch.
             partition.markersReadTo(((ResultOrError.Success<BatchAppendResult>) appended)
                     .value()
                     .baseOffset());

@@ -54,10 +54,11 @@ final class CoordinatorMetadataUpdater {
     }
 
     /**
-     * Makes sure that the group coordinator knows this topic: reloads the list of topics if the topic's id is new.
+     * Reloads the group coordinator's list of topics if this topic's id is not in the list.
      *
-     * <p>Call this before reading or committing offsets. Offsets committed in a transaction have a topic name, but no
-     * topic id. So a recreated topic could inherit the offsets of the deleted one. The reload deletes those offsets.
+     * <p>Call this before reading or committing offsets, so that a recreated topic does not inherit old offsets.
+     * Offsets that were committed in a transaction identify their topic only by name. The reload deletes the offsets of
+     * the deleted topic.
      */
     void add(Topic topic) {
         if (!known.containsKey(topic.id())) {

@@ -11,8 +11,8 @@ import org.apache.kafka.coordinator.common.runtime.PartitionWriter.Listener;
  * What this server knows about one partition of {@code __consumer_offsets}. Thread-safe.
  *
  * <p>Kafka's group coordinator expects to be the only writer: each append must start where its last one ended. But any
- * Tidemark process can append a transaction marker in between. So this class gives the coordinator virtual offsets.
- * After a load, they advance only when the coordinator writes.
+ * Tidemark process can append a transaction marker in between. So the coordinator does not get the real offsets of its
+ * appends. It gets a separate count, which starts where the load ended and advances only when the coordinator writes.
  */
 final class CoordinatorPartitionState {
     static final TopicName TOPIC = new TopicName("__consumer_offsets");
@@ -60,8 +60,8 @@ final class CoordinatorPartitionState {
     }
 
     /**
-     * Records that the group coordinator has no valid copy of this partition's groups. Cancels any running attempt to
-     * load them. Call this before each load, and when this server stops leading the partition.
+     * Marks the group coordinator's copy of this partition's groups as invalid. Cancels any running attempt to load
+     * them. Call this before each load, and when this server stops leading the partition.
      *
      * @return the {@code loadId} for the next attempt
      */
@@ -71,8 +71,8 @@ final class CoordinatorPartitionState {
     }
 
     /**
-     * Throws if an attempt to replay this partition's records into the group coordinator is outdated. An attempt is
-     * outdated once the partition is unloaded, or a newer attempt begins.
+     * Throws if an attempt to load this partition's groups is outdated. An attempt is outdated once
+     * {@link #markUnloaded} is called again.
      *
      * @param loadId identifies the attempt; {@link #markUnloaded} returned it
      */
@@ -98,9 +98,9 @@ final class CoordinatorPartitionState {
      *
      * @param loadId identifies this attempt to load the records; {@link #markUnloaded} returned it
      * @param logEnd the log offset at which the load ended
-     * @param nextOffset the virtual offset (see the class comment) of the coordinator's next record
-     * @param whenDone tells the coordinator that the load is complete. Must run before the coordinator receives a
-     *     transaction marker.
+     * @param nextOffset the offset that the coordinator expects for its next record
+     * @param whenDone tells the coordinator that the load is complete. It runs under this object's lock, so that no
+     *     transaction marker reaches the coordinator earlier.
      */
     synchronized void loaded(int loadId, long logEnd, long nextOffset, Runnable whenDone) {
         checkCurrent(loadId);
@@ -138,7 +138,7 @@ final class CoordinatorPartitionState {
      * Tells the group coordinator that its records are stored, by advancing its high watermark.
      *
      * @param records the number of appended records
-     * @return the new high watermark, as a virtual offset (see the class comment)
+     * @return the new high watermark in the coordinator's own count, which can differ from the offset in the log
      */
     long written(int records) {
         long next = coordinatorOffset + records;

@@ -120,8 +120,8 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
     }
 
     /**
-     * Lets this server become the leader of {@code __consumer_offsets} partitions that have no leader. A server that
-     * runs alone needs this only once, because no other server can take its partitions.
+     * Lets this server become the leader of {@code __consumer_offsets} partitions that have no leader. If this server
+     * runs alone, only the first call does anything, because no other server can take its partitions.
      */
     private void runElection() {
         if (!hasLooked || servers.sharesStores()) {

@@ -118,7 +118,11 @@ final class GroupOffsetRequestHandlers {
                 });
     }
 
-    /** Finds a topic by id, or by name if the id is {@link Uuid#ZERO_UUID}. Returns empty for an unknown topic. */
+    /**
+     * Finds a topic by id, or by name if the id is {@link Uuid#ZERO_UUID}. Returns empty for an unknown topic.
+     *
+     * @param partitions a lookup by name reloads the cached topic if it lacks one of these partitions
+     */
     private Optional<Topic> topic(String name, Uuid id, List<Integer> partitions) {
         ResultOrError<Topic> found = id.equals(Uuid.ZERO_UUID)
                 ? TopicName.parse(name).then(valid -> topics.find(valid, partitions))

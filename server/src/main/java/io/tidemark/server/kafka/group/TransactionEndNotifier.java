@@ -30,8 +30,8 @@ final class TransactionEndNotifier {
 
     /**
      * Tells the group coordinator about new commit and abort markers in a {@code __consumer_offsets} partition. The
-     * coordinator applies them before any later request. Reads the log only if an offset commit still waits for its
-     * marker.
+     * coordinator applies them before any later request. Reads the log only if the coordinator knows of an open
+     * transaction in this partition.
      */
     void run(CoordinatorPartitionState partition) {
         if (!runIfLoaded(partition)) {
@@ -43,11 +43,7 @@ final class TransactionEndNotifier {
         }
     }
 
-    /**
-     * Tells the group coordinator about new commit and abort markers in a {@code __consumer_offsets} partition.
-     *
-     * @return false if nothing was done, because the coordinator has not loaded the groups of that partition
-     */
+    /** Works like {@link #run}, but returns false instead of throwing if the partition's groups are not loaded. */
     boolean runIfLoaded(CoordinatorPartitionState partition) {
         // Without the lock, markers could reach the coordinator out of order, or race with a partition reload.
         synchronized (partition) {

@@ -42,8 +42,8 @@ final class UnchangedOffsetCommitFilter {
     /**
      * Remembers that this group member uses the new consumer protocol (KIP-848). Called for each of its heartbeats.
      *
-     * <p>{@link #isMember} skips such members, because its classic Heartbeat request does not work for them. The
-     * coordinator still checks their membership when {@link #committed} reads their offsets.
+     * <p>{@link #isMember} checks membership with a Heartbeat request of the classic protocol, which fails for such
+     * members. So it accepts them unchecked. The coordinator checks them when {@link #committed} reads their offsets.
      */
     void heartbeat(String memberId) {
         modernMembers.put(memberId, true);
@@ -78,7 +78,10 @@ final class UnchangedOffsetCommitFilter {
                 .thenApply(changesNothing -> changesNothing ? Optional.of(success(commit)) : Optional.empty());
     }
 
-    /** Returns whether the group has no members. Always returns false for a group with the new consumer protocol. */
+    /**
+     * Returns whether the group has no members. Always returns false for a group with the new consumer protocol,
+     * because {@code describeGroups} knows only classic groups.
+     */
     private static CompletableFuture<Boolean> isEmptyGroup(
             GroupCoordinator coordinator, RequestContext context, String groupId) {
         return coordinator

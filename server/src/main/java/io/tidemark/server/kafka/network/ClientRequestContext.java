@@ -30,8 +30,8 @@ public record ClientRequestContext(RequestContext context, BooleanSupplier isOpe
     }
 
     /**
-     * Returns a check to run before each write. It has no time limit: it expires when {@link #mayChangeTransaction}
-     * becomes false.
+     * Returns a deadline to check before each write. It does not depend on time: it counts as expired whenever
+     * {@link #mayChangeTransaction} is false.
      */
     public RequestDeadline transactionDeadline() {
         return RequestDeadline.whileWanted(this::mayChangeTransaction);

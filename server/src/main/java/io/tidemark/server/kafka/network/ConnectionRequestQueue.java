@@ -116,8 +116,8 @@ final class ConnectionRequestQueue {
      * @param receiving the request that is being received
      */
     boolean isStalled(Optional<NetworkReceive> receiving, long nowMs, long maxMs) {
-        // A request may have to wait until the server has memory for it. This delay is not the client's fault, and must
-        // not count as a stall. So treat such a request as not yet begun (0 bytes received).
+        // If the server has no memory for the request yet, the delay is not the client's fault. So count such a request
+        // as 0 bytes received, which is never a stall.
         int received = receiving
                 .filter(NetworkReceive::memoryAllocated)
                 .map(NetworkReceive::bytesRead)
@@ -142,8 +142,8 @@ final class ConnectionRequestQueue {
     }
 
     /**
-     * Runs the remaining requests of a closed connection in order, and releases their memory. They must still run,
-     * because a consumer disconnects right after it sends LeaveGroup.
+     * Runs the remaining requests of a closed connection in order. Releases the memory of each request when it has
+     * finished. The requests must still run, because a consumer disconnects right after it sends LeaveGroup.
      */
     void closed() {
         started.forEach(PendingRequest::release);

@@ -184,9 +184,10 @@ public final class NetworkThread implements Runnable, AutoCloseable {
     }
 
     /**
-     * Closes connections while too many are open. Normally closes the least recently used one. But if connections
-     * without any request exceed a tenth of the limit, closes the oldest of them. So a flood of silent connections
-     * cannot push out working clients.
+     * Closes connections while too many are open, normally the least recently used one first.
+     *
+     * <p>Connections that never sent a request must not push out working clients. So if they take more than a tenth of
+     * the limit, the oldest of them is closed first.
      */
     private void closeAboveLimit() {
         for (int open = selector.channels().size(); open > limits.maxConnections(); open--) {

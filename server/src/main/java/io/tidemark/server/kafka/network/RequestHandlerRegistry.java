@@ -61,11 +61,11 @@ public final class RequestHandlerRegistry {
     }
 
     /**
-     * Registers a blocking handler for requests that change a transaction. If the client has disconnected, its old
-     * request could damage its next transaction. So the request is rejected unless
-     * {@link ClientRequestContext#mayChangeTransaction} is true.
+     * Registers a blocking handler for requests that change a transaction. Such a request is rejected if its client may
+     * have disconnected; {@link ClientRequestContext#mayChangeTransaction} explains why.
      *
-     * @param handler must check the given deadline before each write. The deadline expires when the client disconnects.
+     * @param handler must check the given deadline before each write. The check fails once the client may have
+     *     disconnected.
      */
     public <R extends AbstractRequest> void addTransactional(
             ApiKeys api, Class<R> type, BiFunction<R, RequestDeadline, AbstractResponse> handler) {

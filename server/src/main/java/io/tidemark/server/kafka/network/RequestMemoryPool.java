@@ -19,7 +19,7 @@ final class RequestMemoryPool implements MemoryPool {
     private final MemoryPool large;
 
     RequestMemoryPool(NetworkLimits limits) {
-        // Allow two small requests per connection. So memory is left even if every connection has an unfinished one.
+        // Each connection can block memory with one unfinished request. Allow twice that, so that memory is left.
         this.small = new SimpleMemoryPool(2L * SMALL_BYTES * limits.maxConnections(), SMALL_BYTES, false, null);
         this.large = new SimpleMemoryPool(limits.maxReceivedBytes(), limits.maxRequestBytes(), false, null);
     }

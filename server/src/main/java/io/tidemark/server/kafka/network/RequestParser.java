@@ -28,13 +28,13 @@ final class RequestParser {
     /** Maximum number of fields in one request. It is enough to fetch from 14,000 partitions. */
     static final int MAX_FIELDS = 100_000;
 
-    /** Maximum sum of the parsed fields, such as topic names and partition numbers, in all unanswered requests. */
+    /** Maximum number of fields, such as topic names and partition numbers, in all unanswered requests together. */
     private static final int MAX_TOTAL_FIELDS = 3_000_000;
 
     /** A request with at most this many fields is accepted even if {@link #MAX_TOTAL_FIELDS} is reached. */
     private static final int FEW_FIELDS = 100;
 
-    /** Maximum size of any request except Produce. The limit is low, because parsing copies their content. */
+    /** Maximum size of any request except Produce. It is low, because parsing such a request copies its bytes. */
     private static final int MAX_NON_PRODUCE_BYTES = 2 << 20;
 
     private final RequestHandlerRegistry served;
@@ -116,8 +116,8 @@ final class RequestParser {
         }
 
         /**
-         * Reports at most {@link #MAX_FIELDS} remaining bytes. Kafka's parser rejects a list that claims more elements
-         * than this value. So a request cannot make the parser allocate a huge list.
+         * Keeps a request from making the parser allocate a huge list. Kafka's parser rejects a list that claims more
+         * elements than there are remaining bytes. So this method reports at most {@link #MAX_FIELDS} bytes.
          */
         @Override
         public int remaining() {

@@ -87,8 +87,8 @@ public final class FetchApi {
         }
         if (tidemark.prefetcher().hasLocalStores() && hasOnePartition(request)) {
             FetchRequestConverter converted = new FetchRequestConverter(request, topics);
-            // The planner recognizes the next fetch of a lagging consumer, if it reads few batches. Run that fetch
-            // here, on the network thread. Switching to a worker thread and back would only add latency.
+            // The planner predicts the next fetch of a consumer that is behind. If this is that fetch, and it reads few
+            // batches, run it on the network thread. Switching to a worker thread would only add latency.
             if (converted.reads().stream().anyMatch(planner::isNextCheapRead)) {
                 return start(converted, source).reply();
             }

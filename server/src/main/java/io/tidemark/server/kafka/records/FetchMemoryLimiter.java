@@ -26,8 +26,8 @@ final class FetchMemoryLimiter {
     private static final int SPARE_BYTES = 1 << 20;
 
     /**
-     * One buffer that Fetch responses reuse. It is never returned to {@link #POOL} on purpose. The pool frees its 16
-     * MiB when no buffer is in use, and allocating them again for each response is slow.
+     * One buffer that Fetch responses reuse. It is never returned to {@link #POOL}, so the pool always has a buffer in
+     * use. Otherwise the pool would free its memory after each response, and allocating it again is slow.
      */
     private static final Queue<ByteBuffer> SPARE =
             new ConcurrentLinkedQueue<>(List.of(POOL.directBuffer(SPARE_BYTES).nioBuffer(0, SPARE_BYTES)));
@@ -62,15 +62,17 @@ final class FetchMemoryLimiter {
             this.reservedBytes = bytes;
         }
 
-        /** Replaces the estimate that was passed to {@link #reserve} with the real size of the pooled buffers. */
+        /** Grows or shrinks this reservation to the total size of the pooled buffers that it has allocated. */
         synchronized void fitToBuffers() {
             freeBytes.addAndGet(reservedBytes - allocatedBytes);
             reservedBytes = allocatedBytes;
         }
 
         /**
-         * Returns a buffer to read batches into: a pooled one while reserved memory is left, otherwise a heap buffer. A
-         * fetch can read and discard many large batches. Pooled buffers would hold all of them until {@link #release}.
+         * Returns a buffer to read batches into: a pooled one while reserved memory is left, otherwise a heap buffer.
+         *
+         * <p>A fetch can read and discard many large batches. The garbage collector frees discarded heap buffers, but
+         * pooled buffers stay in use until {@link #release}.
          */
         synchronized ByteBuffer allocateForRead(int sizeBytes) {
             return allocatedBytes < reservedBytes ? allocate(sizeBytes) : ByteBuffer.allocate(sizeBytes);

@@ -63,8 +63,8 @@ final class NewRecordsWatcher {
         }
 
         /**
-         * Returns whether to poll this partition's offsets now. Polls are due when the clock passes a multiple of the
-         * poll interval. So all partitions with the same interval are polled together.
+         * Returns whether to poll this partition's offsets now. Polls are aligned with the clock: for example, at every
+         * full second. So all partitions with the same interval are polled together.
          */
         boolean isDue(long nowMs) {
             long intervalMs = intervalMs(nowMs);
@@ -118,8 +118,8 @@ final class NewRecordsWatcher {
      * Lets a fetch wait for new records. The future completes with true when one of the fetch's partitions changes.
      *
      * @param seen the partitions, with the offsets that the fetch saw when it read them
-     * @param changes the change count that {@link #startWatching} returned before that read. If the count has grown,
-     *     the fetch may have missed an append. The future then completes at once.
+     * @param changes the result of {@link #startWatching} from before that read. If a partition has changed since then,
+     *     the future completes at once, because the fetch may have missed an append.
      */
     CompletableFuture<Boolean> nextChange(Map<TopicPartition, PartitionOffsets> seen, long changes) {
         CompletableFuture<Boolean> change = new CompletableFuture<>();
@@ -218,8 +218,9 @@ final class NewRecordsWatcher {
     }
 
     /**
-     * Handles the result of polling one partition. If its offsets have changed, caches them and returns the waiting
-     * fetches to wake. An error for the partition counts as a change, so that the next fetch reports the error.
+     * Caches the polled offsets of a partition if they have changed, and returns the fetches to wake.
+     *
+     * @param offsets empty if the poll failed. The fetches are then woken too, so that they report the error.
      */
     private synchronized List<Runnable> update(DuePartition read, Optional<PartitionOffsets> offsets) {
         return Optional.ofNullable(partitions.get(read.partition()))

@@ -12,10 +12,11 @@ import java.util.concurrent.Executor;
 /**
  * Predicts the next fetch of a consumer that is behind, so that the server can answer it faster. Thread-safe.
  *
- * <p>A read from AWS, or of many batches, is <i>expensive</i>. It is prefetched in the background.
+ * <p>A fetch is <i>expensive</i> if the data is on AWS, or if it reads many batches. The server reads those batches
+ * ahead of time, in the background.
  *
- * <p>A read of few batches from this machine is <i>cheap</i>. It runs only when the fetch arrives. It can then read
- * straight into the response buffer, which saves a copy.
+ * <p>All other fetches are <i>cheap</i>. For them, the server reads nothing ahead of time. It reads straight into the
+ * response buffer when the fetch arrives, which saves a copy.
  */
 final class NextFetchPredictor {
     /** Maximum number of batches in a cheap read. The next read is assumed to have as many as the last one. */
@@ -24,7 +25,7 @@ final class NextFetchPredictor {
     private final FetchPrefetcher prefetcher;
     private final Executor workers;
 
-    /** The most recently predicted cheap read. There is only one for all consumers together. */
+    /** The cheap read that was predicted last. A prediction for one consumer replaces the prediction for any other. */
     private volatile Optional<FetchRequest> nextCheapRead = Optional.empty();
 
     NextFetchPredictor(FetchPrefetcher prefetcher, Executor workers) {
@@ -32,7 +33,10 @@ final class NextFetchPredictor {
         this.workers = workers;
     }
 
-    /** Returns whether this is the latest predicted cheap read. Only that read may run on the network thread. */
+    /**
+     * Returns whether this is the cheap read that was predicted last. If so, the caller may run it on the network
+     * thread, which saves the switch to a worker thread.
+     */
     boolean isNextCheapRead(FetchRequest read) {
         return nextCheapRead.equals(Optional.of(read));
     }

@@ -59,7 +59,7 @@ public final class OffsetForLeaderEpochApi {
             return answer;
         }
         PartitionOffsetsAndSize found = ((ResultOrError.Success<PartitionOffsetsAndSize>) status).value();
-        // The only epoch is 0. If the client asks for a lower one, return the log start offset, as Kafka does.
+        // A negative epoch is older than the only epoch, 0. For such an epoch, Kafka returns the log start offset.
         long endOffset = asked.get() == CURRENT
                 ? found.offsets().highWatermark()
                 : found.offsets().logStartOffset();

@@ -154,9 +154,10 @@ public final class ProduceApi {
     }
 
     /**
-     * Returns the error code for a Produce response. Like a Kafka broker, replaces INVALID_TXN_STATE with
-     * TRANSACTION_ABORTABLE only for request version 11 (clients 3.8 and 3.9). That error tells the client to abort its
-     * transaction.
+     * Returns the error code for a Produce response.
+     *
+     * <p>Request version 11 (clients 3.8 and 3.9) gets TRANSACTION_ABORTABLE instead of INVALID_TXN_STATE, which tells
+     * the client to abort its transaction. A Kafka broker makes the same exception, and only for this version.
      */
     private static short errorCode(short version, KafkaError error) {
         return error == KafkaError.INVALID_TXN_STATE && version == VERSION_WITH_ABORTABLE

@@ -31,8 +31,7 @@ final class ProduceQueue {
     static final Duration MAX_WAIT = Duration.ofMillis(3);
 
     /**
-     * The queue collects a connection's Produce requests, to combine them into one append. It stops collecting when
-     * their total size reaches this limit.
+     * When the collected Produce requests of a connection reach this size, the queue stops waiting and appends them.
      */
     static final int FULL_GROUP_BYTES = 512 << 10;
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.platform.engine.DiscoverySelector;
 
-/** Tests of transactions in Kafka Streams. */
+/** Runs Apache Kafka's own tests of transactions in Kafka Streams. */
 @EnabledIfSystemProperty(named = "tidemark.thorough", matches = "true")
 final class ApacheKafkaExactlyOnceTestsIT extends ApacheKafkaTestRunner {
     /** Tests to skip with the classic group protocol, where they would wait 30 seconds for a session timeout. */
@@ -32,8 +32,8 @@ final class ApacheKafkaExactlyOnceTestsIT extends ApacheKafkaTestRunner {
     }
 
     /**
-     * Selects two parameter sets of a Kafka test: one with the classic group protocol, and one with the newer protocol.
-     * Tests in {@link #WAIT_WITH_CLASSIC_PROTOCOL} get only the second.
+     * Selects two runs of a parameterized Kafka test: one with the classic group protocol, one with the newer protocol.
+     * Tests in {@link #WAIT_WITH_CLASSIC_PROTOCOL} run only with the newer protocol.
      */
     private static DiscoverySelector variants(Method test) {
         DiscoverySelector all = selectMethod(EosIntegrationTest.class, test);

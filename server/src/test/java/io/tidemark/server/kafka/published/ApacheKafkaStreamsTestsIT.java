@@ -5,7 +5,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.platform.engine.DiscoverySelector;
 
-/** Tests of aggregations in Kafka Streams. */
+/** Runs Apache Kafka's own tests of aggregations in Kafka Streams. */
 @EnabledIfSystemProperty(named = "tidemark.thorough", matches = "true")
 final class ApacheKafkaStreamsTestsIT extends ApacheKafkaTestRunner {
     static Stream<List<DiscoverySelector>> tests() {

@@ -24,7 +24,9 @@ import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
 /**
  * Runs Apache Kafka's own client and tool tests against a Tidemark server. Each subclass selects tests in its
- * {@code tests} method. {@link org.apache.kafka.common.test.junit.RaftClusterInvocationContext} starts the server.
+ * {@code tests} method. This project replaces Kafka's class
+ * {@link org.apache.kafka.common.test.junit.RaftClusterInvocationContext}, so that the tests start Tidemark instead of
+ * brokers.
  */
 abstract class ApacheKafkaTestRunner {
     private static final String BROKER_OBJECT = "uses the object of a broker, which Tidemark lacks";

@@ -29,7 +29,7 @@ final class FetchMemoryLimiterTest {
     }
 
     @Test
-    void readGetsAHeapBufferOnceTheReservedMemoryIsUsedUp() {
+    void allocateForReadReturnsAHeapBufferOnceTheReservationIsUsedUp() {
         FetchMemoryLimiter.Reservation reserved = memory.reserve(100).orElseThrow();
 
         assertThat(reserved.allocateForRead(150).isDirect()).isTrue();
@@ -38,7 +38,7 @@ final class FetchMemoryLimiterTest {
     }
 
     @Test
-    void bufferLargerThanReservedCountsTowardTheMemoryLimitUntilReleased() {
+    void bufferThatExceedsItsReservationCountsInFullUntilReleased() {
         FetchMemoryLimiter small = new FetchMemoryLimiter(100);
         FetchMemoryLimiter.Reservation reserved = small.reserve(1).orElseThrow();
         ByteBuffer unused = reserved.allocateForRead(100);

@@ -156,8 +156,10 @@ public final class RaftClusterInvocationContext implements TestTemplateInvocatio
         }
 
         /**
-         * Waits until the group coordinator has loaded {@code __consumer_offsets}. Asks for 50 unknown groups, which
-         * are spread over its partitions. The admin client retries each request until the group's partition is loaded.
+         * Waits until the group coordinator has loaded {@code __consumer_offsets}.
+         *
+         * <p>A request about a group is retried until the group's partition is loaded. So this method describes many
+         * groups that do not exist, to reach many partitions.
          */
         private void awaitCoordinators() throws InterruptedException {
             List<String> groups =
