@@ -143,11 +143,13 @@ public final class Tidemark {
     }
 
     /**
-     * Sets the append order of produce requests that a client sent without waiting for responses. Appends nothing yet:
-     * the caller must call the returned supplier. Until then, later batches are blocked.
+     * Queues produce requests that a client sent without waiting for responses, so that they keep their order.
+     *
+     * <p>Appends nothing yet. Always call the returned supplier: until then, the sender's later batches for the same
+     * partitions must wait.
      *
      * @param requests the requests, in arrival order
-     * @param source the sender, such as a connection. The order is kept per sender.
+     * @param source the sender, such as a connection. For batches with a producer id, that id is the sender instead.
      * @return a supplier that appends the batches. It returns one list per request, with one result per batch.
      */
     public Supplier<List<List<ResultOrError<BatchAppendResult>>>> beginProduce(
@@ -198,7 +200,10 @@ public final class Tidemark {
         appendListener = listener;
     }
 
-    /** Returns the most batches seen in any tail since the last call. A high number means that sealing is slow. */
+    /**
+     * Returns the length, in batches, of the longest tail that this instance has seen since the last call. A high
+     * number means that sealing is slow.
+     */
     public int takeLongestTail() {
         return tails.takeLongestTail();
     }

@@ -5,7 +5,7 @@ import io.tidemark.transaction.TransactionCoordinator;
 import java.time.Duration;
 
 /**
- * Settings of a process.
+ * Settings of a {@link Tidemark} instance.
  *
  * @param maxTransactionTimeout longest timeout that a producer can request for its transactions, like Kafka's
  *     {@code transaction.max.timeout.ms}

@@ -84,8 +84,8 @@ final class PartitionCreator {
     }
 
     /**
-     * Makes one attempt to add the partitions. Returns false if another request has changed the topic meanwhile, or if
-     * the attempt takes longer than {@link TopicCreator#MAX_TIME}.
+     * Makes one attempt to add the partitions. Returns false if the caller must try again: another request has changed
+     * the topic, or the attempt took longer than {@link TopicCreator#MAX_TIME}.
      */
     private boolean grow(TopicItem current, Topic grown) {
         Instant begin = items.now(environment.clock());
@@ -103,11 +103,11 @@ final class PartitionCreator {
     }
 
     /**
-     * Creates the head of a new partition. The head may already exist, if an earlier attempt to add the partition has
-     * failed. Then this method only raises its outdated {@code objectCutoffMs}.
+     * Creates the head of a new partition. If a failed earlier attempt has already created the head, only raises its
+     * {@code objectCutoffMs}.
      *
-     * @param objectCutoffMs the partition rejects appends of objects created before this time (epoch milliseconds),
-     *     because the sweep may have deleted them
+     * @param objectCutoffMs time in epoch milliseconds. An append uploads an object, and then adds it to the head. The
+     *     head rejects objects created before this time, because the sweep may have deleted them as unused.
      */
     private void putHead(PartitionId partition, long objectCutoffMs) {
         ItemKey key = PartitionHead.key(partition);
@@ -133,9 +133,8 @@ final class PartitionCreator {
             for (int i = current.partitionCount(); i < grown.partitionCount(); i++) {
                 subscriptions.createCursor(subscription, grown.partition(i), () -> 0);
                 if (!subscription.paused()) {
-                    // An earlier, failed attempt may have created this cursor while the subscription was paused. When
-                    // the user resumed the subscription, this partition was not in the topic yet. So its cursor may
-                    // still be paused.
+                    // A failed earlier attempt may have created this cursor while the subscription was paused.
+                    // Resuming the subscription misses such a cursor, because its partition is not visible yet.
                     subscriptions.resume(subscription, grown.partition(i));
                 }
                 subscriptions.wake(grown.partition(i));
@@ -144,7 +143,8 @@ final class PartitionCreator {
     }
 
     /**
-     * Raises the revision of the topic item. Any CreatePartitions request that is in progress must then start again.
+     * Forces every request that is adding partitions to this topic to retry. Raises the revision number of the topic
+     * item, so that the conditional write of such a request fails.
      *
      * <p>Call this after storing a new subscription. A request in progress may not have seen that subscription. It
      * would then add partitions that the subscription does not cover.

@@ -105,10 +105,10 @@ public final class TopicAdmin {
     }
 
     /**
-     * Restarts any {@link #grow} call that is adding partitions to the topic. Call this after storing a subscription.
+     * Forces every {@link #grow} call in progress for this topic to retry. Call this after storing a subscription.
      *
      * <p>A subscription needs a stored delivery position in every partition. A {@code grow} call that started earlier
-     * may not know the new subscription. Without a restart, it would add partitions that lack this position.
+     * may not know the new subscription. Without a retry, it would add partitions that lack this position.
      *
      * @return the topic with its current number of partitions, or UNKNOWN_TOPIC_OR_PARTITION
      */

@@ -43,8 +43,8 @@ final class TopicCreator {
     /**
      * How far a writer's clock may be behind when it appends to a new partition.
      *
-     * <p>Each partition has a cutoff time, and rejects objects created before it: the sweep may have deleted them. The
-     * cutoff of a new partition is its creation time minus this margin.
+     * <p>A partition rejects objects created before its cutoff time, because the sweep may have deleted them. A writer
+     * with a slow clock makes new objects look old. So the first cutoff is the creation time minus this margin.
      */
     static final Duration OBJECT_CUTOFF_MARGIN = Duration.ofMinutes(5);
 

@@ -148,7 +148,8 @@ record PartitionAudit(
     }
 
     /**
-     * Reports unexpected segments. Normally, all segments lie below the head's {@code merged} offset.
+     * Reports unexpected segments. Normally, all segments lie below {@code merged}, the offset up to which the head
+     * says that the log is merged.
      *
      * <p>An unfinished merge is the exception, because it writes its segment before it updates the head. So a segment
      * is allowed if it begins exactly at {@code merged}, and contains no offset of the tail.

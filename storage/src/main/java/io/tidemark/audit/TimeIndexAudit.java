@@ -25,8 +25,8 @@ final class TimeIndexAudit {
 
     private final List<TimeIndexEntry> byOffset;
     /**
-     * Element {@code i} is the lowest {@code previousMaxMs} in {@link #byOffset} from index {@code i} to the end. A
-     * batch with no timestamp above this value cannot contradict those entries. So {@link #check} can skip them.
+     * Lets {@link #check} stop early. Each entry promises "no timestamp above {@code previousMaxMs}" for some offsets.
+     * Element {@code i} is the lowest of these limits in {@link #byOffset}, from index {@code i} to the end.
      */
     private final long[] lowestPreviousMax;
 
@@ -68,11 +68,12 @@ final class TimeIndexAudit {
     }
 
     /**
-     * Checks the time index against one batch, or against one block of a segment. Reports each index entry that claims
-     * a lower maximum timestamp for this data. A time lookup could wrongly skip the data.
+     * Reports each index entry that contradicts one batch, or one block of a segment. Such an entry says that these
+     * offsets have only timestamps below {@code maxTimestampMs}. So a time lookup could wrongly skip them.
      *
      * @param firstOffset base offset of the batch or block
-     * @param lastOffset for a block, its last offset; for a batch, the same as {@code firstOffset}
+     * @param lastOffset for a block, its last offset; for a batch, its base offset, because the index points only to
+     *     the start of a batch
      * @param maxTimestampMs largest timestamp in the batch or block
      */
     void check(long firstOffset, long lastOffset, long maxTimestampMs) {

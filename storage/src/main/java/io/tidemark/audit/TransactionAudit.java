@@ -89,12 +89,11 @@ final class TransactionAudit {
     }
 
     /**
-     * Reports an aborted transaction whose stored first offset is impossible.
+     * Reports an aborted transaction whose stored first offset is impossible. The first offset must be below the
+     * transaction's abort marker, and at least {@code stableOffset}.
      *
-     * <p>The first offset must be below the transaction's abort marker. It must also be at least {@code stableOffset},
-     * because all transactions that began below {@code stableOffset} had ended before this abort.
-     *
-     * @param stableOffset the partition's last stable offset (LSO), as stored by earlier aborts; the highest such value
+     * @param stableOffset the highest last stable offset (LSO) stored with an earlier abort. A transaction that began
+     *     below this offset had already ended then, so it cannot be aborted later.
      */
     private void checkAborted(AbortedTransaction transaction, long stableOffset) {
         aborted.put(transaction.markerOffset(), transaction);

@@ -67,10 +67,10 @@ public final class InternalTopicWriter {
     }
 
     /**
-     * Replaces the leader of a partition with a compare-and-set. Afterwards, even in-flight appends of the old leader
-     * are rejected.
+     * Makes a server the leader of an internal partition, so that only this server can append records to it. Uses a
+     * compare-and-set. Afterwards, even in-flight appends of the old leader are rejected.
      *
-     * @param expected id of the current leader
+     * @param expected id of the current leader; empty if there is none
      * @param next id of the new leader; must never have been used before
      * @return the high watermark when the leader changed; FENCED_LEADER_EPOCH if {@code expected} is not the leader
      * @throws io.tidemark.store.StoreUnavailableException if it is unknown whether the leader was replaced

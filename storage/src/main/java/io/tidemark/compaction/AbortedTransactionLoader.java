@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** Loads the aborted transactions whose records compaction has not removed yet. Used by one thread. */
+/** Loads the aborted transactions of a partition, so that compaction can remove their records. Used by one thread. */
 final class AbortedTransactionLoader {
     /** Maximum number of aborted transactions in memory. At this limit, compaction stops early and continues later. */
     private static final int MAX_LOADED = 100_000;
@@ -48,8 +48,8 @@ final class AbortedTransactionLoader {
             ItemQueryResult.ItemWithKey entry = entries.next();
             AbortedTransaction aborted = AbortedTransaction.decode(entry.key(), entry.item());
             loaded.add(aborted);
-            // Transactions are read in the order of their aborts. Later ones have no records below this stableOffset.
-            // So if loading stops now, the list is complete below stableOffset.
+            // The items are sorted by the offset of their abort marker. All transactions after this one begin at or
+            // above its stableOffset. So if loading stops now, none is missing below that offset.
             long stableOffset = aborted.stableOffset();
             boolean isFull = loaded.size() >= MAX_LOADED && stableOffset > from;
             if (stableOffset >= to || isFull) {
@@ -77,8 +77,8 @@ final class AbortedTransactionLoader {
     }
 
     /**
-     * Deletes the {@link AbortedTransaction} items whose abort marker compaction has removed. Readers use such an item
-     * to skip aborted records. Once the marker is gone, these records are gone too.
+     * Deletes each {@link AbortedTransaction} item whose abort marker is no longer in the log. Readers need the item
+     * only to skip aborted records, and compaction removes those records before the marker.
      *
      * @param filter knows which markers were kept. It must have seen all batches from {@code firstOffset} to
      *     {@code lastOffset}. Only items whose marker was in this range are deleted.

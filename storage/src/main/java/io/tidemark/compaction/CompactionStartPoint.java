@@ -10,7 +10,7 @@ import java.util.Set;
 /**
  * Where the compaction of a partition starts, or resumes after it ran out of time.
  *
- * @param scanEnd end of the offset range to scan for record keys, exclusive
+ * @param scanEnd compaction looks for the newest record of each key only below this offset
  * @param next first offset that is still to be compacted
  * @param openProducers ids of the producers with an open transaction at {@code next}
  * @param isContinued whether an unfinished compaction is resumed
@@ -19,18 +19,18 @@ record CompactionStartPoint(long scanEnd, long next, Set<Long> openProducers, bo
     /**
      * Returns where to resume an unfinished compaction, or else where to start a new one.
      *
-     * <p>Compaction first collects the record keys up to the offset {@link #scanEnd}. Then it rewrites the segments one
-     * by one, without the outdated records of these keys.
+     * <p>Compaction has two phases. First it finds the newest record of each key below {@link #scanEnd}. Then it
+     * rewrites the segments one by one, without the older records.
      *
-     * <p>Never raise {@code scanEnd} when resuming. Compaction would collect more keys, but it does not return to
-     * segments that are already rewritten. Outdated records of the additional keys would stay in those segments.
+     * <p>Never raise {@code scanEnd} when resuming. A longer scan can find that more records are outdated. Some of them
+     * may be in segments that are already rewritten, and would stay there.
      *
      * @param cursor the saved progress; ignored if stale
      */
     static CompactionStartPoint of(CompactionInput task, UncompactedRange range, Optional<CompactionCursor> cursor) {
         PartitionHead.Offsets offsets = task.head().offsets();
         boolean isContinued = cursor.filter(found -> found.cleaned() == offsets.cleaned())
-                // start over if retention has deleted the whole range that was being compacted
+                // ignore the saved progress if all offsets that it covers were deleted since, such as by retention
                 .filter(found -> found.mappedTo() > range.from())
                 .isPresent();
         if (!isContinued) {
@@ -45,8 +45,8 @@ record CompactionStartPoint(long scanEnd, long next, Set<Long> openProducers, bo
      * Returns the deadline for the first phase of compaction, which collects the record keys. This phase gets half of
      * the remaining time; the rest is for rewriting segments.
      *
-     * <p>A resumed compaction gets three quarters. It must collect the same keys as the interrupted run, and the extra
-     * time lets it finish even if it is slower.
+     * <p>A resumed compaction gets three quarters. The keys are not saved, so it must read them all again. The extra
+     * time helps if reading is slower than in the interrupted run.
      */
     Instant scanDeadline(Instant now, Instant end) {
         Duration quarter = Duration.between(now, end).dividedBy(4);

@@ -49,10 +49,10 @@ final class CompactionTransactionTracker {
     }
 
     /**
-     * Remembers that this batch's transaction still has data, so that compaction keeps its commit or abort marker.
+     * Remembers that this batch's transaction has records in the log, so that compaction keeps its marker.
      *
-     * <p>Call this for every data batch, even for one that compaction is about to remove. A marker must outlive the
-     * batches of its transaction. So one compaction removes the batches, and a later one removes the marker.
+     * <p>Call this for every data batch, even for one that compaction is about to remove. Readers of a batch need the
+     * marker to know how the transaction ended. So only a later compaction may remove the marker.
      */
     void addBatch(StoredBatch batch) {
         if (batch.isTransactional()) {
@@ -61,8 +61,8 @@ final class CompactionTransactionTracker {
     }
 
     /**
-     * Handles a commit or abort marker. Returns true if this compaction has seen a batch of the marker's transaction.
-     * The marker must then be kept.
+     * Handles a commit or abort marker. Returns true if this compaction has seen a batch of the same transaction. The
+     * marker must then be kept, because readers of that batch need to know how the transaction ended.
      */
     boolean endWithMarker(StoredBatch marker) {
         return marker.producerId().map(openProducers::remove).orElse(false);

@@ -36,8 +36,7 @@ final class KeyOffsetTableBuilder {
     }
 
     /**
-     * Returns the offset at which this compaction stops collecting record keys. Records from this offset on are left
-     * for the next compaction.
+     * Returns the offset below which the map covers the log. Records from there on are left for the next compaction.
      */
     long end() {
         return end;

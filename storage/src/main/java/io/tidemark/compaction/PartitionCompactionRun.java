@@ -160,9 +160,10 @@ final class PartitionCompactionRun {
     }
 
     /**
-     * Returns the exception to throw when the object of a segment is missing. If another process has replaced or
-     * deleted the segment, the exception only stops this compaction. If the segment still refers to the object, data is
-     * lost, and the exception reports a store error.
+     * Returns the exception to throw when the object of a segment is missing.
+     *
+     * <p>If another process has replaced or deleted the segment, this is harmless: {@link EndedEarly} stops the
+     * compaction. Otherwise data is lost, and the result is a {@link StoreUnavailableException}.
      */
     private RuntimeException overtakenOrDamaged(LogSegment segment, StalePartitionHeadException missing) {
         boolean isUnchanged = items.get(key(segment))

@@ -49,8 +49,8 @@ final class SegmentRewriter implements AutoCloseable {
             List<StoredBatch> read = batches.load(pieces.get(i));
             List<StoredBatch> kept =
                     read.stream().flatMap(batch -> filter.apply(batch).stream()).toList();
-            // StoredBatch.equals compares by identity. This detects changes correctly, because filter.apply returns
-            // the same instance for an unchanged batch, and a new instance for a changed one.
+            // The lists are equal only if they hold the same instances. That is enough here, because filter.apply
+            // returns the same instance if it does not change a batch.
             boolean pieceChanged = !read.equals(kept);
             if (pieceChanged && !changed) {
                 changed = true;

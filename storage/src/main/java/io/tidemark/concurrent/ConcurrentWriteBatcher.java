@@ -43,7 +43,7 @@ public final class ConcurrentWriteBatcher<Q, R> {
     /**
      * Creates a batcher, which combines the write requests of several threads into one commit.
      *
-     * @param waiter waits until the given future is complete
+     * @param waiter blocks until the given future is complete. Tests with simulated time supply their own.
      * @param commit commits a group of requests, and returns one result supplier per request, in order. A supplier that
      *     throws fails only its own request.
      */
@@ -79,8 +79,8 @@ public final class ConcurrentWriteBatcher<Q, R> {
     }
 
     /**
-     * Returns at once if another commit may start now. Otherwise queues the request and blocks. The wait ends when
-     * this thread may commit, or when another thread has committed the request.
+     * Returns at once if fewer commits are running than the limit allows. Otherwise queues the request and blocks. The
+     * wait ends when this thread may commit, or when another thread has committed the request.
      */
     private Waiting<Q, R> enter(Q request) {
         Waiting<Q, R> own = new Waiting<>(request, new CompletableFuture<>());

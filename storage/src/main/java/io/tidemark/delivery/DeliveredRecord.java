@@ -10,12 +10,11 @@ import java.util.Optional;
 /**
  * A record to send to a subscriber.
  *
- * <p>The source is where the record was first written. It differs from the subscribed topic only if a failed record is
- * delivered again from a dead-letter topic.
+ * <p>Usually, {@code sourceOffset} equals {@code record.offset()}. They can differ if a failed record is delivered
+ * again from a dead-letter topic. Then {@code record.offset()} is the offset in the dead-letter topic.
  *
- * @param source the record's original partition
+ * @param source the partition to which the record was first written
  * @param sourceOffset the record's offset in {@code source}
- * @param record the record to send. Its own offset is the one in the topic that it was just read from.
  */
 public record DeliveredRecord(
         TopicPartition source, long sourceOffset, TimestampType timestampType, StoredRecord record) {

@@ -29,9 +29,8 @@ final class DeliveryRetryTimerStore {
     /**
      * Stores a timer that retries a delivery to a subscriber, in case the delivery never starts.
      *
-     * <p>A delivery starts with an asynchronous Lambda invocation. Our Terraform module tells Lambda to drop an
-     * invocation that has waited for one minute. So the timer is set to one minute from now, rounded up to a full
-     * minute.
+     * <p>A delivery is an asynchronous Lambda invocation. Our Terraform module lets it wait at most one minute to
+     * start. After that minute it has started or is lost, so the timer fires at the next full minute.
      */
     void putForStart(SubscriptionAndPartition partition, Instant now) {
         put(DeliveryRetryTimer.notBefore(now.plus(DeliveryRetryTimer.STEP), partition), now);
@@ -40,8 +39,8 @@ final class DeliveryRetryTimerStore {
     /**
      * Stores a timer that retries a delivery to a subscriber.
      *
-     * <p>Skips the write if this process has just stored the same timer for a time in the future. Once that time has
-     * passed, the timer may have fired and been deleted, so it is written again.
+     * <p>Skips the write if this process has already stored the same timer, and the timer is not due yet. A timer that
+     * is due may have been deleted, so it is written again.
      */
     void put(DeliveryRetryTimer retryTimer, Instant now) {
         boolean isThere =

@@ -258,9 +258,8 @@ final class PartitionDeliveryWorker {
         }
 
         /**
-         * Stores the delivery progress. Releases the lease on the partition if all records are delivered. Also releases
-         * it if the next retry is more than {@link #MAX_PAUSE} away. In that case, stores a timer that restarts
-         * delivery later.
+         * Stores the delivery progress, and returns the stored cursor. Keeps the lease only if records remain and this
+         * worker can deliver them within {@link #MAX_PAUSE}. For a longer wait, stores a timer that restarts delivery.
          */
         private Optional<SubscriptionCursor> save(
                 SubscriptionCursor expected, SubscriptionCursor next, boolean hasMore) {
@@ -276,8 +275,8 @@ final class PartitionDeliveryWorker {
          * Releases this worker's lease, if it has one, so that another worker can deliver the partition's records. The
          * lease is stored in the cursor, together with the delivery position.
          *
-         * @return the stored cursor, if another process has changed it meanwhile. This worker must then check again for
-         *     records to deliver. Otherwise empty, and this worker can stop.
+         * @return empty if this worker can stop. If another process has changed the cursor meanwhile, returns that
+         *     cursor, so that this worker checks again for records.
          */
         private Optional<SubscriptionCursor> releaseLease(SubscriptionCursor cursor) {
             boolean hasLease =

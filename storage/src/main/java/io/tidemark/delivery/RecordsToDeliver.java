@@ -16,8 +16,8 @@ import java.util.Optional;
  *
  * @param records the committed records to send; may be empty
  * @param end the offset at which the next delivery starts
- * @param stable the last stable offset, or the subscription's end offset if that is lower. Only records below it may be
- *     delivered.
+ * @param stable only records below this offset may be delivered. It is the last stable offset, or
+ *     {@link SubscriptionCursor#until} if that is lower.
  * @param isTooLarge true if the only record is too large to send to the function
  */
 record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, boolean isTooLarge) {

@@ -17,8 +17,8 @@ import java.util.Optional;
 record SubscriptionStartOffsetLookup(ListOffsetsService listOffsets) {
 
     /**
-     * Returns the offset of the first committed record at or after a time. If there is none, returns the last stable
-     * offset.
+     * Returns the offset that a READ_COMMITTED ListOffsets request finds for {@code start}. If no record matches,
+     * returns the last stable offset.
      *
      * @param start a time in epoch milliseconds, {@link Settings#EARLIEST} or {@link Settings#LATEST}
      * @throws StoreUnavailableException if the store does not answer

@@ -15,8 +15,8 @@ import io.tidemark.topic.PartitionId;
  * @param markerOffset the offset of the abort marker
  * @param firstOffset the offset of the transaction's first record. It may be below the log start, if this record was
  *     deleted.
- * @param stableOffset the records of all transactions that are aborted later are at or above this offset; 0 if unknown.
- *     A fetch that stays below this offset need not read the items of those transactions.
+ * @param stableOffset lets a reader stop loading these items early; 0 if unknown. Transactions that abort later than
+ *     this one have no records below this offset. So a fetch below it does not need their items.
  */
 public record AbortedTransaction(long markerOffset, long producerId, long firstOffset, long stableOffset) {
     private static final String PREFIX = "A#";

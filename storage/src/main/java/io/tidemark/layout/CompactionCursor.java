@@ -27,7 +27,8 @@ import java.util.TreeSet;
  *     or at the log start if that is higher.
  * @param mappedTo the exclusive end of the scanned range
  * @param next the offset at which the compaction continues. All segments below it are already compacted.
- * @param producers the ids of the producers with an open transaction at offset {@code next}; at most 1,000
+ * @param producers the ids of the producers with an open transaction at offset {@code next}; at most 1,000. The next
+ *     run must keep the markers of these transactions.
  */
 public record CompactionCursor(long cleaned, long mappedTo, long next, Set<Long> producers) {
     private static final String SORT_KEY = "C";

@@ -8,10 +8,10 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * The id of a stored object. It is a ULID: 48 bits of time in epoch milliseconds, and 80 random bits. Orphan cleanup
- * derives the object's age from this time.
+ * The id of a stored object. It is a ULID: 48 bits of time in epoch milliseconds, and 80 random bits. The sweep, which
+ * deletes unused objects, derives an object's age from this time.
  *
- * <p>The highest bit marks a small object, which is stored in DynamoDB instead of S3 ({@link SmallObjectItem}).
+ * <p>The first bit of the id is 1 if the object is small, and so is stored in DynamoDB ({@link SmallObjectItem}).
  *
  * @param bytes 16 bytes, big-endian
  */

@@ -13,8 +13,8 @@ import java.util.Optional;
  *
  * @param open the first offset of each open transaction
  * @param aborting the offset of the abort marker, for each transaction whose abort is half done. An abort first appends
- *     the marker. Then it stores an {@link AbortedTransaction} item, which tells readers to skip the records. Until
- *     then, the transaction stays in both maps.
+ *     the marker. Then it stores an {@link AbortedTransaction} item, which tells readers to skip the records. Only
+ *     after that does it remove the transaction from {@code open} and {@code aborting}.
  */
 public record OpenTransactions(
         Map<ProducerAndTransactionNumber, Long> open, Map<ProducerAndTransactionNumber, Long> aborting) {

@@ -47,8 +47,8 @@ public record OrphanSweepCursor(Instant begunAt, int fromPrefix, int toPrefix, S
     }
 
     /**
-     * Returns a copy of this cursor with a smaller range of object keys. The sweep keeps the ids of all referenced
-     * objects of the range in memory. If they do not fit, it shrinks the range, and checks the rest later.
+     * Returns a copy of this cursor with a smaller range of object keys. The sweep keeps in memory which objects of the
+     * range are still in use. If there are too many, it shrinks the range, and checks the rest later.
      *
      * @param prefixNumber the new end of the range, exclusive. For example, with 0x80 the range ends before the key
      *     prefix {@code data/80}.

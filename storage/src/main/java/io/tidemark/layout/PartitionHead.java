@@ -46,8 +46,8 @@ public record PartitionHead(
     public static final AttributePath SIZE = AttributePath.of("bytes");
 
     /**
-     * Attribute that is set when the partition gets its first subscription. DynamoDB Streams events of a head start the
-     * delivery to subscribers only if the head has this attribute.
+     * Attribute that is set when the partition gets its first subscription. A change of the head triggers a delivery
+     * (through DynamoDB Streams) only if this attribute is set.
      */
     public static final AttributePath SUBSCRIBED_FLAG = AttributePath.of("push");
 
@@ -78,8 +78,8 @@ public record PartitionHead(
      * @param maxTimestampMs the largest timestamp from {@code fromOffset} on; -1 if there is none
      * @param indexVersion the version of the time index that lookups by timestamp must use; 0 if there is no index.
      *     Each rebuild of the index creates a new version.
-     * @param fromOffset the log start at the time when {@code maxTimestampMs} was last computed from scratch. If the
-     *     log start is higher now, {@code maxTimestampMs} can belong to a deleted record.
+     * @param fromOffset the first offset that {@code maxTimestampMs} covers. If the log start has moved above this
+     *     offset, {@code maxTimestampMs} can belong to a deleted record.
      */
     public record TimeIndexState(long maxTimestampMs, long indexVersion, long fromOffset) {}
 
@@ -91,14 +91,14 @@ public record PartitionHead(
      *     already have deleted such an object as unused.
      * @param fencingCounter incremented to make all in-flight appends fail, such as one that timed out but may still
      *     arrive
-     * @param offloadedBelow keeps an append from mistaking an idle producer for a new one. The state of an idle
-     *     producer moves from the head to an {@link IdleProducerItem}. All moved producers wrote their last batch
-     *     below this offset; 0 if none was moved. The value tells an append whether it must read that item.
+     * @param offloadedBelow all producers whose state was moved to an {@link IdleProducerItem} wrote their last batch
+     *     below this offset; 0 if there are none. If this value has grown, an append may have to read its producer's
+     *     item again. Otherwise the append could mistake an idle producer for a new one.
      * @param leaderToken only one server, the leader, may append to a partition of {@code __consumer_offsets}. Each new
      *     leader writes a unique token here, so that appends of the old leader fail. Empty for ordinary topics.
      */
     public record Fencing(long objectCutoffMs, long fencingCounter, long offloadedBelow, Optional<String> leaderToken) {
-        /** Creates the values without a {@code leaderToken}, so that every server may append. */
+        /** Creates the fencing values of a partition that has no leader, so that every server may append. */
         public Fencing(long objectCutoffMs, long fencingCounter, long offloadedBelow) {
             this(objectCutoffMs, fencingCounter, offloadedBelow, Optional.empty());
         }
@@ -112,7 +112,7 @@ public record PartitionHead(
     /**
      * Returns the head of a new, empty partition.
      *
-     * @param objectCutoffMs the first value of {@link Fencing#objectCutoffMs}: appends of older objects will fail
+     * @param objectCutoffMs an append fails if the object with its batch was created before this time
      */
     public static PartitionHead empty(long objectCutoffMs) {
         return new PartitionHead(
@@ -187,8 +187,8 @@ public record PartitionHead(
     /**
      * Returns the last stable offset (KIP-98). It never decreases, and is never below the log start.
      *
-     * <p>Each abort is recorded in an {@link AbortedTransaction} item, which tells readers which records to skip. So
-     * this offset moves past an aborted transaction only after that item is stored.
+     * <p>An aborted transaction counts as open until its {@link AbortedTransaction} item is stored. Without that item,
+     * readers would not know that they must skip the transaction's records.
      */
     public long lastStableOffset() {
         return transactions

@@ -33,7 +33,7 @@ public record PendingTopicPurge(TopicId topic, TopicName name, int partitionCoun
     private static final AttributePath CAUSE = AttributePath.of("cause");
     private static final AttributePath WRITTEN_AT = AttributePath.of("since");
 
-    /** Why the topic may have orphaned items. Stored as the constant's name in lower case. */
+    /** Why the topic may need a cleanup. Stored as the constant's name in lower case. */
     public enum Cause {
         /**
          * The topic is being created. A successful creation cancels this cleanup. After a crash, maintenance deletes

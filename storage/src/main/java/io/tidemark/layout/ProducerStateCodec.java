@@ -20,7 +20,7 @@ import java.util.Optional;
  * <p>The map {@code px} holds each producer's epoch, next sequence number, last append time and recent batches.
  *
  * <p>The map {@code po} holds the base offset of each producer's newest batch. An append does not know this offset in
- * advance: DynamoDB computes it from the high watermark during the update. So it must be a separate number.
+ * advance, so DynamoDB computes it during the update. DynamoDB cannot do that inside the binary values of {@code px}.
  *
  * <p>The map keys are producer ids in Base64, which keeps the item small and writes cheap.
  */

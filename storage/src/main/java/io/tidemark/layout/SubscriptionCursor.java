@@ -81,7 +81,8 @@ public record SubscriptionCursor(
     /**
      * Retry state for invoking the subscribed function.
      *
-     * @param batchSize maximum number of records in the next invocation; 0 means the subscription's own limit
+     * @param batchSize maximum number of records in the next invocation; 0 means the subscription's own limit. It is
+     *     lowered after a failure, to find the record that fails.
      * @param tries how often the function has failed on the first undelivered record
      * @param refusals how often the function was unreachable since its last response
      * @param notBefore earliest time of the next invocation, with millisecond precision

@@ -20,7 +20,8 @@ import java.util.Set;
  *
  * <ul>
  *   <li>{@code state}: the name of the state
- *   <li>{@code before}: the previous epoch, as {@code <producer id>.<epoch>}
+ *   <li>{@code before}: {@code <producer id>.<epoch>} of the transaction that is ending or has ended. In the state
+ *       Empty, it holds {@link Empty#before} instead.
  *   <li>{@code started}: the start time of the transaction
  *   <li>{@code partitions}: a map from {@code <topic id>#<partition>} to the name of the topic
  * </ul>

@@ -1,18 +1,19 @@
 /**
  * Defines how data is stored. Each kind of item has one class with its key, encoding and decoding.
  *
- * <p>All items are in one DynamoDB table, and all objects are in one S3 bucket. The key of an item has two parts:
+ * <p>All items are in one DynamoDB table, and all large objects are in one S3 bucket. The key of an item has two parts:
  * partition key and sort key. Numbers in sort keys have 20 digits, so that the keys sort in the order of the numbers.
- * Each item contains its layout version in the attribute {@code v}. This release rejects items with another version.
+ * Each item contains its format version in the attribute {@code v}. This release rejects items with another version.
  *
  * <table>
- * <caption>Items</caption>
+ * <caption>Items ("same" means the partition key of the row above)</caption>
  * <tr><th>partition key</th><th>sort key</th><th>item</th></tr>
  * <tr><td>{@code T}</td><td>topic name, '.' as '_'</td><td>{@link io.tidemark.layout.TopicItem}</td></tr>
  * <tr><td>{@code N}</td><td>{@code purge#<topic id>}</td><td>{@link io.tidemark.layout.PendingTopicPurge}</td></tr>
  * <tr><td>same</td><td>{@code sweep}</td><td>{@link io.tidemark.layout.OrphanSweepCursor}</td></tr>
  * <tr><td>same</td><td>{@code run}</td><td>{@link io.tidemark.layout.LastMaintenanceRun}</td></tr>
  * <tr><td>same</td><td>{@code producer-ids}</td><td>{@link io.tidemark.layout.ProducerIdBlock}</td></tr>
+ * <tr><td>same</td><td>{@code server#<node id>}</td><td>{@link io.tidemark.layout.ServerRegistrationItem}</td></tr>
  * <tr><td>{@code N#<0..15>}</td><td>{@code due#<time>#<topic id>#<partition>}</td>
  * <td>{@link io.tidemark.layout.PartitionMaintenanceTask}</td></tr>
  * <tr><td>same</td><td>{@code due#<time>#x#<transactional id>}</td>
@@ -38,7 +39,7 @@
  * object. A small object is stored as an item ({@link io.tidemark.layout.SmallObjectItem}).
  *
  * <p>The object {@code segments/<topic id>/<partition>/<ulid>/<base offset>.log} contains many batches of one
- * partition, without gaps ({@link io.tidemark.layout.LogSegment}).
+ * partition, one after the other ({@link io.tidemark.layout.LogSegment}).
  */
 @NullMarked
 package io.tidemark.layout;

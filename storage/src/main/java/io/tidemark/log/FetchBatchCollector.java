@@ -55,9 +55,9 @@ record FetchBatchCollector(FetchRequest request, PartitionSnapshot snapshot, Int
     /**
      * Returns the aborted transactions to list in the fetch response: those that begin before {@code end}.
      *
-     * <p>Omits a transaction if compaction has removed its records and its abort marker. A consumer skips the
-     * producer's transactional records until it sees the marker. Without a marker, it would also skip later committed
-     * records.
+     * <p>Omits a transaction whose records and abort marker were removed by compaction. For each listed transaction, a
+     * consumer skips the producer's transactional records up to the marker. If the marker never comes, the consumer
+     * also skips later committed records.
      */
     private static List<FetchedBatches.AbortedRecords> abortedWithin(
             List<StoredBatch> batches, long end, List<AbortedTransaction> aborted) {
@@ -105,7 +105,7 @@ record FetchBatchCollector(FetchRequest request, PartitionSnapshot snapshot, Int
 
     /**
      * Chooses the byte ranges to read, up to the size limit of the fetch. Each range is a batch or a segment block. The
-     * first range is read in full, even above the limit. A partial read could miss the requested offset.
+     * first range is read in full, even above the limit, because the requested offset may be at its end.
      */
     private List<BatchByteRange> rangesToRead(long from, long end) {
         List<BatchByteRange> chosen = new ArrayList<>();

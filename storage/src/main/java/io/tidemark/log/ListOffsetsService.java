@@ -144,14 +144,14 @@ public final class ListOffsetsService {
         }
 
         /**
-         * Returns {@code found}, unless a concurrent compaction may have hidden a match. In that case, throws
-         * {@code StalePartitionHeadException}, which restarts the lookup.
+         * Returns {@code found}, unless the lookup may have missed a record because of a concurrent compaction. In that
+         * case, throws {@code StalePartitionHeadException}, which restarts the lookup.
          *
          * <p>A lookup sees the log only up to the end offset that it read at its start. Meanwhile, compaction can
          * delete a matching record because its key has a newer record beyond that end. The lookup then finds neither
          * record.
          *
-         * <p>The check runs for all topics, because the cached {@code cleanup.policy} may be stale.
+         * <p>Also checks topics that seem not to be compacted, because the cached {@code cleanup.policy} may be stale.
          */
         private Optional<OffsetAndTimestamp> checked(Optional<OffsetAndTimestamp> found, long timestampMs) {
             boolean isCertain = found.filter(match -> match.timestampMs() >= timestampMs && match.offset() < end())

@@ -69,8 +69,8 @@ final class TimestampLookup {
     }
 
     /**
-     * Scans the whole partition for the first record with the largest timestamp. This is the slow path, used only if
-     * the record with the head's maximum timestamp was deleted.
+     * Scans the whole partition for the first record with the largest timestamp. This is the slow path. It is needed
+     * only if the largest timestamp that the head stores belongs to a deleted record.
      */
     private Optional<OffsetAndTimestamp> maximumOfAllRanges() {
         Optional<OffsetAndTimestamp> inFirstRange = Optional.empty();

@@ -18,7 +18,7 @@ import java.util.Optional;
 
 /**
  * Maintenance step that deletes obsolete items: pages already merged into a segment, and all segments and pages below
- * the log start offset. Their objects are deleted later, as orphans. Thread-safe.
+ * the log start offset. The sweep deletes their objects later. Thread-safe.
  */
 final class DeleteOldItemsStep implements MaintenanceStep {
     private static final int ITEMS_PER_QUERY = 100;
@@ -109,10 +109,10 @@ final class DeleteOldItemsStep implements MaintenanceStep {
     }
 
     /**
-     * Deletes the obsolete entries of the time index: those that point to the log start or to a lower offset.
+     * Deletes the time-index entries that point to the log start or below it. They let a search skip nothing.
      *
-     * <p>The index is sorted by timestamp, not by offset, so an obsolete entry can follow a valid one. The scan
-     * therefore stops only at a valid entry whose timestamp is above all timestamps in the deleted data.
+     * <p>The index is sorted by timestamp, not by offset, so such an entry can follow a useful one. The scan ends at
+     * the first useful entry whose timestamp is above that of every deleted record.
      */
     private void removeIndexEntries(PartitionId partition, PartitionHead head, Removed removed) {
         int limit = Math.min(removed.count() + 1, ITEMS_PER_QUERY);

@@ -38,8 +38,8 @@ import java.util.TreeMap;
  */
 public final class MaintenanceRunner {
     /**
-     * After this time, a maintenance run must not change partitions any more, because the data that it has read may be
-     * stale.
+     * After this time, a maintenance run must not change partitions any more. Otherwise a stalled run could act on
+     * stale data. For example, it could commit a segment that the sweep has already deleted as unused.
      */
     public static final Duration MAX_RUN_TIME = Duration.ofMinutes(15);
 

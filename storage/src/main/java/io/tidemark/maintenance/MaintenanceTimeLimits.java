@@ -46,8 +46,8 @@ final class MaintenanceTimeLimits {
     }
 
     /**
-     * Returns the time after which this maintenance run must not write to partitions. By then, the data that the run
-     * has read may be stale.
+     * Returns the time after which this maintenance run must not write to partitions.
+     * {@link MaintenanceRunner#MAX_RUN_TIME} gives the reason.
      */
     RequestDeadline writeDeadline() {
         return new RequestDeadline(start.plus(MaintenanceRunner.MAX_RUN_TIME));

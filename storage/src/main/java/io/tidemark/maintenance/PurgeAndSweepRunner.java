@@ -39,8 +39,8 @@ final class PurgeAndSweepRunner {
     /**
      * Number of upcoming maintenance runs that must sweep, even if the daily sweep is not due.
      *
-     * <p>Used only if no other process shares the stores. It frees disk space soon after a merge or a topic deletion.
-     * Two runs sweep, because the first sweep skips objects that are only a few seconds old.
+     * <p>These extra sweeps free disk space soon after a merge or a topic deletion. Two are needed, because the first
+     * skips objects that are only a few seconds old. Always 0 if other processes share the stores.
      */
     private volatile int sweepsLeft;
 

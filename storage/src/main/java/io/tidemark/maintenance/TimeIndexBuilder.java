@@ -50,9 +50,9 @@ final class TimeIndexBuilder {
     }
 
     /**
-     * Returns the last entry that an earlier, interrupted run wrote to the new time index. Indexing resumes at that
-     * entry. Skips entries whose offset is not between the log start and the tail. If no entry is left, indexing begins
-     * at the log start.
+     * Returns the index entry at which an interrupted build resumes: the entry with the largest timestamp. Considers
+     * only entries that point above the log start and below the tail. If there is none, returns empty, and the build
+     * begins at the log start.
      */
     private Optional<TimeIndexEntry> highestEntry(PartitionHead head) {
         ItemIterator highestFirst = new ItemIterator(
@@ -104,8 +104,8 @@ final class TimeIndexBuilder {
      */
     ItemUpdate switchToNewVersion(PartitionHead head) {
         long sealed = head.offsets().sealed();
-        // The new index must cover all pages, so it must end at the offset where the pages end. If all segments and
-        // pages were below the log start, there was nothing to index, and the index counts as complete.
+        // The update requires that the pages end at indexedTo, so that the index misses no page. If the build began
+        // after the last page, there was nothing to index, and the current end of the pages is used.
         long indexedTo = fromOffset >= sealed ? sealed : builtTo;
         return ItemUpdate.builder()
                 .when(ItemFormatVersion.currentCondition())
@@ -124,8 +124,9 @@ final class TimeIndexBuilder {
     }
 
     /**
-     * Returns whether this build can continue with a newer head. It cannot if another process has finished a rebuild
-     * first. It also cannot if all pages and segments were deleted meanwhile, which resets the maximum timestamp.
+     * Returns whether this build can continue with a newer head. Returns false if another process has finished a
+     * rebuild first. Also returns false if all pages and segments were deleted meanwhile. This build would then write
+     * the largest timestamp of deleted records back into the head.
      */
     boolean canContinueWith(PartitionHead head) {
         return head.timeIndex().indexVersion() == oldVersion

@@ -17,7 +17,8 @@ import java.util.List;
  * Shrinks the time index after a merge: replaces the index entries of the merged pages with a single entry.
  * Thread-safe.
  *
- * <p>The new entry must point to the lowest offset of the old entries. Otherwise a lookup could miss records.
+ * <p>A lookup starts reading at the offset of an entry. So the new entry must have the lowest offset of the old
+ * entries, or lookups could skip matching records.
  */
 final class TimeIndexEntryMerger {
     private static final int ENTRIES_PER_QUERY = 200;

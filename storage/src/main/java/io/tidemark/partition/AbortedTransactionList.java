@@ -20,9 +20,9 @@ import java.util.stream.Collectors;
  * could return aborted records as committed.
  *
  * <p>The reason: each aborted transaction has its own item, which maintenance can delete during a read. This list then
- * misses the transaction, so the read must fail and be retried. Maintenance always deletes the segment or page with the
- * abort marker before the item. So a reader that loads segments and pages last finds that one is missing, and fails. If
- * the marker is in the tail, {@link #checkTail} makes the read fail.
+ * lacks that transaction, so the read must fail and be retried. Maintenance first deletes the segment or page with the
+ * abort marker, and then the transaction's item. So the reader fails when it tries to load that segment or page. If the
+ * marker is in the tail, {@link #checkTail} makes the read fail.
  *
  * @param transactions the aborted transactions that end at or above the reader's offset and begin below {@code end}, in
  *     the order of their markers
@@ -44,9 +44,8 @@ public record AbortedTransactionList(List<AbortedTransaction> transactions, long
             stored.nextPage().forEach(entry -> found.add(AbortedTransaction.decode(entry.key(), entry.item())));
             if (stored.hasNextPage() && !found.isEmpty()) {
                 AbortedTransaction last = found.get(found.size() - 1);
-                // Save a query if the reader can already make progress. Each aborted transaction stores an offset,
-                // stableOffset, below which transactions that abort later have no records. So the list is complete up
-                // to that offset, and the reader must stop there.
+                // The aborted transactions that are not loaded yet have no records below last.stableOffset(). So a
+                // reader below that offset needs no further query, but must stop at that offset.
                 if (last.stableOffset() > offset) {
                     checkTail(head, found, offset, last.markerOffset());
                     return new AbortedTransactionList(found, Math.min(lastStable, last.stableOffset()));

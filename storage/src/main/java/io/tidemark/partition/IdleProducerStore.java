@@ -28,12 +28,12 @@ import java.util.concurrent.Executor;
  * Moves ("offloads") the state of each idle producer from the {@link PartitionHead} to its own item, an
  * {@link IdleProducerItem}. Otherwise the head would grow with every client restart. Thread-safe.
  *
- * <p>The producer's next append reads the state from that item. This allows a race: before the append commits, another
- * process appends for the same producer and offloads it again. The first append then has a stale state.
+ * <p>The producer's next append reads the state from that item. That state can become stale before the append commits:
+ * another process may append for the same producer, and offload it again.
  *
- * <p>To detect this, offloading raises {@link PartitionHead.Fencing#offloadedBelow} above the producer's last batch. An
- * append notes the high watermark before it reads the item. If {@code offloadedBelow} is later above that watermark, a
- * producer has appended and was offloaded in between. Then the append does not commit.
+ * <p>To detect this, offloading raises {@link PartitionHead.Fencing#offloadedBelow} above the producer's last batch.
+ * Example: an append sees high watermark 50, and then reads the item. If {@code offloadedBelow} later exceeds 50, some
+ * producer has appended and was offloaded since then. The append must then read the item again before it commits.
  */
 public final class IdleProducerStore {
     /** If the head holds more producers than this, the state of idle producers moves to separate items. */

@@ -38,13 +38,10 @@ public final class LogIterator<T extends SegmentOrPage> implements Iterator<T> {
     private final Iterator<BatchReferenceWithOffset> tail;
     private Iterator<ItemQueryResult.ItemWithKey> entries = Collections.emptyIterator();
 
-    /**
-     * End (exclusive) of the offset range that the last range query covered; at first, the start offset. When the
-     * iterator reaches this offset, it queries again.
-     */
+    /** Offset from which {@link #entries} has no items, so that a new query is needed. */
     private long entriesEnd;
 
-    /** How many more items the last query can return before it reaches its limit. At 0, the iterator queries again. */
+    /** The limit of the current query, minus the items already taken from it. At 0, a new query is needed. */
     private int entriesLeft;
 
     private long next;
@@ -143,9 +140,9 @@ public final class LogIterator<T extends SegmentOrPage> implements Iterator<T> {
     }
 
     private ItemRangeQuery pages() {
-        // The start offset may be in the middle of a page, so the first query only finds the page that contains it.
-        // Skip that query if the caller has announced how much it will read, and a page begins at the start offset. A
-        // page always begins directly after the last segment.
+        // The start offset may be in the middle of a page. So the first query normally loads only the page that
+        // contains it. Exception: the start offset is the end of the segments, where a page always begins. Then the
+        // first query loads many pages, if the caller has called expecting().
         boolean isPageBegin = next == bounds.merged();
         if (isFirst() && !(expectedBytes > 0 && isPageBegin)) {
             return BatchReferencePage.atOrBelow(partition, next);

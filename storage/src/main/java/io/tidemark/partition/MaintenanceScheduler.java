@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
  */
 final class MaintenanceScheduler {
     /**
-     * Delay between an append and the maintenance that it schedules. Maintenance seals a short tail only when its
-     * oldest batch is this old. An earlier run could not seal it yet.
+     * Delay between an append and the maintenance that it schedules. Running sooner would be too early: maintenance
+     * seals a tail only when its oldest batch is 10 minutes old.
      */
     private static final Duration DELAY = Duration.ofMinutes(10);
 

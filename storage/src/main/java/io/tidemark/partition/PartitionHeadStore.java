@@ -67,9 +67,9 @@ public final class PartitionHeadStore {
     }
 
     /**
-     * Returns the latest object cutoff that this process has seen in any head.
+     * Returns the latest cutoff time of the sweep that this process has seen in any head.
      *
-     * <p>The sweep deletes unused objects that were created before a cutoff time. It first stores that time in each
+     * <p>The sweep deletes unused objects that were created before its cutoff time. It first stores that time in each
      * head, so that the partition rejects appends of such objects.
      */
     public long highestObjectCutoffMs() {
@@ -169,7 +169,7 @@ public final class PartitionHeadStore {
         if (cachedHigh == receivedHigh) {
             return received.requestedAt() > cached.requestedAt() ? received : cached;
         }
-        // The high watermark never decreases. So the version of the head with the larger high watermark is newer.
+        // The high watermark never decreases. So the head with the higher one is newer.
         PartitionHead newer = receivedHigh > cachedHigh ? received.head() : cached.head();
         return new CachedHead(newer, Math.max(cached.requestedAt(), received.requestedAt()));
     }

@@ -61,8 +61,9 @@ public final class PartitionSnapshot {
     /**
      * Returns the aborted transactions for a READ_COMMITTED read that starts at {@code offset}.
      *
-     * <p>Call this before {@link #batchRangesFrom}. Otherwise aborted records could look committed: you find an aborted
-     * batch, and maintenance deletes the information about its abort before you read that information.
+     * <p>Call this before {@link #batchRangesFrom}. In the opposite order, maintenance could delete an aborted batch
+     * and the entry for its abort between the two calls. You would then have the batch without the entry, so its
+     * records would look committed.
      */
     public AbortedTransactionList abortedFrom(long offset) {
         return AbortedTransactionList.read(items, partition, head, offset);
@@ -75,8 +76,8 @@ public final class PartitionSnapshot {
      * matching record with the same key arrives at offset 12, and compaction deletes offset 5. The lookup reads only up
      * to offset 10. It would report no match, although the log had one at all times.
      *
-     * @param bound the end of the log as the lookup sees it
-     * @throws StalePartitionHeadException if records above {@code bound} may have been compacted
+     * @param bound the end of the log as the lookup sees it; 10 in the example
+     * @throws StalePartitionHeadException if compaction may have got past {@code bound}
      */
     public void requireNoneCompactedAbove(long bound) {
         PartitionHead now = heads.read(partition)

@@ -177,8 +177,8 @@ public final class SizeRoutingObjectStore implements ObjectStore {
     @Override
     public List<StoredObject> list(String prefix, String after, int limit) {
         List<StoredObject> found = new ArrayList<>(objects.list(prefix, after, limit));
-        // Only the first `limit` keys of both stores are returned. If S3 alone has `limit` keys, any key after the last
-        // of them is cut off anyway. So the DynamoDB query can stop there.
+        // The result is the first `limit` keys of S3 and DynamoDB together. If S3 has already returned `limit` keys, no
+        // higher key can be in the result. So the DynamoDB query can stop at the last S3 key.
         String last = found.size() == limit ? found.get(limit - 1).key() : prefix + HIGHEST;
         found.addAll(listSmall(prefix, after, last, limit));
         found.sort(Comparator.comparing(StoredObject::key));

@@ -118,8 +118,8 @@ public final class TailWriter {
     }
 
     /**
-     * Schedules maintenance if the tail was empty before this append. Scheduling once per tail is enough, and saves
-     * requests.
+     * Schedules maintenance if the tail was empty before this append. That maintenance also covers the batches that are
+     * added to the tail later. So their appends need not schedule it, which saves requests.
      */
     public void scheduleIfTailWasEmpty(TopicName topic, PartitionId partition, PartitionHead head, int added) {
         longestTail.accumulateAndGet(head.tail().size(), Math::max);

@@ -26,9 +26,9 @@ sealed interface AppendDecision {
     /**
      * Retriable error for a batch that reuses a sequence number of an earlier transaction.
      *
-     * <p>Such a batch is either a delayed duplicate, or a new batch from KafkaJS, which can reuse numbers. This error
-     * tells the two cases apart. For a delayed duplicate, the client no longer waits for a response, so it does not
-     * retry. If the client does retry, the batch is new, and Tidemark appends it.
+     * <p>Such a batch is either a delayed duplicate, or a new batch from KafkaJS, which reuses numbers after a lost
+     * response. To find out which, Tidemark returns this error and sees whether the client retries. A delayed duplicate
+     * is not retried, because its client no longer waits. So a retried batch is new, and Tidemark appends it.
      */
     KafkaErrorDetails USED_SEQUENCE = new KafkaErrorDetails(
             KafkaError.NOT_LEADER_OR_FOLLOWER,

@@ -37,12 +37,13 @@ final class AppendPlan {
     private boolean needsExactOffsets;
 
     /**
-     * A producer's last batch so far in the planned head update. The producer's next batch is checked against it.
+     * One producer's newest batch in the planned head update. The producer's next batch is checked against this entry.
      *
      * @param count how many batches the producer has in the update
-     * @param offsetsBefore how many records come before the batch in the update
-     * @param after the producer's state after the batch
-     * @param head the partition head as it would be after the producer's earlier batches in the update
+     * @param change how this batch changes the producer's state
+     * @param offsetsBefore how many records come before this batch in the update
+     * @param after the producer's state after this batch
+     * @param head the head against which this batch was checked
      */
     private record ProducerEntry(
             int count, ProducerChange change, long offsetsBefore, ProducerState after, PartitionHead head) {
@@ -136,9 +137,9 @@ final class AppendPlan {
                 .setFrom(PartitionHead.producerOffset(id), PartitionHead.HIGH, newest.offsetsBefore()));
         long high = seen.head().offsets().high();
         if (mayBeOffloaded) {
-            // A producer is not in the head that we read, and the update requires that it is still absent. That is not
-            // enough: another process could append the same batch, and then move the producer out of the head again. To
-            // avoid a duplicate, also require that no producer was moved out with a batch at or above `high`.
+            // Prevent a duplicate from a producer that is not in the head. Meanwhile, another process could append the
+            // same batch, and then move the producer out of the head. The producer would be absent again, so our
+            // condition "still absent" would pass. Such a move raises OFFLOADED_BELOW above `high`, so check that too.
             update.when(ItemCondition.atMost(PartitionHead.OFFLOADED_BELOW, high));
         }
         if (needsExactOffsets) {

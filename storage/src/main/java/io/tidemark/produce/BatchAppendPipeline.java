@@ -233,9 +233,9 @@ final class BatchAppendPipeline {
     }
 
     /**
-     * Appends batches that concurrent requests have stored in one object, so that the batches share head updates.
-     * This is only an optimization: it handles just the partition of the first batch, and does not retry.
-     * Each request later appends its own batches that still have no result.
+     * Saves head updates by appending the batches of several requests together, right after their shared upload. Makes
+     * one attempt, and only for the partition of the first batch. Afterwards, each request appends its own batches that
+     * still have no result.
      */
     private void appendTogether(List<PendingBatch> stored) {
         PartitionId partition = stored.get(0).partition();
@@ -269,8 +269,8 @@ final class BatchAppendPipeline {
 
     /**
      * Appends uploaded batches to one partition, until each has a result. First tries them together, to save head
-     * updates. A batch that is left over may need extra steps, such as a new upload. So the first such batch is
-     * finished alone, and then the rest are tried together again.
+     * updates. A batch that gets no result this way may need extra steps, such as a new upload. So the first such batch
+     * is finished alone, and then the rest are tried together again.
      */
     private void commit(List<PendingBatch> batches) {
         for (PendingBatch batch : batches) {
@@ -334,8 +334,8 @@ final class BatchAppendPipeline {
         }
         TopicName topic = batch.name().topic();
         if (isLate(batch)) {
-            // The request's deadline has passed, so skip the sealing. Still schedule maintenance if the tail was empty,
-            // because appends to a non-empty tail never schedule it.
+            // The deadline has passed, so skip the sealing. Do not skip scheduling maintenance: only the first append
+            // to an empty tail schedules it, so later appends would not.
             tails.scheduleIfTailWasEmpty(topic, batch.partition(), appended.head(), appended.added());
         } else {
             tails.appended(topic, batch.partition(), appended.head(), appended.added());

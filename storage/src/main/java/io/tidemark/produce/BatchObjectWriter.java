@@ -101,8 +101,8 @@ final class BatchObjectWriter {
     /**
      * Returns a new object id, which contains the object's creation time.
      *
-     * <p>A partition rejects objects from before its cutoff time, because the sweep may have deleted them. So the id
-     * gets a time after all known cutoffs, even if this machine's clock is behind.
+     * <p>The sweep deletes unused objects from before a cutoff time, so partitions reject such old objects. The time in
+     * the id is therefore after all known cutoffs, even if this machine's clock is behind.
      */
     private ObjectId newId() {
         long timeMs = Math.max(environment.clock().millis(), heads.highestObjectCutoffMs() + 1);

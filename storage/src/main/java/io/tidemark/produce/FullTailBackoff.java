@@ -9,22 +9,19 @@ import java.time.Duration;
 /**
  * Decides what an append does when the tail of its partition is full: seal the tail into a page, or sleep. Thread-safe.
  *
- * <p>Many processes can find the tail full at once, but only one seal can succeed. So an append tries to seal only with
- * a certain probability: 10% at first, then 100%, and 50% after many retries.
+ * <p>Many processes can find the tail full at once, but only one seal can succeed. So an append chooses at random
+ * between sealing and sleeping. The chance depends on how often the append has found the tail full.
  */
 final class FullTailBackoff {
-    /**
-     * Many appends can find the tail full at once, but only one can seal it. So at first, each append attempts the seal
-     * with a chance of 1 in 10, and otherwise sleeps.
-     */
+    /** At first, an append seals with a chance of 1 in 10, because another append will probably do the work. */
     private static final int ONE_SEALS_IN = 10;
 
-    /** After an append has found the tail full this many times, it stops waiting and tries to seal the tail itself. */
+    /** After this many tries, the chance to seal rises to 100%, because no other append has freed the tail. */
     private static final int TRIES_BEFORE_ALL_SEAL = 2;
 
     /**
-     * After an append has found the tail full this many times, it tries to seal only half of the time. The earlier
-     * seals have probably failed because too many processes tried at once.
+     * After this many tries, the chance to seal drops to 50%. The seals so far have probably failed because too many
+     * processes tried at once.
      */
     private static final int TRIES_BEFORE_HALF_SEAL = 6;
 

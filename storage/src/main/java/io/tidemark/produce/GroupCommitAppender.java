@@ -67,8 +67,8 @@ final class GroupCommitAppender {
         /**
          * The batch is in the log, and its produce result is set.
          *
-         * @param added number of batches in the head update, but only for the first of these batches; 0 for the others.
-         *     Work after an append, such as sealing, is skipped for 0, so it runs once per update.
+         * @param added how many batches the head update has appended. Only the first batch gets this number, and the
+         *     others get 0. So follow-up work, such as sealing, runs only once per update.
          */
         record Appended(PartitionHead head, int added) implements Outcome {}
 
@@ -138,11 +138,11 @@ final class GroupCommitAppender {
         private int fullTails;
 
         /**
-         * Maximum number of batches per producer in one head update. Drops to 1 after a write conflict.
+         * Maximum number of batches per producer in one head update. Drops to 1 after a write conflict, so that the
+         * retry cannot conflict with appends of other producers.
          *
-         * <p>An update with several batches of one producer fails if any other append commits first. This is because it
-         * stores offsets that this process has computed in advance. With one batch per producer, DynamoDB computes the
-         * offsets, so appends of other producers cause no conflict.
+         * <p>With one batch per producer, DynamoDB computes the offsets during the update. With several, this process
+         * must compute the offsets in advance. Then the update fails if any other append commits first.
          */
         private int maxPerProducer = ProducerState.MAX_BATCHES;
 

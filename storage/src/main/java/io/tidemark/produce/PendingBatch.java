@@ -59,28 +59,29 @@ final class PendingBatch {
      * Cached state of a producer that was moved from the head into a separate item ("offloaded"). With this cache,
      * later append attempts need not read that item again.
      *
-     * @param validUpTo the high watermark just before the item was read. The cache is stale once any producer with a
-     *     batch at or above this offset is offloaded. The head does not say which producer that was.
+     * @param validUpTo the high watermark just before the item was read. If a producer writes at or above this offset
+     *     and is then offloaded, the cache counts as stale. Any producer counts, because the head does not say which
+     *     one was offloaded.
      */
     private record OffloadedState(long validUpTo, Optional<ProducerState> state) {}
 
     /**
-     * A transaction that the coordinator has confirmed as open. It can still end before the batch is appended.
-     * {@link #mayHaveEnded} detects that by comparing the current head with the head from before the confirmation.
+     * A transaction that the coordinator has confirmed as open. It can still end before the batch is appended. To
+     * detect that, {@link #mayHaveEnded} compares the current head with two values from before the confirmation.
      *
-     * @param fencingCounter the counter in the earlier head; incrementing it makes delayed appends fail
-     * @param highWatermark the high watermark in the earlier head
+     * @param fencingCounter the head's counter that is incremented to cancel all appends in flight
+     * @param highWatermark the head's high watermark
      */
     private record ConfirmedTransaction(
             ProducerAndTransactionNumber transaction, long fencingCounter, long highWatermark) {
         /**
-         * Returns whether the transaction may have ended since the coordinator confirmed that it is open. There are two
-         * signs of that:
+         * Returns whether the transaction may have ended since the coordinator confirmed that it is open. A transaction
+         * can end in two ways, and each has its own check:
          *
          * <ul>
-         *   <li>The fencing counter has changed. A transaction that ends without a new producer epoch increments it.
-         *   <li>The state of a producer that wrote since then was moved out of the head. If that was this producer, the
-         *       head no longer shows the new epoch that ended the transaction.
+         *   <li>The producer keeps its epoch. Then the fencing counter has changed.
+         *   <li>The producer gets a new epoch. The sequence check sees that epoch, unless the producer's state has left
+         *       the head. So this method returns true if any producer has written and then left the head.
          * </ul>
          */
         boolean mayHaveEnded(PartitionHead now) {
@@ -101,7 +102,7 @@ final class PendingBatch {
                     batch.content().producer().orElseThrow());
         }
 
-        /** Returns a key that is equal for all batches that one call to the transaction coordinator can confirm. */
+        /** Returns a key for grouping. Batches with the same key share one call to the transaction coordinator. */
         List<Object> key() {
             return List.of(producer(), batch.transactionalId(), batch.addsPartitions());
         }
@@ -144,11 +145,11 @@ final class PendingBatch {
     }
 
     /**
-     * Returns the moment until which cached heads count as stale for this batch. A stale head may lack the producer's
-     * latest writes. Never use one to reject the batch or to report a duplicate.
+     * Returns the logical time that a cached head must be newer than, to count as fresh for this batch. An older head
+     * may lack the producer's latest writes. Never use such a head to reject the batch or to report a duplicate.
      *
-     * <p>The moment is the arrival of the batch, or the later confirmation of its transaction. It is a value of
-     * {@code PartitionHeadStore.nextLogicalTime}, not a clock time.
+     * <p>This is the time when the batch arrived, or when the coordinator confirmed its transaction. It comes from the
+     * counter {@code PartitionHeadStore.nextLogicalTime}, not from a clock.
      */
     long staleUntil() {
         return staleUntil;
@@ -178,8 +179,8 @@ final class PendingBatch {
     }
 
     /**
-     * Returns whether the cached {@link OffloadedState} is up to date. If not, the caller must read the producer's
-     * item. Call this only if the head has no state for the producer.
+     * Returns whether {@link #offloadedState} is up to date. If not, the caller must read the state from the producer's
+     * {@code IdleProducerItem}. Call this only if the head has no state for the producer.
      */
     boolean knowsOffloadedState(PartitionHead head) {
         return head.fencing().offloadedBelow() <= offloaded.validUpTo();
@@ -192,7 +193,8 @@ final class PendingBatch {
     /**
      * Caches the producer's state that was read from its separate item; see {@link OffloadedState}.
      *
-     * @param before a head that was read before the item. With a later head, a stale state could look up to date.
+     * @param before a head that was read before the item. A later head could hide that the producer has written again
+     *     in between.
      * @param state empty if the producer has no such item
      */
     void setOffloadedState(PartitionHead before, Optional<ProducerState> state) {
@@ -211,11 +213,11 @@ final class PendingBatch {
      * Returns whether this batch may become part of the given transaction.
      *
      * <p>A delayed batch must not join its producer's next transaction. The epoch cannot prevent that, because clients
-     * before Kafka 4.0 keep one epoch for many transactions. So the batch remembers the first transaction that it finds
-     * open, and refuses all others.
+     * before Kafka 4.0 keep one epoch for many transactions. So this method remembers the first transaction that it
+     * gets, and returns false for all others.
      *
-     * @param isCurrent false if the transaction comes from a head that may be stale. The transaction may then have
-     *     ended before the batch arrived, so the batch does not remember it.
+     * @param isCurrent false if {@code transaction} comes from a head that may be stale. Such a transaction is not
+     *     remembered, because it may have ended before the batch arrived.
      */
     boolean mayJoin(ProducerAndTransactionNumber transaction, boolean isCurrent) {
         if (firstSeenTransaction.isEmpty() && isCurrent) {
@@ -228,7 +230,8 @@ final class PendingBatch {
      * Remembers that the coordinator has confirmed this batch's transaction as open in this partition.
      *
      * @param before the head, read before asking the coordinator
-     * @param confirmedAt when the coordinator responded; becomes the new value of {@link #staleUntil}
+     * @param confirmedAt the logical time of the coordinator's response. Heads requested before then count as stale;
+     *     see {@link #staleUntil}.
      */
     void transactionConfirmed(ProducerAndTransactionNumber transaction, PartitionHead before, long confirmedAt) {
         confirmed = Optional.of(new ConfirmedTransaction(

@@ -57,7 +57,7 @@ final class ProducerBatchOrderEnforcer {
     /**
      * The progress of one batch. The same producer's next batch for the partition waits for these futures.
      *
-     * @param ready completes when the batch can be committed, or earlier if it already has its result
+     * @param ready completes when the batch is uploaded and ready for its head update, or when it has its result
      * @param end completes when the batch has its result. Holds an error if the next batch must fail too.
      */
     private record BatchFutures(CompletableFuture<Boolean> ready, CompletableFuture<Optional<KafkaErrorDetails>> end) {}
@@ -83,7 +83,7 @@ final class ProducerBatchOrderEnforcer {
          *
          * <ul>
          *   <li>If the previous batch is in progress, it must be in the same update.
-         *   <li>If the previous batch has ended, it must not have left an error for this batch.
+         *   <li>If the previous batch has failed, {@link #errorForNextBatch} has decided whether this batch may follow.
          * </ul>
          *
          * @param batches the batches that are already in the head update
@@ -123,8 +123,8 @@ final class ProducerBatchOrderEnforcer {
             if (isFirst()) {
                 remove(this);
             } else {
-                // An earlier batch of this producer is still running. Keep our entry in the queue until it ends.
-                // Otherwise the queue would look empty, and new batches would not wait for the earlier one.
+                // An earlier batch of this producer is still in progress. Keep this batch in the queue until that one
+                // ends. Otherwise the queue would look empty, and new batches would not wait for the earlier one.
                 CompletableFuture<?> unused = previous.get().end().whenComplete((error, failure) -> remove(this));
             }
             own.ready().complete(true);
@@ -135,8 +135,12 @@ final class ProducerBatchOrderEnforcer {
          * Returns the error for the producer's next batch after this batch has failed. Returns empty if the next batch
          * may be appended.
          *
-         * <p>The next batch must not overtake a batch that can still reach the log. So it fails if the client may retry
-         * this batch. It also fails if an earlier batch is still in progress or may be retried.
+         * <p>To keep the order, the next batch must fail too in these cases:
+         *
+         * <ul>
+         *   <li>The client may retry this batch or an earlier one.
+         *   <li>An earlier batch is still in progress.
+         * </ul>
          */
         private Optional<KafkaErrorDetails> errorForNextBatch(KafkaErrorDetails failure) {
             boolean isRetriable = failure.error().retriable();

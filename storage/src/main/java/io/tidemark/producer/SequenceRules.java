@@ -64,8 +64,8 @@ public final class SequenceRules {
     }
 
     /**
-     * Assigns the next expected sequence number to a batch. Needed for Kafka's group coordinator, which writes all
-     * transactional batches with sequence number 0.
+     * Returns a copy of {@code idAndSequence} with the sequence number that the partition expects next. Kafka's group
+     * coordinator gives all its transactional batches the number 0, so they would otherwise look like duplicates.
      */
     public static ProducerIdAndSequence withNextSequence(
             Optional<ProducerState> known, ProducerIdAndSequence idAndSequence) {
@@ -79,9 +79,10 @@ public final class SequenceRules {
      * Accepts a new batch that reuses a sequence number from an earlier transaction. This is a workaround for KafkaJS,
      * which does not advance its sequence number after a lost response.
      *
-     * @param transactionStart the first offset of the open transaction; {@link Long#MAX_VALUE} if none is open
-     * @return the verdict to append the batch. Empty unless a remembered batch below {@code transactionStart} has the
-     *     same epoch and first sequence number.
+     * @param transactionStart the first offset of the open transaction; {@link Long#MAX_VALUE} if none is open. Batches
+     *     below this offset belong to earlier transactions.
+     * @return the verdict to append the batch; empty if {@code known} has no batch of an earlier transaction with the
+     *     same epoch and first sequence number
      */
     public static Optional<Verdict.Next> reuse(
             ProducerState known, ProducerIdAndSequence idAndSequence, int recordCount, long transactionStart) {

@@ -9,7 +9,8 @@ import java.util.Optional;
  * Adds a transaction check to {@link SequenceRules}. While a producer has an open transaction in a partition, its
  * batches must be transactional and have that transaction's epoch. Does no I/O.
  *
- * <p>Clients before Kafka 4.0 use one epoch for many transactions. This class cannot tell those transactions apart.
+ * <p>Clients before Kafka 4.0 use one epoch for many transactions. This class cannot tell those transactions apart;
+ * {@code PendingBatch.mayJoin} does that.
  *
  * <p>Kafka's implementation is {@code ProducerAppendInfo.appendDataBatch}.
  */

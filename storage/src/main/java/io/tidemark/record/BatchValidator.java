@@ -22,10 +22,10 @@ import org.apache.kafka.common.utils.BufferSupplier;
  */
 public final class BatchValidator {
     /**
-     * Highest configurable limit for the decompressed size of a new batch: a quarter of the limit for reading.
+     * Highest configurable limit for the decompressed size of a new batch.
      *
-     * <p>A batch must stay readable if it grows. Compaction and recompression encode its timestamps and offsets again,
-     * which can make tiny records three times as large.
+     * <p>A stored batch can grow: compaction and recompression encode its timestamps and offsets again. That can make
+     * tiny records three times as large. A quarter of the limit for reading leaves enough room for that.
      */
     public static final int HIGHEST_LIMIT_BYTES = StoredBatch.MAX_READ_INFLATED_BYTES / 4;
 

@@ -53,8 +53,8 @@ public final class ItemIterator implements Iterator<ItemQueryResult.ItemWithKey>
     }
 
     /**
-     * Queries the next page of items, which may be empty. Do not mix this method with {@link #next}. Otherwise items
-     * are returned out of order.
+     * Queries the next page of items, which may be empty. Do not mix this method with {@link #next}. This method skips
+     * the items that {@code next} has buffered.
      */
     public List<ItemQueryResult.ItemWithKey> nextPage() {
         ItemQueryResult found = items.query(unread.orElseThrow());

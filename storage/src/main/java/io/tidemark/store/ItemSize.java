@@ -48,7 +48,7 @@ public final class ItemSize {
             if (unit >= 0x800 && !Character.isSurrogate(unit)) {
                 bytes += 2;
             } else if (unit >= 0x80) {
-                // this char needs 2 bytes; each half of a surrogate pair (4 bytes) also counts as 2
+                // 2 bytes, of which 1 is already counted. A surrogate pair is two such chars, so it gets 4 bytes.
                 bytes++;
             }
         }

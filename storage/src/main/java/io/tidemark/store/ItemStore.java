@@ -54,8 +54,8 @@ public interface ItemStore {
      * Changes the stored item, if all conditions of the update are true for it. Conditions and actions read the item as
      * it was before the call.
      *
-     * <p>If the item does not exist, the update creates it. To prevent this, add any condition other than
-     * {@link ItemCondition.Absent}.
+     * <p>If the item does not exist, the update creates it. To prevent this, add a condition that is false for a
+     * missing item. That is any condition except {@link ItemCondition.Absent}.
      *
      * @throws IllegalArgumentException if the new item would exceed {@link ItemSize#MAX_ITEM_BYTES}, or if an action is
      *     invalid for the item. An example is adding a number to a list. The item stays unchanged.

@@ -12,9 +12,9 @@ import java.util.regex.Pattern;
  * Thread-safe.
  *
  * <p>Readers see a whole object or nothing. After {@link #putIfAbsent} or {@link ObjectWriter#commitIfAbsent} has
- * returned, all later calls see the object. A store on a local disk may delay the object's fsync. But the fsync happens
- * before the item store acknowledges its next write. So an item can safely refer to any object that was created
- * earlier.
+ * returned, all later calls see the object. An item in the {@link ItemStore} can safely refer to the object: a crash
+ * cannot keep the item and lose the object. A local store may delay the object's fsync, but finishes it before the next
+ * item write is acknowledged.
  *
  * <p>A key is a path such as {@code data/0f/name.log}. It consists of names with one {@code /} between them. A name has
  * letters, digits, {@code .}, {@code _} and {@code -}. If {@code a/b} is a key, {@code a} must not be a key, because a

@@ -10,8 +10,8 @@ import java.util.random.RandomGenerator;
 /**
  * The clock, the random numbers and the threads that Tidemark uses. Tests and simulations replace them.
  *
- * @param clock gives the current time, for timestamps and time limits. It may be wrong, so the success of a conditional
- *     write never depends on it.
+ * @param clock gives the current time, for timestamps and time limits. This clock may be wrong, so never use it to
+ *     decide which of two concurrent writes wins.
  * @param random creates ids and random delays. Two processes must never get the same numbers, even if both were
  *     restored from the same snapshot (Lambda SnapStart). A {@code SecureRandom} ensures this.
  * @param sleeper used for retry backoff, and to wait for other threads

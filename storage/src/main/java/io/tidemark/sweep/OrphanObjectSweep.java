@@ -182,8 +182,8 @@ public final class OrphanObjectSweep {
         /**
          * Returns the callback to run after the sweep has read a partition. The callback counts the partitions.
          *
-         * <p>At the beginning of a sweep, this method also starts the {@link MaintenanceQueueRepair}. It repairs the
-         * queue for transactions at once, and the callback repairs it for each partition.
+         * <p>At the beginning of a sweep, missing entries are also added to the maintenance queue. This method adds
+         * those of transactional ids. The callback adds the entry of each partition.
          */
         private Consumer<ReferencedObjectFinder.CheckedPartition> onChecked(OrphanSweepCursor cursor) {
             if (!cursor.isAtBeginning()) {
@@ -200,8 +200,9 @@ public final class OrphanObjectSweep {
         }
 
         /**
-         * Deletes the unreferenced objects in the cursor's range of key prefixes. Returns the position where the sweep
-         * continues. Returns empty if maintenance runs out of time, or if another process has taken over the sweep.
+         * Deletes the unreferenced objects in one range of key prefixes, starting at the position {@code begin}.
+         *
+         * @return the position after that range; empty if time runs out, or if another process has taken over the sweep
          */
         private Optional<OrphanSweepCursor> deleteOrphans(OrphanSweepCursor begin, ReferencedObjectIds referenced) {
             OrphanSweepCursor cursor = begin;

@@ -11,8 +11,8 @@ import io.tidemark.layout.OrphanSweepCursor;
  * @param objectsListed number of objects that were checked
  * @param objectsDeleted number of objects that were deleted, because no item refers to them
  * @param bytesDeleted total size of the deleted objects
- * @param queueEntriesRestored number of missing tasks that were scheduled again. The sweep does this as a second
- *     job; see {@link MaintenanceQueueRepair}.
+ * @param queueEntriesRestored number of missing entries that the sweep has added to the maintenance queue; see
+ *     {@link MaintenanceQueueRepair}.
  * @param cursor where the next run continues
  */
 public record OrphanSweepResult(

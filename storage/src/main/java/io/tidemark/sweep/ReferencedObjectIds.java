@@ -144,8 +144,8 @@ public final class ReferencedObjectIds {
     }
 
     /**
-     * Shortens an object id to its last 8 bytes, to save memory. These must include the last byte, which is the number
-     * of the object's key prefix. {@link #makeRoom} uses that number to choose which ids to drop.
+     * Shortens an object id to its last 8 bytes, to save memory. The last byte is the number of the object's key
+     * prefix. It must be kept, because {@link #makeRoom} drops ids by key prefix.
      */
     private static long shortId(ObjectId id) {
         return id.bytes().asByteBuffer().getLong(ObjectId.SIZE_BYTES - Long.BYTES);

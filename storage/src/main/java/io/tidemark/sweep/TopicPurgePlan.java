@@ -47,7 +47,7 @@ enum TopicPurgePlan {
         boolean settled = !now.isBefore(entry.writtenAt().plus(SETTLE_TIME));
         Optional<Topic> same = topic.filter(found -> found.id().equals(entry.topic()));
         if (same.isPresent() && !same.get().deleting()) {
-            // The topic is still in use, but DeleteTopics may be running. It first stores a cleanup request, and then
+            // The topic is still in use, but DeleteTopics may be running. It first stores a purge request, and then
             // deletes the topic. If we removed the request between these steps, the topic's items would stay forever.
             // So remove only an old request.
             return settled ? DELETE_ENTRY : WAIT;

@@ -18,7 +18,8 @@
  * <ul>
  *   <li>Sealing moves references from the head to a page. The sweep reads the head first, so it cannot miss them.
  *   <li>A merge writes a new segment, which is too young to be deleted.
- *   <li>A new partition starts with its own cutoff, a few minutes before its creation. So it rejects old objects too.
+ *   <li>The sweep may miss a partition that is created meanwhile. That partition cannot refer to old objects: it starts
+ *       with a cutoff a few minutes before its creation.
  * </ul>
  */
 @NullMarked

@@ -176,8 +176,8 @@ public final class TopicConfig {
     }
 
     /**
-     * Returns {@code segment.ms}: the maximum time that batches wait until they are merged into a segment. This limit
-     * applies only to compacted topics, because their records can be compacted only after the merge.
+     * Returns {@code segment.ms}, which only compacted topics use. It limits how long batches wait to be merged into a
+     * segment. Their records can be compacted only after that merge.
      */
     public Duration segmentTime() {
         return Duration.ofMillis(number(TopicConfigKeys.SEGMENT_MS));

@@ -8,8 +8,10 @@ import io.tidemark.store.ItemStore;
 import java.util.List;
 
 /**
- * Allocator of unique producer ids. Reserves them in the store in blocks of 1,000. If the store's response is lost, the
- * block is skipped, so no id is issued twice. Thread-safe.
+ * Allocator of unique producer ids. Thread-safe.
+ *
+ * <p>Reserves 1,000 ids at a time by increasing a counter in the store. If the store's response is lost, these ids stay
+ * unused, and the next call reserves new ones. So no id is issued twice.
  */
 final class ProducerIdAllocator {
     private final ItemStore items;

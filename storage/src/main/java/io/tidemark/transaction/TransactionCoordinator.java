@@ -93,8 +93,8 @@ public final class TransactionCoordinator {
 
     private ResultOrError<ProducerEpoch> nextEpoch(TransactionalId id, InitProducerIdParameters request) {
         Instant now = environment.clock().instant();
-        // Do not use the cached state. If a write based on cached state fails with a conflict, the updater retries it.
-        // But the conflict can mean that a newer producer has just started. The retry could fence that producer.
+        // Do not use the cached state. A write conflict can mean that a newer producer has just started. With cached
+        // state, the updater would treat the conflict as a stale cache and retry. That could fence the newer producer.
         store.removeCached(id);
         ResultOrError<TransactionItem> updated = updater.apply(
                 id,

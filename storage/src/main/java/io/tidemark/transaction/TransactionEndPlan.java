@@ -20,14 +20,15 @@ import java.util.Optional;
 /**
  * Plans the head updates that end one transaction in one partition. Does no I/O.
  *
- * <p>A batch that arrives after its transaction has ended must be rejected. The head update ensures this:
+ * <p>A batch that arrives after its transaction has ended must be rejected. There are three cases:
  *
  * <ul>
- *   <li>Normally, it writes the marker and stores the producer's new epoch. Batches with the old epoch are then
- *       rejected.
- *   <li>Clients before Kafka 4.0 keep their epoch. For them, it writes the marker and increments
- *       {@link PartitionHead.Fencing#fencingCounter}. Appends in flight expect the old counter value, so they fail.
- *   <li>If the transaction is not open in the partition, it only increments that counter.
+ *   <li>Normally, the update that writes the marker also stores the producer's new epoch. Batches with the old epoch
+ *       are then rejected.
+ *   <li>Clients before Kafka 4.0 keep their epoch. For them, that update increments a counter in the head
+ *       ({@link PartitionHead.Fencing#fencingCounter}). Appends in flight expect the old counter value, so they fail.
+ *   <li>If the transaction is not open in the partition, no marker is written. The counter is incremented, unless the
+ *       head already has a newer epoch of the producer.
  * </ul>
  *
  * <p>An abort has three steps:
@@ -56,9 +57,8 @@ record TransactionEndPlan(ProducerAndTransactionNumber transaction, BatchReferen
         record CloseAborted(AbortedTransaction aborted, ItemUpdate close) implements Step {}
 
         /**
-         * Make appends that are still in flight fail, by incrementing the fencing counter in the head. An append
-         * succeeds only if this counter has not changed since the append read it. This step replaces the marker if the
-         * transaction is not open in the partition.
+         * The transaction is not open in the partition, so write no marker. Only increment the fencing counter in the
+         * head. Appends in flight expect the old counter value, so they fail.
          */
         record IncrementFencingCounter(ItemUpdate update) implements Step {}
 
@@ -142,8 +142,8 @@ record TransactionEndPlan(ProducerAndTransactionNumber transaction, BatchReferen
                         + ": its abort marker is at offset " + markerOffset.get());
             }
             // An earlier attempt wrote the abort marker, but did not finish the abort. Finish it now.
-            // The last stable offset at the time of that marker is no longer known, so store 0 ("unknown").
-            // Do not use the current value: it may be too high, and readers could then miss an aborted transaction.
+            // AbortedTransaction needs the last stable offset at the time of the marker. Pass 0, which means "unknown".
+            // The current last stable offset may be too high: readers could then miss an aborted transaction.
             return closeAborted(head, markerOffset.get(), 0);
         }
         if (head.transactions().firstOffset(transaction).isEmpty()) {

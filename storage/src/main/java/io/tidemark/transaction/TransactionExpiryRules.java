@@ -24,8 +24,8 @@ final class TransactionExpiryRules {
     static final Duration EXPIRATION = Duration.ofDays(7);
 
     /**
-     * Step for rounding up the time at which maintenance checks whether a transactional id has expired. Each use of the
-     * id postpones its expiry. Without rounding, every transaction would add a new check to the maintenance queue.
+     * The time of a transactional id's expiry check moves in steps of this size. Each transaction postpones the expiry
+     * of its id. With exact times, each transaction would add a new check to the maintenance queue.
      */
     private static final Duration EXPIRY_STEP = Duration.ofDays(1);
 

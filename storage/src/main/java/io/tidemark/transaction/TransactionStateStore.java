@@ -67,8 +67,8 @@ final class TransactionStateStore {
     }
 
     /**
-     * Returns the items of up to {@code limit} transactional ids, ordered by id. The store has these items under
-     * several partition keys, so this method merges several queries.
+     * Returns the items of up to {@code limit} transactional ids, ordered by id. The items are spread over several
+     * DynamoDB partition keys, so this method merges several queries.
      *
      * @param after returns only ids after this one; if empty, begins with the first id
      */

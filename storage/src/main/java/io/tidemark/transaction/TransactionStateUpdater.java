@@ -95,10 +95,10 @@ final class TransactionStateUpdater {
                 }
                 Optional<TransactionItem> current =
                         ((ConditionalWriteResult.ConditionFailed<TransactionItem>) outcome).current();
-                // The write failed because the state has changed. Retry with the current state, except in two cases:
-                // 1. The transaction ended or the epoch changed after this request read the state from the store.
+                // The state has changed, so retry with the current state. Do not retry if the producer may now be in a
+                // later transaction, which this request must not change. There are two such cases:
+                // 1. The transaction ended or the epoch changed during this request. A stale cache does not count.
                 // 2. The producer has begun a newer transaction with the same epoch.
-                // In both cases, a retry could change a transaction that this request was not meant for.
                 if (hasMovedOn(item, current) && (isFresh || hasNewerTransactionInSameEpoch(item, current))) {
                     return concurrent(id);
                 }
@@ -170,8 +170,8 @@ final class TransactionStateUpdater {
             timeouts.scheduleNow(item.id());
             return item;
         }
-        // Do not return the item from tryToFinish(). It may already contain the epoch of a newer producer, and this
-        // client must not get that epoch.
+        // Build the result from this request's own item. tryToFinish() returns the latest stored item, which a newer
+        // producer may already have changed. This client must not get the epoch of that producer.
         return item.with(item.next(), prepare.complete());
     }
 

@@ -20,15 +20,14 @@ import org.slf4j.LoggerFactory;
  */
 final class TransactionTimeoutScheduler {
     /**
-     * To save a write, a new transaction reuses the timeout check that was scheduled for the previous transaction. That
-     * check must be more than this far in the future. Otherwise it could run before the new transaction is stored, and
-     * miss it.
+     * Minimum time until a timeout check is due, for a new transaction to reuse that check. Reuse saves a write. But a
+     * check that is due sooner could run before the new transaction is stored, and miss it.
      */
     static final Duration MIN_AHEAD = Duration.ofSeconds(30);
 
     /**
-     * How far the clock of the maintenance process may be ahead of ours. So a check that is due within this time may
-     * already have run.
+     * How far the clock of the maintenance process may be ahead of ours. Maintenance may run a timeout check this much
+     * too early by our clock.
      */
     private static final Duration MAX_CLOCK_SKEW = Duration.ofSeconds(1);
 
@@ -63,13 +62,13 @@ final class TransactionTimeoutScheduler {
     }
 
     /**
-     * Schedules a new timeout check if the last one may already have run. Call this after storing a transaction.
+     * Makes sure that a transaction still has a timeout check. Call this after storing the transaction.
      *
-     * <p>The last check was scheduled before the transaction was stored. If storing was slow, that check may have found
-     * no transaction. Without a new check, maintenance would miss the timeout.
+     * <p>A check is scheduled before the transaction is stored. If storing is slow, maintenance can run that check too
+     * early and find no transaction. So this method adds a new check if the first one may already have run.
      *
-     * <p>The new check gets a later time than any check that may be running. The time is part of a check's key in the
-     * maintenance queue. With the same key, maintenance would delete the new check together with the finished one.
+     * <p>The new check is due later than any running check, so it has a different key in the queue. Otherwise
+     * maintenance would delete the new check when it deletes the finished one.
      */
     void rescheduleIfDue(TransactionalId id) {
         Instant latestHandled = environment.clock().instant().plus(MAX_CLOCK_SKEW);

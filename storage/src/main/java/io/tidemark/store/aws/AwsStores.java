@@ -68,9 +68,9 @@ public final class AwsStores implements AutoCloseable {
                 .serviceConfiguration(S3Configuration.builder()
                         // Do not wait for "100 Continue". It costs a round trip, and some stores never send it.
                         .expectContinueEnabled(false)
-                        // Send an upload's checksum in a header, not after the content as chunked encoding does. A
-                        // chunked upload fails if S3 replies before the upload has ended. Also, some S3-compatible
-                        // stores do not support chunked encoding.
+                        // Do not use chunked encoding. A chunked upload fails if S3 replies before the upload has
+                        // ended. Also, some S3-compatible stores do not support this encoding. Without it, the checksum
+                        // goes in a header.
                         .chunkedEncodingEnabled(false)
                         .build())
                 .build();
@@ -83,7 +83,7 @@ public final class AwsStores implements AutoCloseable {
      * Creates the clients for DynamoDB and S3. Does not send any request yet.
      *
      * @param random generates an id for each new S3 object. If S3's response gets lost, the id shows whether this
-     *     process wrote the object. So two processes must never get the same random numbers.
+     *     process wrote the object. This works only if no two processes get the same random numbers.
      */
     public static AwsStores open(AwsSettings settings, RandomGenerator random) {
         return new AwsStores(settings, random);

@@ -19,7 +19,7 @@ record S3Bucket(String name, S3Client s3, AwsRequestSender calls, boolean checks
 
     /**
      * Sends a request to S3 that can change data, and returns its result. If the request fails, the exception says
-     * whether it may have changed data.
+     * whether data may have changed anyway.
      */
     <R> R write(String permission, AwsRequest.Builder request, Supplier<R> send) {
         return calls.call(writing(permission), request, send);

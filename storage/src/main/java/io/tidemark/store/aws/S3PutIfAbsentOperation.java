@@ -106,8 +106,8 @@ final class S3PutIfAbsentOperation {
     }
 
     /**
-     * Returns whether a retry to complete a multipart upload failed with NoSuchUpload. This can mean that an earlier
-     * attempt succeeded, because S3 forgets an upload once it is complete.
+     * Returns whether an earlier attempt may have completed the multipart upload. S3 forgets a completed upload, so a
+     * retry then fails with NoSuchUpload.
      */
     private boolean isUploadCompletedBefore(S3Exception failure) {
         return failure.statusCode() == NOT_FOUND

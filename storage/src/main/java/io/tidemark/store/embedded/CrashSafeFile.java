@@ -11,8 +11,8 @@ import java.util.List;
 import org.h2.store.fs.FileBaseDefault;
 
 /**
- * Database file for H2's MVStore in which an fsync stores either all changes or none. Thread-safe. Reads do not wait
- * for an fsync.
+ * Database file for H2's MVStore. Each fsync ({@link #force}) is atomic: it stores all buffered changes or none. Other
+ * threads may read at any time, and do not wait for an fsync. They must not write during an fsync.
  *
  * <p>With a plain file, a power failure could store the start and the end of a commit, but not its middle. MVStore
  * would treat that damaged commit as complete.
@@ -80,7 +80,10 @@ final class CrashSafeFile extends FileBaseDefault {
         }
     }
 
-    /** Writes the pending changes to disk and fsyncs them. Assumes that no other thread writes meanwhile. */
+    /**
+     * Writes the pending changes to disk and fsyncs them. No other thread may write during this call, because its
+     * changes would be lost.
+     */
     @Override
     public void force(boolean metaData) throws IOException {
         List<JournaledFileChange> group;

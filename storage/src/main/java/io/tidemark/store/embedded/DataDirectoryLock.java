@@ -20,8 +20,8 @@ final class DataDirectoryLock implements AutoCloseable {
     private static final String LOCK_FILE = "lock";
 
     /**
-     * The data directories that this process has locked. Their lock files must not be opened a second time. On Linux
-     * and macOS, closing any handle of a file releases the process's lock on that file.
+     * The data directories that this process has locked. This set detects a second attempt without opening the lock
+     * file again. On Linux and macOS, closing that second file handle would release the first lock.
      */
     private static final Set<Path> OPEN = ConcurrentHashMap.newKeySet();
 

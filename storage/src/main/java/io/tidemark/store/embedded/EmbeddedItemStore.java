@@ -73,7 +73,7 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
         this.memory = memory;
         this.store = builder.autoCommitDisabled().open();
         // Let MVStore reuse the file space of old data at once. By default it waits, in case the newer data is not on
-        // disk yet. Here, each checkpoint is fsynced before the next one begins.
+        // disk yet. That is not needed here, because a checkpoint reaches the disk completely or not at all.
         store.setRetentionTime(0);
         checkVersion();
         this.items = store.openMap(MAP, MvStoreSerializers.map());
@@ -241,7 +241,10 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
         return results;
     }
 
-    /** Adds the write to {@code changes} if its conditions hold. Use the result only after storing {@code changes}. */
+    /**
+     * Adds the write to {@code changes} if its conditions hold. Store {@code changes} before giving the result to the
+     * writer, because the result acknowledges the write.
+     */
     private static Supplier<ConditionalWriteResult<Item>> evaluate(PendingItemWrite write, PendingItemChanges changes) {
         ConditionalWriteResult<Item> outcome;
         try {

@@ -51,7 +51,7 @@ final class Journal implements Closeable {
 
     /**
      * True if {@link #clear} failed and must be retried before the next write. The failed call may have erased the
-     * header of the first entry. Crash recovery would stop there, and miss all new entries.
+     * first entry. Without a retry, new entries would go after this gap, where crash recovery cannot find them.
      */
     private boolean mustClear;
 
@@ -118,7 +118,7 @@ final class Journal implements Closeable {
     void clear() throws IOException {
         mustClear = true;
         // Mark the journal as empty on disk before new entries overwrite the old ones. Otherwise a crash could leave
-        // only the first few old entries intact. Replaying only those would undo the changes of the later entries.
+        // only the first few old entries intact. Recovery would replay them, and overwrite newer data with old values.
         file.write(0, Bytes.wrap(new byte[HEADER_BYTES]));
         file.sync();
         position = 0;

@@ -15,8 +15,8 @@ final class MvStoreSerializers {
     private MvStoreSerializers() {}
 
     /**
-     * An item with its encoded bytes, which are kept to avoid encoding the item again. MVStore stores many items in one
-     * B-tree node, and writes all of them again when one changes.
+     * An item with a cached copy of its encoded bytes. When one item changes, MVStore rewrites all items of the same
+     * B-tree node. The cached bytes avoid encoding the unchanged items again.
      */
     record EncodedItem(Item item, Bytes encoding) {
         private static final int OVERHEAD_BYTES = 400;

@@ -33,9 +33,13 @@ import java.util.stream.Stream;
  * Stores each object as a file in a local directory. The object's key is the path of the file. Thread-safe. No other
  * store may use the same directories.
  *
- * <p>The store creates an object in three steps: 1. Write the content to a temporary file, and sync it. 2. Link the
- * file to its final name. This fails if a file with this name exists. 3. Sync the directory, so that the new name
- * survives a crash.
+ * <p>The store creates an object in three steps:
+ *
+ * <ol>
+ *   <li>Write the content to a temporary file, and sync it.
+ *   <li>Link the file to its final name. This fails if a file with this name exists.
+ *   <li>Sync the directory, so that the new name survives a crash.
+ * </ol>
  */
 final class FilePerObjectStore implements ObjectStore {
     private static final int MAX_DURABLE_DIRECTORIES = 10_000;

@@ -80,7 +80,7 @@ public final class MemoryObjectStore implements ObjectStore {
         ObjectStore.checkRange(position, length);
         Optional<ChunkedBytes> found = objects.get(key);
         if (found.isEmpty()) {
-            // Validate the key only on a miss: the key of a stored object is always valid.
+            // Validate the key only if no object was found: the key of a stored object is always valid.
             ObjectStore.checkKey(key);
         }
         return found.map(content -> content.read(position, length));

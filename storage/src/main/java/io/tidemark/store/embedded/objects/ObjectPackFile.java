@@ -242,7 +242,8 @@ final class ObjectPackFile implements Closeable {
     }
 
     /**
-     * Deletes the file. Empties and fsyncs it first: if the file stays on disk, a restart must not load its objects.
+     * Deletes the file. Empties and fsyncs it first, because the deletion can fail or be lost in a crash. A restart
+     * must not load the file's objects again.
      */
     void remove() throws IOException {
         file.setLength(0);

@@ -193,8 +193,8 @@ final class SmallObjectDiskStore implements Closeable {
         Map<ObjectPackFile, List<PackedObject>> byFile = objects.stream().collect(groupingBy(PackedObject::file));
         for (Map.Entry<ObjectPackFile, List<PackedObject>> entry : byFile.entrySet()) {
             entry.getKey().delete(entry.getValue());
-            // After a crash, an object can be on disk twice, and open() deletes the older copy. The index points to the
-            // newer copy, so the key must then stay in the index.
+            // Remove a key from the index only if it points to the deleted copy. After a crash, an object can be on
+            // disk twice. Then open() deletes only the older copy, and the newer copy must stay in the index.
             for (PackedObject object : entry.getValue()) {
                 if (index.get(object.key()).equals(Optional.of(object))) {
                     index.remove(object.key());
