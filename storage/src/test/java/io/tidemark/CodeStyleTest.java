@@ -79,7 +79,7 @@ class CodeStyleTest {
     }
 
     @Test
-    void ruleAgainstSuffixesBaseAndDataAllowsDatabaseAndMetadata() {
+    void classNamesDatabaseAndMetadataAreNotRejectedAsVague() {
         assertThat(violatedRules("class Database { Metadata metadata; class Metadata {} }"))
                 .isEmpty();
     }

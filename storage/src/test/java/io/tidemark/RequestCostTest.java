@@ -120,7 +120,7 @@ final class RequestCostTest {
     }
 
     @Test
-    void appendsAverageAtMostThreeWriteUnitsWithManyShortLivedProducers() {
+    void averageAppendCostsAtMostThreeWriteUnitsWithManyShortLivedProducers() {
         Duration betweenStarts = Duration.ofHours(1).dividedBy(1_000);
         int appendsBetweenStarts = 20;
         StoreUsage before = meter.reading();
@@ -278,7 +278,7 @@ final class RequestCostTest {
 
     /**
      * Makes each store call take simulated time: about 20 ms to write an object, and 4 ms for all other calls. Without
-     * these delays, no append would overlap with another producer's sealing of the tail.
+     * these delays, the appends would never overlap, so none could be combined.
      */
     private static final class SlowStores implements StoreInterceptor {
         private static final long HALF_CALL_MICROS = 2_000;

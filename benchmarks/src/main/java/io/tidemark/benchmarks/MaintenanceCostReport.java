@@ -11,11 +11,13 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Prints how many store requests and bytes a maintenance run, a lookup and a fetch need. These numbers are the same on
- * every machine.
+ * Prints the cost of maintenance and of reads. There are two modes.
  *
- * <p>With a new directory as argument, it instead prints the peak heap usage of merging batches into a segment. The log
- * is stored in that directory, so that its data uses no heap. Use a small {@code -Xmx}: otherwise the peak includes
+ * <p>Without an argument, prints how many store requests and bytes a maintenance run, a lookup and a fetch need. These
+ * numbers are the same on every machine.
+ *
+ * <p>With the path of a new directory as argument, prints the peak heap usage of merging batches into a segment. The
+ * log is stored in that directory, so that its data uses no heap. Use a small {@code -Xmx}: otherwise the peak includes
  * uncollected garbage.
  */
 public final class MaintenanceCostReport {

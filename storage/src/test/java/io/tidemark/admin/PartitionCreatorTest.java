@@ -74,8 +74,8 @@ final class PartitionCreatorTest {
             if (call == GROW_CALLS && stop == Stop.AFTER) {
                 assertThat(error(again)).as(description).isEqualTo(KafkaError.INVALID_PARTITIONS);
             } else {
-                // The crash a day ago may have left heads with an old objectCutoffMs, and the retry must raise it.
-                // Otherwise these partitions would accept old objects that the sweep may have deleted.
+                // A head rejects objects created before objectCutoffMs, because the sweep may have deleted them. The
+                // crash may have left heads whose cutoff is a day old, so the retry must raise it.
                 long objectCutoffMs = crashed.now().minusSeconds(300).toEpochMilli();
                 assertThat(crashed.head(given(again).partition(2)).objectCutoffMs())
                         .as(description)

@@ -171,7 +171,7 @@ final class TopicAdminTest {
     }
 
     @Test
-    void createTopicFinishesDeletingOldTopicWithDotInsteadOfUnderscore() {
+    void createTopicFinishesDeletingAnOldTopicWhoseNameCollides() {
         Topic old = given(topics.create(request("a.b", 2)));
         markDeleting(old.name());
 

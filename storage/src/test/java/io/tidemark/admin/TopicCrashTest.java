@@ -145,7 +145,10 @@ final class TopicCrashTest {
         }
     }
 
-    /** Returns the number of the last store call at which a crash still prevents the topic from being created. */
+    /**
+     * Returns the number of the last store call at which a crash leaves no topic. The topic item is written by the
+     * next-to-last call.
+     */
     private static int commitOfCreate(Stop stop) {
         int commit = CREATE_CALLS - 1;
         return stop == Stop.BEFORE ? commit : commit - 1;

@@ -47,7 +47,7 @@ final class TopicCreatorTest {
     }
 
     @Test
-    void createTopicSucceedsIfStoreFailsAfterTheCommit() {
+    void createTopicSucceedsIfStoreFailsAfterTheTopicIsWritten() {
         FaultInjector store =
                 new FaultInjector().fail(call -> env.stored("orders").isPresent());
 
@@ -58,7 +58,7 @@ final class TopicCreatorTest {
     }
 
     @Test
-    void topicDeletedDuringItsCreationStaysScheduledForCleanup() {
+    void createTopicDoesNotCancelTheCleanupOfAConcurrentDeletion() {
         FaultInjector store = new FaultInjector().afterEach(call -> {
             if (call.isFor(TopicItem.key(ORDERS)) && env.stored("orders").isPresent()) {
                 given(env.topics().delete(ORDERS));

@@ -141,7 +141,7 @@ final class AuditTest extends AuditTestLog {
     }
 
     @Test
-    void auditReportsSegmentThatLeavesAGapAfterTheLastMergedSegment() {
+    void auditReportsExtraSegmentThatDoesNotDirectlyFollowTheLastOne() {
         LogSegment segment = segment();
         LogSegment ahead = new LogSegment(MERGED + 1, SEALED - 1, segment.object(), segment.sizeBytes(), 5, List.of());
         items.put(LogSegment.key(partition, MERGED + 1), ahead.encode(), List.of());
@@ -169,7 +169,7 @@ final class AuditTest extends AuditTestLog {
     }
 
     @Test
-    void auditAcceptsAScheduledCheckForATransactionTimeout() {
+    void auditFindsNoProblemInAValidTransactionMaintenanceTask() {
         TransactionMaintenanceTask due = new TransactionMaintenanceTask(new TransactionalId("payments"), Instant.EPOCH);
         items.put(due.key(), due.encode(), List.of());
         assertThat(env.audit(QUICK).findings()).isEmpty();

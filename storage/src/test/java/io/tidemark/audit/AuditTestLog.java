@@ -56,11 +56,9 @@ abstract class AuditTestLog {
     }
 
     /**
-     * Asserts that the audit, a consistency check of the stored data, reports at least one error. Ignores errors about
-     * orphan objects, because most kinds of damage also create orphans.
-     *
-     * @param rule the consistency rule that every error must report as broken
-     * @param where the location of the damage that every error must report
+     * Runs an audit, and asserts that it finds at least one problem. Each problem must have the given {@code rule} and
+     * location ({@code where}). Ignores problems about unused objects, because most kinds of damage also leave such
+     * objects.
      */
     void assertFound(AuditScope scope, AuditRule rule, String where) {
         assertThat(env.audit(scope).findings())

@@ -96,7 +96,7 @@ final class TransactionAuditTest {
 
     @ParameterizedTest
     @EnumSource
-    void auditReportsAbortedTransactionStartingBelowAnEarlierLastStableOffset(Stage stage) {
+    void auditReportsAbortOfATransactionThatMustHaveEndedEarlier(Stage stage) {
         moveTo(stage);
         put(new AbortedTransaction(3, 1, 1, 7));
         put(new AbortedTransaction(7, 4, 6, 0));

@@ -44,10 +44,13 @@ final class CompactionStartPointTest {
     }
 
     /**
-     * Returns where compaction starts after an interrupted one. The parameters describe the partition as it is now.
+     * Returns the start point of a compaction that finds the saved progress of an interrupted one.
      *
-     * <p>The interrupted compaction began with the log compacted below offset 100. It collected the keys up to offset
-     * 200, and rewrote the segments up to offset 150 (both exclusive).
+     * <p>The saved progress is always the same. Earlier compactions had finished the offsets below 100. The interrupted
+     * one read the keys below offset 200, and rewrote the segments below offset 150.
+     *
+     * @param compactedBelow the offset below which the log is compacted now
+     * @param rangeEnd the offset below which the log may be compacted now
      */
     private static CompactionStartPoint start(long logStart, long compactedBelow, long rangeEnd) {
         CompactionInput task = task(logStart, compactedBelow);
@@ -66,7 +69,7 @@ final class CompactionStartPointTest {
     }
 
     @Test
-    void readingKeysGetsHalfOfTheTimeOrThreeQuartersWhenResuming() {
+    void compactionMayReadKeysForHalfOfItsTimeOrThreeQuartersIfResumed() {
         Instant end = NOW.plusMillis(400);
 
         assertThat(new CompactionStartPoint(1, 0, Set.of(), false).scanDeadline(NOW, end))

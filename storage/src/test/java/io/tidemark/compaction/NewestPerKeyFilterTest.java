@@ -15,8 +15,9 @@ final class NewestPerKeyFilterTest {
     @ParameterizedTest(name = "offset {0} of key {1}, {2}: {3}")
     @CsvSource({
         // Columns: offset of a record; its key (empty: no key); kind of record and batch; expected decision.
-        // Compaction has scanned offsets 0 to 99 for the newest record of each key. For the key "known" it found
-        // offset 50, and it did not find the key "other". The "horizon" is the time when tombstones expire.
+        // Compaction has scanned offsets 0 to 99. The newest record of the key "known" is at offset 50. The scan did
+        // not find the key "other".
+        // "Fully scanned": the whole batch is below offset 100. "Horizon": the time when its tombstones expire.
         "49, known, value in a fully scanned batch, DROP",
         "50, known, value in a fully scanned batch, KEEP",
         "51, known, value in a fully scanned batch, KEEP",

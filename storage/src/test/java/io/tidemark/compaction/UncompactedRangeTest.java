@@ -27,9 +27,9 @@ final class UncompactedRangeTest {
 
     @ParameterizedTest
     @CsvSource({
-        // If the offset range to compact ends inside a segment, compaction stops before that segment.
-        // Input columns: start of the range; end of the range (exclusive).
+        // Input columns: first offset that is not compacted; offset limit (exclusive).
         // Expected columns: offset at which compaction stops; bytes already compacted; bytes to compact.
+        // If the limit is inside a segment, compaction stops before that segment.
         "0, 30, 30, 0, 600",
         "10, 30, 30, 100, 500",
         "15, 30, 30, 300, 500",

@@ -120,8 +120,8 @@ final class PartitionDeliveryWorkerTest {
         env.subscribe();
         env.answer(values -> {
             env.log.passes(Duration.ofMinutes(3));
-            // While the slow function is still running, run the periodic check that restarts crashed deliveries. This
-            // check must not delay the retry that follows the failure.
+            // The function is slow, and then fails. While it runs, do the periodic check for crashed deliveries. That
+            // check must not delay the retry of this call.
             env.process.subscriptions().wakeDue(lost -> {});
             return failed();
         });
@@ -244,7 +244,7 @@ final class PartitionDeliveryWorkerTest {
     }
 
     @Test
-    void oversizedRecordDoesNotBlockDeliveryEvenAtTheDeadLetterLimit() {
+    void oversizedRecordDoesNotBlockDeliveryEvenAfterTenDeadLettersInARow() {
         env.subscribe();
         env.answer(values -> DeliveryEnvironment.failed());
         env.append(0, "1", "2", "3", "4", "5", "6", "7", "8", "9", "10");

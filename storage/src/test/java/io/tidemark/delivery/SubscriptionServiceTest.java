@@ -191,7 +191,7 @@ final class SubscriptionServiceTest {
     }
 
     @Test
-    void partitionAddedByRetryAfterPauseAndResumeIsNotPaused() {
+    void failedPartitionCreationDuringAPauseLeavesNoPartitionPausedAfterResume() {
         env.subscribe();
         value(subscriptions.pause(TOPIC, NAME));
         FaultInjector crash = new FaultInjector()

@@ -71,7 +71,7 @@ final class PartitionHeadTest {
     }
 
     @Test
-    void knownProducerReturnsStoredStateOrEmptyForUnknownId() {
+    void headReturnsStateOfAKnownProducerAndEmptyForAnUnknownOne() {
         assertThat(HEAD.knownProducer(900)).contains(THREE_BATCHES);
         assertThat(HEAD.knownProducer(901)).isEmpty();
         assertThat(PartitionHead.producer(900)).isEqualTo(AttributePath.of("px", "A4Q"));

@@ -56,7 +56,7 @@ final class SubscriptionTest {
     }
 
     @Test
-    void deliveryPositionIsEncodedAsInGoldenFile() {
+    void subscriptionCursorEncodingMatchesGoldenFile() {
         StoredItemExample golden = StoredItemExample.read("subscription-cursor.txt");
 
         assertThat(new StoredItemExample(SubscriptionCursor.key(PARTITION), CURSOR.encode()))
@@ -116,7 +116,7 @@ final class SubscriptionTest {
     }
 
     @Test
-    void partitionOfIsEmptyForKeysOfSubscriptionsAndCursors() {
+    void keysOfSubscriptionsAndCursorsAreNotMistakenForKeysOfHeads() {
         assertThat(PartitionHead.partitionOf(PartitionHead.key(PARTITION.partition())))
                 .contains(PARTITION.partition());
         assertThat(PartitionHead.partitionOf(SubscriptionCursor.key(PARTITION))).isEmpty();

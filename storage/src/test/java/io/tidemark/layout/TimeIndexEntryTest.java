@@ -25,7 +25,7 @@ final class TimeIndexEntryTest {
     }
 
     @Test
-    void entryAllowsSkippingOnlyIfAllSkippedRecordsHaveLowerTimestamps() {
+    void indexEntryLetsASearchSkipRecordsOnlyIfAllHaveLowerTimestamps() {
         TimeIndexEntry entry = new TimeIndexEntry(1_000, 70, 500, 20);
 
         assertThat(entry.allowsSearchFromOffset(500, 30)).isFalse();

@@ -94,7 +94,7 @@ final class DeleteRecordsTest {
     }
 
     @Test
-    void deletingPartOfAPageKeepsTheMaxTimestampInTheHead() {
+    void deletingPartOfAPageDoesNotChangeTheStoredMaxTimestamp() {
         append(16);
 
         delete(process, 15);
@@ -103,7 +103,7 @@ final class DeleteRecordsTest {
     }
 
     @Test
-    void deletingAllPagesClearsTheirMaxTimestampInTheHead() {
+    void deletingAllPagesResetsTheStoredMaxTimestamp() {
         append(20);
 
         delete(process, 16);

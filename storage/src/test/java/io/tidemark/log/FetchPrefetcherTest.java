@@ -97,7 +97,7 @@ final class FetchPrefetcherTest {
     }
 
     @Test
-    void prefetchIsSkippedWhileTheCacheIsFull() {
+    void prefetchIsSkippedWhileTooManyPrefetchedResponsesAreInMemory() {
         int limit = FetchPrefetcher.MAX_ANSWERS;
         append(PARTITION, limit + 3);
         for (int offset = 0; offset <= limit; offset++) {

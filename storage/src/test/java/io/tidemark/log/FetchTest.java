@@ -48,7 +48,7 @@ final class FetchTest {
     }
 
     @Test
-    void fetchReturnsPartitionOffsetsAndSetsBaseOffsetInBatchBytes() {
+    void fetchReturnsWatermarksAndBatchesWithTheirAssignedBaseOffsets() {
         append(3, 2);
 
         FetchedBatches fetched = fetched(0);
@@ -93,8 +93,8 @@ final class FetchTest {
         }
         int twoPages = 32 * fetched(0, 1).sizeBytes();
 
-        // Compared with a fetch of 1 byte, this fetch reads 6 more items: 2 pages for its data, and 4 spare pages. A
-        // fetch reads spare pages because it can only estimate how much data a page lists.
+        // Compared with a fetch of 1 byte, this fetch reads 2 more pages for its data. It also reads 4 spare pages
+        // (LogIterator.SPARE_PAGES), because it can only estimate how many pages it needs.
         assertThat(itemReads(1, twoPages).returned() - itemReads(1, 1).returned())
                 .isEqualTo(2 + 4);
         assertThat(fetched(15, Integer.MIN_VALUE).batches()).hasSize(1);
@@ -157,7 +157,7 @@ final class FetchTest {
     }
 
     @Test
-    void fetchOnEmptyLogWaitsUntilClientOrServerTimeout() {
+    void fetchOnEmptyLogWaitsForTheRequestedTimeButAtMost20Seconds() {
         List<Duration> pauses = new ArrayList<>();
         Tidemark waiting = env.process(StoreInterceptor.NONE, environment(pauses, Integer.MAX_VALUE));
 

@@ -97,8 +97,8 @@ final class ReadCommittedDuringMaintenanceTest {
      * Tests a race between two maintenance runs. The first run deletes the data below the log start offset. Meanwhile,
      * the second run merges a page with an aborted record into a segment.
      *
-     * <p>The aborted record is not below the log start, so the item that marks it as aborted must stay. Otherwise
-     * consumers would see the record. The risk is that the first run misses the record during the merge.
+     * <p>The first run must keep the item that marks the record as aborted, or consumers would see the record. The
+     * risk: during the merge, the first run finds the record in neither place, and deletes that item.
      */
     @Test
     void abortedRecordStaysHiddenIfMergeRunsWhileOldItemsAreDeleted() {
@@ -117,8 +117,8 @@ final class ReadCommittedDuringMaintenanceTest {
     }
 
     /**
-     * Creates a partition with offsets 0 and 1 in a segment, and an aborted record at offset 2 in a page. The log start
-     * offset is 2, but the segment is not deleted yet.
+     * Creates a partition with one segment to delete and one page to merge. The segment has offsets 0 and 1, and the
+     * log starts at 2. The page has an aborted record at offset 2.
      */
     private static TopicEnvironment createLogWithSegmentAndPage() {
         TopicEnvironment env = TopicEnvironment.inMemory(1);

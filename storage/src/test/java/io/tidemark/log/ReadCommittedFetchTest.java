@@ -59,7 +59,7 @@ final class ReadCommittedFetchTest {
     }
 
     @Test
-    void abortedTransactionIsReportedIfItOverlapsTheFetchedRange() {
+    void fetchListsAnAbortedTransactionOnlyIfItOverlapsTheFetchedOffsets() {
         append("a"); // offset 0
         value(process.write(0, ONE, 0)); // offset 1
         append("b"); // offset 2
@@ -95,7 +95,7 @@ final class ReadCommittedFetchTest {
     }
 
     @Test
-    void longAbortedTransactionIsReportedAmongManyShortOnes() {
+    void fetchListsALongAbortedTransactionThatSpansManyShortOnes() {
         value(process.write(0, ONE, 0)); // offset 0
         for (int i = 0; i < 250; i++) {
             value(process.write(0, transaction(2, i), 0));
@@ -111,7 +111,7 @@ final class ReadCommittedFetchTest {
     }
 
     @Test
-    void fetchReturnsAtMost100AbortedTransactions() {
+    void logWith250AbortedTransactionsIsFetchedInPartsOfAtMost100() {
         for (int i = 0; i < 250; i++) {
             value(process.write(0, transaction(2, i), 0));
             process.abort(0, transaction(2, i));
@@ -182,7 +182,7 @@ final class ReadCommittedFetchTest {
     }
 
     @Test
-    void fetchWithWarmCacheNeedsAtMostTwoItemReads() {
+    void repeatedFetchInTheSameProcessNeedsAtMostTwoItemReads() {
         value(process.write(0, THREE, 0));
         process.abort(0, THREE);
         FaultInjector counted = new FaultInjector();

@@ -261,7 +261,7 @@ final class CompactLogStepTest {
     }
 
     @Test
-    void retentionKeepsRecordsIfCompactedLogIsBelowRetentionBytes() {
+    void retentionDeletesNothingIfCompactionShrankTheLogBelowRetentionBytes() {
         CompactedTopicEnvironment compacted = new CompactedTopicEnvironment(12, "retention.bytes", "1000");
         for (int i = 0; i < 30; i++) {
             compacted.append("k" + i % 2 + "=" + i + "@" + (100 + i));

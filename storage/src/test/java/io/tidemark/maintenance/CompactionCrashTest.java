@@ -261,7 +261,7 @@ final class CompactionCrashTest {
             compacted.append("k" + random.nextInt(KEYS) + value + "@" + random.nextInt(1_000));
         }
         compacted.passes(CompactedTopicEnvironment.DAY.plusHours(1));
-        // Run the daily orphan sweep now. The maintenance run under test then skips it, and makes fewer store calls.
+        // Run the daily sweep of unused objects now. The run under test then skips it, and makes fewer store calls.
         compacted.swept();
         return compacted;
     }

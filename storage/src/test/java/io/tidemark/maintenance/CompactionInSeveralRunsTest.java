@@ -114,8 +114,8 @@ final class CompactionInSeveralRunsTest {
     }
 
     /**
-     * A transaction's record and its commit marker are in different segments, and each run compacts one segment. The
-     * later run must remember that the record still exists, and must not schedule the marker for deletion.
+     * A commit marker must stay as long as a record of its transaction exists. Here the record and the marker are in
+     * different segments, and each run compacts one segment. So the later run must remember that the record exists.
      */
     @Test
     void transactionMarkerIsKeptWhileItsRecordsExist() {

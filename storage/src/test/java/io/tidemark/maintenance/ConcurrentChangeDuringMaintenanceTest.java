@@ -64,8 +64,8 @@ final class ConcurrentChangeDuringMaintenanceTest {
     }
 
     /**
-     * Concurrent appends must not cause write conflicts that make maintenance skip a step. The one exception is the
-     * step that moves the tail into a page (sealing), because appends also do that.
+     * Concurrent appends must not cause write conflicts that make maintenance skip a step. Only sealing (moving the
+     * tail into a page) may be skipped, because an append can seal the tail first.
      */
     @ParameterizedTest
     @EnumSource(

@@ -124,8 +124,8 @@ final class ConcurrentChangeEnvironment extends SweepEnvironment {
     }
 
     /**
-     * Returns the lowest offset that must still exist. The test uses its keys in turn, so compaction may remove all but
-     * the last {@link #KEYS} records.
+     * Returns the lowest offset that must still exist. The record keys repeat every {@link #KEYS} records. So
+     * compaction may remove all but the last {@link #KEYS} records.
      */
     private long firstRequiredOffset(PartitionHead.Offsets offsets) {
         return topic.config().isCompacted() ? Math.max(offsets.low(), offsets.high() - KEYS) : offsets.low();

@@ -29,8 +29,8 @@ final class DeleteOldItemsStepTest {
 
         StoreUsage cost = log.costOf(new DeleteOldItemsStep(log.items()));
 
-        // The step reads about 3 items for each deleted segment, however long the log is. It deletes each segment with
-        // its time-index entry, and also the entry that points to the new log start.
+        // The step reads about 3 items for each deleted segment, however long the log is. It deletes each segment and
+        // its time-index entry. It also deletes the entry for the new log start, which lets a search skip nothing.
         assertThat(cost.itemReads().returned()).isLessThanOrEqualTo(3L * removed + 4);
         assertThat(cost.itemWrites().deletes()).isEqualTo(2L * removed + 1);
         assertThat(offsets(log)).isEqualTo(LogWithStoreCallCounter.begins(removed + 1, PARTS));
@@ -54,8 +54,8 @@ final class DeleteOldItemsStepTest {
 
         StoreUsage cost = log.costOf(new DeleteOldItemsStep(log.items()));
 
-        // The step may read the 2 merged pages and the first page that it keeps. It also runs one time-index query,
-        // which returns one entry more than the number of deleted pages: 3.
+        // The step may read 2 merged pages, 3 time-index entries, and the first page that it keeps. It reads one entry
+        // for each deleted page, and one more to see that it can stop.
         assertThat(cost.itemReads().returned()).isLessThanOrEqualTo(2 + 3 + 1);
         assertThat(offsets(log)).isEqualTo(LogWithStoreCallCounter.begins(1, PARTS));
     }
@@ -81,7 +81,7 @@ final class DeleteOldItemsStepTest {
     }
 
     @Test
-    void obsoleteIndexEntryFromDelayedWriteIsRemovedWithTheNextDeletedPage() {
+    void indexEntryWrittenAfterItsPageWasDeletedIsRemovedByALaterDeletion() {
         LogWithStoreCallCounter log = new LogWithStoreCallCounter(0, 5);
         log.set(LogStartUpdateBuilder.move(log.head(), LogWithStoreCallCounter.begin(5)));
         log.env.run(new DeleteOldItemsStep(log.items()), log.head());

@@ -95,7 +95,7 @@ final class ListOffsetsDuringCompactionTest {
     }
 
     @Test
-    void readCommittedEarliestOffsetHasNoTimestampWhileItsRecordIsUncommitted() {
+    void readCommittedLookupOfEarliestOffsetOmitsTimestampOfUncommittedRecord() {
         CompactedTopicEnvironment compacted = new CompactedTopicEnvironment(6);
         compacted.appendIn(FIRST, "k=undecided@102");
 

@@ -47,7 +47,7 @@ final class LogIteratorTest {
     }
 
     @Test
-    void retentionThrowsAndDeletesNothingIfItsHeadIsStaleAfterAMerge() {
+    void retentionThrowsAndDeletesNothingIfPagesWereMergedConcurrently() {
         MaintenanceStepInput seen = appendThreeParts();
         anotherRunMerges(seen);
 
@@ -63,7 +63,7 @@ final class LogIteratorTest {
     }
 
     @Test
-    void timeIndexRebuildThrowsIfItsHeadIsStaleAfterAMerge() {
+    void timeIndexRebuildThrowsIfPagesWereMergedConcurrently() {
         MaintenanceStepInput seen = appendThreeParts();
         anotherRunMerges(seen);
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class LookupDuringMaintenanceTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void oneMaintenanceRunDoesAllPendingWorkOfTheTestLog(boolean expires) {
+    void oneMaintenanceRunCompletesAllOverdueSteps(boolean expires) {
         LogWithPendingMaintenance log = new LogWithPendingMaintenance(expires);
 
         MaintenanceReport report = log.run(new FaultInjector());
@@ -40,7 +40,7 @@ final class LookupDuringMaintenanceTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void lookupIsCorrectIfMaintenanceRunsBetweenItsStoreCalls(boolean expires) {
+    void lookupIsCorrectIfAWholeMaintenanceRunHappensBetweenItsReads(boolean expires) {
         for (LookupOrFetch request : LookupOrFetch.all(new LogWithPendingMaintenance(expires))) {
             int calls = 1;
             for (int at = 0; at < calls; at++) {
@@ -58,7 +58,7 @@ final class LookupDuringMaintenanceTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void lookupIsCorrectAtEveryPointDuringMaintenance(boolean expires) {
+    void lookupIsCorrectWhileMaintenanceIsPausedAtAnyStoreCall(boolean expires) {
         LogWithPendingMaintenance log = new LogWithPendingMaintenance(expires);
         ReadingProcess reader = new ReadingProcess(log);
         log.run(new FaultInjector().beforeEach((call, number) -> {
@@ -75,7 +75,7 @@ final class LookupDuringMaintenanceTest {
      */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void lookupIsCorrectIfInterleavedWithAnyMaintenanceWrite(boolean expires) {
+    void lookupIsCorrectIfOneMaintenanceWriteHappensBetweenItsReads(boolean expires) {
         for (LookupOrFetch request : LookupOrFetch.all(new LogWithPendingMaintenance(expires))) {
             int[] calls = {1};
             for (int at = 0; at < calls[0]; at++) {

@@ -188,8 +188,8 @@ enum MaintenanceStepConflict {
     }
 
     /**
-     * Returns whether this store call reads the input of the maintenance step under test. The input is the head or the
-     * list of segments. Matches only calls for the partition that the test changes concurrently.
+     * Returns whether this store call reads the input of the maintenance step under test. REMOVE reads the list of
+     * segments; all other steps read the head. Matches only calls for the partition that the test changes concurrently.
      */
     boolean isRead(StoreCall call, ConcurrentChangeEnvironment env) {
         String key = PartitionHead.key(env.contested).partitionKey();

@@ -104,9 +104,10 @@ final class MaintenanceStepConflictTest {
     }
 
     /**
-     * Runs {@code test} once for each moment at which a conflict can happen. A maintenance step reads its input, makes
-     * more store calls, and commits. {@code test} gets the index of one call after the read, up to and including the
-     * commit. It should inject its change or failure just before that call.
+     * Runs {@code test} once for each store call between a maintenance step's read of its input and its commit. The
+     * commit is included, but the read is not.
+     *
+     * @param test gets the index of the store call, and should inject its change or failure just before that call
      */
     private static void eachCallBeforeTheCommit(MaintenanceStepConflict conflict, IntConsumer test) {
         ConcurrentChangeEnvironment dry = conflict.prepared();

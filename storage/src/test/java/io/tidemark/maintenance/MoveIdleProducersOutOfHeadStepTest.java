@@ -229,8 +229,9 @@ final class MoveIdleProducersOutOfHeadStepTest {
      */
     @Test
     void delayedAppendIsRejectedAfterItsTransactionHasEnded() {
-        // Delay every attempt to append, so that Tidemark sees an error. After each such error, Tidemark cancels the
-        // attempt with a second head update, and then retries. So only the 1st, 3rd, 5th, ... updates are appends.
+        // Make every append time out, and hold it back to apply it later. After each timeout, Tidemark sends another
+        // head update that cancels the append, and then retries. Those updates must succeed, so hold back only the 1st,
+        // 3rd, 5th, ... update.
         AtomicInteger updates = new AtomicInteger();
         FaultInjector faults = new FaultInjector()
                 .loseIf(call -> call.isHeadUpdate() && updates.getAndIncrement() % 2 == 0

@@ -34,8 +34,8 @@ final class PartitionWithWorkStaysQueuedTest {
     private final SweepEnvironment env = new SweepEnvironment(41);
 
     /**
-     * Runs the daily sweep now, so that no sweep runs during the test. These tests look for partitions that are missing
-     * from the maintenance queue. A sweep would add them to the queue again, and so hide the bug.
+     * Runs the daily sweep now, so that it is not due during the test. The sweep adds missing partitions to the
+     * maintenance queue. That would hide a bug that drops a partition from the queue.
      */
     @BeforeEach
     void sweep() {
@@ -143,8 +143,8 @@ final class PartitionWithWorkStaysQueuedTest {
     }
 
     /**
-     * Creates a topic with two segments (offsets 0 to 19 and 20 to 39). Then removes its partition from the maintenance
-     * queue.
+     * Creates a topic with two segments (offsets 0 to 19 and 20 to 39). Its partition is not in the maintenance queue,
+     * so a test can check what adds it.
      */
     private Topic merged() {
         Topic topic = env.create("orders", 1);

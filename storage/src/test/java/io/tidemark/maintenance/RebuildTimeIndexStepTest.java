@@ -124,8 +124,8 @@ final class RebuildTimeIndexStepTest {
      * Deleting the record with the largest timestamp triggers a rebuild of the time index. During that rebuild, this
      * test also deletes the record with the next largest timestamp. That requires a second rebuild.
      *
-     * <p>The second rebuild must start before maintenance removes the page of that record. Without the page,
-     * maintenance could not see which timestamp was deleted.
+     * <p>Maintenance detects this by reading the deleted record's page. So the second rebuild must start before that
+     * page is removed from the store.
      */
     @Test
     void timeIndexIsRebuiltAgainIfRecordsAreDeletedDuringRebuild() {
@@ -154,7 +154,8 @@ final class RebuildTimeIndexStepTest {
 
     /**
      * Deleting the record with the largest timestamp normally triggers a rebuild of the time index. Deleting all
-     * records does not, because it resets the largest timestamp that is stored in the head.
+     * records needs no rebuild. That deletion resets the largest timestamp in the head, so new pages get index entries
+     * again.
      */
     @Test
     void deletingAllRecordsCausesNoTimeIndexRebuild() {
@@ -223,7 +224,8 @@ final class RebuildTimeIndexStepTest {
         LogWithStoreCallCounter log = logWithLargestTimestampFirst();
         log.moveLogStart(1);
         int runs = 0;
-        // Each attempt times out after three pages. The next attempt reads the last of them again, and two new pages.
+        // Each attempt times out after three pages. The next attempt resumes at the last index entry, which points to
+        // the third page. So it reads only two new pages.
         while (runWithTimeFor(log, 3) instanceof MaintenanceStepResult.Unfinished) {
             runs++;
             assertThat(runs).isLessThan(PARTS);
@@ -233,9 +235,12 @@ final class RebuildTimeIndexStepTest {
         assertThat(log.entries(2)).isEqualTo(expected(1, PARTS + 1, LogWithStoreCallCounter.begin(1)));
     }
 
-    /** The first run writes an entry with a far future timestamp. Then the page of that entry is deleted too. */
+    /**
+     * An interrupted rebuild writes an index entry with a far future timestamp. Then the records of that entry are
+     * deleted. Later attempts must skip that entry when they look for the place to resume.
+     */
     @Test
-    void timeIndexRebuildResumesDespiteAnOldEntryWithALargerTimestamp() {
+    void resumedTimeIndexRebuildIgnoresTheEntryOfADeletedPage() {
         LogWithStoreCallCounter log = new LogWithStoreCallCounter(0, 0);
         log.page(SweepEnvironment.START.plus(FAR).toEpochMilli());
         log.page(SweepEnvironment.START.plus(FAR).toEpochMilli() - 1);
@@ -278,8 +283,9 @@ final class RebuildTimeIndexStepTest {
     }
 
     /**
-     * A rebuild is interrupted, and then all records are deleted. The next rebuild must start over, and ignore the
-     * index entries of the deleted records. Otherwise it would not index new pages with smaller timestamps than theirs.
+     * A rebuild is interrupted, and then all records are deleted. The next rebuild must ignore the entries that the
+     * first one wrote. The index lists only pages with a new largest timestamp, so these entries could keep new pages
+     * out.
      */
     @Test
     void interruptedTimeIndexRebuildRestartsIfAllRecordsWereDeleted() {

@@ -125,8 +125,8 @@ final class TimeIndexEntryMergerTest {
     }
 
     /**
-     * Merging pages also merges their time index entries, so it must find these entries. Here, about 300 entries of
-     * other pages lie between the timestamps of the three merged pages. The merge must not read all 300.
+     * The log has 300 pages with rising timestamps. Three more pages are merged, and the first of them has a very old
+     * timestamp. So their time range covers almost all index entries. The merge must still read only a few entries.
      */
     @Test
     void mergingPagesDoesNotScanTheWholeTimeIndex() {

@@ -143,8 +143,8 @@ class CompactionMatchesKafkaIT {
         pair.compactNothing();
         assertThat(pair.left()).hasSize(5);
 
-        // Committing the transaction unblocks compaction, so Kafka's log cleaner may run before the test triggers it.
-        // This race is harmless: the same records remain in both cases.
+        // After the commit, Kafka's log cleaner may start at once, before compactBefore() appends the filler. The same
+        // records remain whether it starts early or not.
         open.end(pair.topic(), true);
         pair.compactBefore(filler);
 

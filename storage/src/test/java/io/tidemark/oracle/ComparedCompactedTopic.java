@@ -132,8 +132,8 @@ final class ComparedCompactedTopic {
     }
 
     /**
-     * Asserts that ListOffsets in Tidemark finds the right record for each timestamp. The Kafka broker searches only
-     * one segment, so it can miss the record. Therefore the broker may return either the same record or none.
+     * Asserts that ListOffsets in Tidemark finds the right record for each timestamp. The Kafka broker may return that
+     * record or none. It picks one segment by its largest timestamp, and never continues in the next segment.
      */
     void assertFound(long... timestamps) {
         List<StoredRecord> left = batches(both.compared()).stream()

@@ -18,11 +18,12 @@ final class IntendedDifferenceFilter {
     private IntendedDifferenceFilter() {}
 
     /**
-     * Returns the ListOffsets result that a test must expect from Tidemark.
+     * Returns {@code intended} if this is a known case in which Tidemark differs from Kafka on purpose. Otherwise
+     * returns {@code broker}.
      *
-     * @param timestamp the timestamp in the request
-     * @param broker the Kafka broker's result, which is normally returned
-     * @param intended the result that is returned instead, if Tidemark differs from Kafka on purpose for this request
+     * @param timestamp the timestamp in the ListOffsets request
+     * @param broker the result from the Kafka broker
+     * @param intended the result that Tidemark should give, according to the in-memory model
      */
     static ListOffsetsOutcome corrected(
             long timestamp, ListOffsetsOutcome broker, ListOffsetsOutcome intended, long logStartOffset) {

@@ -239,8 +239,9 @@ class ListOffsetsMatchesKafkaIT {
     @Tag("D27")
     @Test
     void lookupSearchesLaterSegmentsIfTheFirstMatchWasDeleted_differsFromKafka() {
-        // Kafka searches only the first segment whose largest timestamp is high enough, even if that record is deleted.
-        // Give each batch its own segment: a batch has two records of 400 kB, so only one batch fits into 1 MiB.
+        // Kafka picks one segment by its largest timestamp, and searches only there. Deleted records count for that
+        // choice, so Kafka can miss a match in a later segment.
+        // To show this, each batch needs its own segment. A batch has 800 kB, so only one fits into 1 MiB.
         String topic = both.topic("segment.bytes", "1048576");
         String large = "v".repeat(400_000);
         for (long[] times : new long[][] {{100, 500}, {200, 300}, {400, 600}}) {

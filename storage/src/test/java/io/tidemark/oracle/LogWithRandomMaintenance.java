@@ -24,9 +24,9 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * Tidemark log that runs random maintenance between requests, to test that maintenance changes no response.
  *
- * <p>There is one exception: ListOffsets reports merged records as moved to tiered storage (KIP-405). So a merge
- * changes the last tiered offset and the first local offset. This class only checks that the local records begin where
- * the tiered records end. Then it answers as if nothing was merged.
+ * <p>The exception is ListOffsets for tiered storage (timestamps -4 to -6, KIP-405). Tidemark reports merged records as
+ * tiered, so a merge changes these offsets. This class checks that the local records begin where the tiered records
+ * end. Then it returns the response of a log without tiered records.
  */
 final class LogWithRandomMaintenance implements ComparedLog {
     /** The maintenance steps to choose from at random. The sweep runs separately. */
@@ -44,7 +44,10 @@ final class LogWithRandomMaintenance implements ComparedLog {
     private int merges;
     private long objectsSwept;
 
-    /** Creates a Tidemark log on these stores. Maintenance skips recent data, so it gets a clock that runs ahead. */
+    /**
+     * Creates a Tidemark log on these stores. The clock of maintenance runs ahead, so that new data looks old enough to
+     * be merged or swept.
+     */
     static LogWithRandomMaintenance over(TestStores stores, ManualClock clock, long seed) {
         MaintenanceRunner late = maintenance(stores, Clock.offset(clock, Duration.ofDays(2)), seed);
         MaintenanceRunner sweeping = maintenance(stores, Clock.offset(clock, OrphanObjectSweep.MIN_GRACE), seed + 1);

@@ -71,7 +71,7 @@ class ProduceMatchesKafkaIT {
     }
 
     @Test
-    void batchFollowedBy80ZeroBytesIsRejectedAsCorrupt() {
+    void batchFollowedByASecondBatchOfOnlyZerosIsRejectedAsCorrupt() {
         Bytes sent = Bytes.concat(List.of(RawBatch.of(2).bytes(), Bytes.wrap(new byte[80])));
         rejects(both.topic(), sent, Errors.CORRUPT_MESSAGE);
     }
@@ -278,7 +278,7 @@ class ProduceMatchesKafkaIT {
     }
 
     @Test
-    void recompressionRejectsNegativeTimestamp_differsFromKafka() {
+    void negativeTimestampIsRejectedIfBatchMustBeRecompressed_differsFromKafka() {
         String topic = both.topic("compression.type", "gzip");
         Bytes sent = RawBatch.of(-5).bytes();
         assertThat(both.broker().produce(topic, sent).error()).isEqualTo(Errors.UNKNOWN_SERVER_ERROR);

@@ -79,7 +79,7 @@ class TransactionReadsMatchKafkaIT {
 
     @Tag("D36")
     @Test
-    void fetchListsAnAbortedTransactionUnlessItStartsAfterTheAbortMarker() {
+    void fetchListsAbortedTransactionOnlyIfFetchOffsetIsAtOrBeforeItsMarker() {
         String topic = openTransactionBetweenPlainBatches();
         ProducerEpoch aborted = both.current();
         both.end(topic, false);
@@ -92,7 +92,7 @@ class TransactionReadsMatchKafkaIT {
 
     @Tag("D38")
     @Test
-    void deletingUncommittedRecordsAdvancesTheLastStableOffset() {
+    void deletingAllRecordsOfAnOpenTransactionAdvancesLastStableOffset() {
         String topic = openTransactionBetweenPlainBatches();
         assertThat(both.logs().deleteRecords(topic, 0, -1)).isEqualTo(new DeleteRecordsOutcome(Errors.NONE, 3));
         both.append(topic, RawBatch.of(400));
@@ -108,7 +108,7 @@ class TransactionReadsMatchKafkaIT {
     }
 
     @Test
-    void deleteRecordsInsideOpenTransactionAdvancesLastStableOffset_differsFromKafka() {
+    void deletingPartOfAnOpenTransactionAdvancesLastStableOffset_differsFromKafka() {
         String topic = both.topic();
         both.begin();
         both.append(topic, RawBatch.of(100));

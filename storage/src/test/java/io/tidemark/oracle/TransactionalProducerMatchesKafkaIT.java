@@ -80,7 +80,7 @@ class TransactionalProducerMatchesKafkaIT {
     }
 
     @Test
-    void initProducerIdWithEpochOfJustCommittedTransactionReturnsCurrentEpoch() {
+    void initProducerIdWithPreviousEpochAfterCommitReturnsTheCurrentEpoch() {
         begins("new id, epoch 0");
         sends(Errors.NONE, 0, 0);
         ends("same id, epoch 1", 0, true);
@@ -111,9 +111,9 @@ class TransactionalProducerMatchesKafkaIT {
         sends(Errors.NONE, 0, 1);
         sends(Errors.NONE, 0, 0);
         ends("same id, epoch 1", 0, true);
-        // Goal: check that the old epoch 0 is now rejected. The broker rejects it only after it has finished the commit
-        // in the background. To wait for that, first send a batch with epoch 1, which sends() retries until then. That
-        // batch has a wrong sequence number, so that it is not stored.
+        // The broker rejects the old epoch 0 only after it has finished the commit in the background. The next line
+        // waits for that: sends() retries while the response is CONCURRENT_TRANSACTIONS. Its batch has a wrong sequence
+        // number, so it is not stored.
         sends(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, 1, 2);
         sends(Errors.INVALID_PRODUCER_EPOCH, 0, 2);
         sends(Errors.NONE, 1, 0);

@@ -21,9 +21,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests sealing in the background, which moves the tail into a page while appends continue. The tests use no threads:
- * they queue the background tasks and run them explicitly. If an append blocks until sealing is done, the queued tasks
- * run at once.
+ * Tests sealing in the background, which moves the tail into a page while appends continue. The tests use no threads.
+ * Background tasks wait in a queue until the test runs them, or until an append waits for their result.
  */
 final class BackgroundSealTest {
     private final TopicEnvironment env = TopicEnvironment.inMemory(1);

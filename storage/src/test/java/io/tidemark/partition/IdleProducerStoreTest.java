@@ -59,7 +59,7 @@ final class IdleProducerStoreTest {
     }
 
     @Test
-    void slowMoveOfProducerStateDoesNotOverwriteNewerState() {
+    void slowCreationOfIdleProducerItemDoesNotOverwriteNewerState() {
         append(0);
         FaultInjector slow = new FaultInjector().beforeFirst(call -> call.kind() == CallType.PUT, () -> {
             append(1);
@@ -73,7 +73,7 @@ final class IdleProducerStoreTest {
     }
 
     @Test
-    void slowSecondMoveOfProducerStateDoesNotOverwriteNewerState() {
+    void slowUpdateOfIdleProducerItemDoesNotOverwriteNewerState() {
         append(0);
         offloadAll(StoreInterceptor.NONE);
         append(1);
@@ -90,12 +90,11 @@ final class IdleProducerStoreTest {
     }
 
     /**
-     * The head's {@code offloadedBelow} must stay above the last batch of every producer that was moved out of the
-     * head. Appends use this offset to detect stale producer state. Here another process raises it to 100 during a slow
-     * move.
+     * Appends use the head's {@code offloadedBelow} to detect stale producer state, so this offset must never decrease.
+     * Here another process raises it to 100 during a slow move of producer state. It must stay at 100.
      */
     @Test
-    void slowMoveOfProducerStateDoesNotLowerOffloadedBelow() {
+    void slowMoveOfProducerStateDoesNotDecreaseTheOffloadedBelowField() {
         append(0);
         ItemUpdate raise = ItemUpdate.builder()
                 .set(PartitionHead.OFFLOADED_BELOW, ItemValue.of(100))

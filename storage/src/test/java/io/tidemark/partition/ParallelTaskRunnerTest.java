@@ -48,8 +48,8 @@ final class ParallelTaskRunnerTest {
     }
 
     /**
-     * The 7 calls run in groups of 3. The calling thread runs one call of each group itself. So the executor gets 2
-     * tasks for each full group.
+     * The 7 calls run in groups of 3, one group after the other. The calling thread runs one call of each group itself.
+     * So the executor has received 2 tasks during the first group, and 4 from the second group on.
      */
     @Test
     void callsAboveTheConcurrencyLimitWaitForEarlierCalls() {

@@ -112,7 +112,7 @@ final class TailSealerTest {
     }
 
     @Test
-    void sealReusesShorterPageThatACrashLeftBehind() {
+    void sealReusesPageOfACrashedSealEvenIfItCoversOnlyPartOfTheTail() {
         append(300);
         PartitionHead shorter = env.head(0);
         append(100);
@@ -144,7 +144,7 @@ final class TailSealerTest {
     }
 
     @Test
-    void sealReusesLongerPageThatACrashLeftBehind() {
+    void sealReusesPageOfACrashedSealEvenIfItHasMoreBatchesThanExpected() {
         append(300);
         PartitionHead shorter = env.head(0);
         append(100);
@@ -204,7 +204,7 @@ final class TailSealerTest {
     }
 
     @Test
-    void timeIndexMatchesTheLogAfterCrashedSealAndDeleteRecords() {
+    void timeIndexIsCorrectIfRecordsAreDeletedBetweenACrashedSealAndItsRetry() {
         append(900);
         seal.seal(partition, env.head(0));
         append(500);
@@ -221,7 +221,7 @@ final class TailSealerTest {
     }
 
     @Test
-    void deletingASealedBatchDoesNotLowerTheMaxTimestampInTheHead() {
+    void headKeepsItsMaxTimestampIfOnlyPartOfAPageIsDeleted() {
         append(900);
         append(500);
         PartitionHead seen = env.head(0);

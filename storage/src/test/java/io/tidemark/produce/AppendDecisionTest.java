@@ -114,8 +114,8 @@ final class AppendDecisionTest {
         PartitionHead head = head(Map.of());
         PendingBatch batch = transactional(0, 0);
         batch.transactionConfirmed(TRANSACTION, head, ARRIVED);
-        // When a transaction ends, it increments a fencing counter in the head, so that delayed appends fail. Simulate
-        // this with a head whose counter is 1 instead of 0.
+        // Simulate that the transaction may have ended after the confirmation. The sign for that is a changed fencing
+        // counter in the head: here 1 instead of 0.
         PartitionHead fenced = new PartitionHead(
                 head.offsets(),
                 head.tail(),
@@ -165,7 +165,7 @@ final class AppendDecisionTest {
     }
 
     @Test
-    void newProducerInFullHeadRequiresMovingOtherProducersOut() {
+    void newProducerMustWaitForRoomIfTheHeadHasReachedItsProducerLimit() {
         Map<Long, ProducerState> producers = new HashMap<>();
         for (long id = 1_000; id < 1_000 + AppendDecision.MAX_PRODUCERS; id++) {
             producers.put(id, KNOWN);

@@ -94,7 +94,7 @@ final class GroupCommitAppenderTest {
     }
 
     @Test
-    void waitingBatchIsUploadedAgainIfTheSweepDeletesItsObject() throws InterruptedException {
+    void batchIsUploadedAgainIfTheSweepDeletesItsObjectBeforeTheHeadUpdate() throws InterruptedException {
         faults.beforeFirst(call -> faults.count(CallType.PUT_OBJECT) == 2, () -> time.sleep(SLOW_CALL.dividedBy(2)));
         beforeSecondUpdate(() -> env.maintain(
                 StoreInterceptor.NONE,
@@ -142,7 +142,7 @@ final class GroupCommitAppenderTest {
     }
 
     @Test
-    void waitingBatchesGetLaterOffsetsIfAnotherProcessAppendsFirst() throws InterruptedException {
+    void groupCommitGetsLaterOffsetsIfAnotherProcessAppendsFirst() throws InterruptedException {
         beforeSecondUpdate(() -> value(produce(env.process(), 0, plain("other", 1, 2, 3))));
         Bytes[] batches = numberedBatches(3);
 

@@ -199,7 +199,7 @@ final class IdempotentAppendTest {
     }
 
     @Test
-    void newProducerIsRejectedIfTooManyTransactionsAreOpen() {
+    void newProducerIsRejectedIfHeadIsFullOfProducersWithOpenTransactions() {
         ItemKey head = PartitionHead.key(env.topic().partition(0));
         ItemValue state = ItemValue.of(ProducerStateCodec.pack(new ProducerState((short) 0, 1, 1, List.of())));
         for (int id = 0; id < AppendDecision.MAX_PRODUCERS; id++) {

@@ -72,7 +72,7 @@ final class LostAppendReplyResolverTest {
     }
 
     @Test
-    void resolverSkipsPagesOlderThanTheAppend() {
+    void searchForALostAppendSkipsPagesThatAreOlderThanTheAppend() {
         appendOthers(64);
         FaultInjector pages = new FaultInjector().fail(call -> call.kind() == StoreCall.CallType.QUERY);
 
@@ -99,7 +99,7 @@ final class LostAppendReplyResolverTest {
     }
 
     @Test
-    void appendOutcomeStaysUnknownIfTooManyBatchesWereAppendedSince() {
+    void appendOutcomeIsUnknownIfThereAreTooManyPagesToSearch() {
         int pages = 32 * 64;
         for (int i = 0; i < pages; i++) {
             putPage(i);

@@ -31,8 +31,8 @@ final class LostReplyTest {
     private static final Bytes IDEMPOTENT = idempotent(idAndSequence(7, 0, 1), "own", 700);
 
     /**
-     * Numbers of batches that the partition has before the tested append. Every 16th append also seals the tail into a
-     * page. The values 15 and 31 cover that case.
+     * How many batches the partition has before the tested append. After 15 or 31 batches, the tested append also seals
+     * the tail into a page, as every 16th append does.
      */
     private static final List<Integer> BATCHES_BEFORE = List.of(1, 15, 31, 40);
 

@@ -23,7 +23,7 @@ final class ProducerBatchOrderEnforcerTest {
     }
 
     @Test
-    void batchCanBeAppendedAfterThePreviousBatchFailsPermanently() {
+    void batchCanBeAppendedIfItsProducersPreviousBatchFailsWithoutRetry() {
         failWithoutRetry(first);
 
         assertThat(canBeAppended(second)).isTrue();

@@ -24,7 +24,7 @@ class RecordReaderTest {
 
     @ParameterizedTest
     @EnumSource(CompressionCodec.class)
-    void readerReturnsRecordMetadataWhenSkippingKeyAndValue(CompressionCodec codec) {
+    void readerReturnsOffsetTimestampAndSizeWhenSkippingKeyAndValue(CompressionCodec codec) {
         SerializedBatch batch = SerializedBatch.parseFirst(
                 HandmadeBatchBuilder.at(codec, 100, 300, 200).build().unguarded());
         try (RecordReader whole = open(batch);

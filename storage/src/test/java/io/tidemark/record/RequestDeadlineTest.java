@@ -14,7 +14,7 @@ final class RequestDeadlineTest {
     private final RequestDeadline deadline = new RequestDeadline(LAST);
 
     @Test
-    void commitExactlyAtDeadlineIsAllowed() {
+    void deadlineHasPassedOnlyAfterItsExactTime() {
         assertThat(deadline.hasPassed(at(-1))).isFalse();
         assertThat(deadline.hasPassed(at(0))).isFalse();
         assertThat(deadline.hasPassed(at(1))).isTrue();

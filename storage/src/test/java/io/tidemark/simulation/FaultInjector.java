@@ -315,8 +315,8 @@ public final class FaultInjector implements StoreInterceptor {
             try {
                 Object unused = call.action().get();
             } catch (StoreUnavailableException lostAgain) {
-                // A second FaultInjector between this one and the store has failed the delayed call. Ignore that: the
-                // caller already got an exception when it made the call.
+                // The delayed call can itself fail, for example in a second FaultInjector. Ignore that: the caller
+                // already got an exception when it made the call.
             }
         }
     }

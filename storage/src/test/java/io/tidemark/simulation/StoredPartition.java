@@ -70,8 +70,8 @@ public record StoredPartition(
     }
 
     /**
-     * Checks the maximum timestamp that the head stores for all batches in pages. None of these batches may have a
-     * higher timestamp, unless it is deleted. Otherwise a lookup by timestamp could miss that batch.
+     * Checks that no sealed batch has a timestamp above the maximum that the head stores for sealed batches. Otherwise
+     * a lookup by timestamp could miss that batch. Ignores batches below the log start.
      */
     public void assertMaximumCovers() {
         long sealed = head.offsets().sealed();

@@ -28,8 +28,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Simulated Tidemark process that writes transactions without a transaction coordinator. So a test must end a
- * transaction in each partition itself, with {@link #commit} or {@link #abort}.
+ * Simulated Tidemark process that writes transactions without a transaction coordinator. To end a transaction, the test
+ * must call {@link #commit} or {@link #abort} for each partition.
  */
 public final class TransactionWritingProcess {
     public static final TransactionPartitionAdder ALLOW_ALL =

@@ -47,7 +47,7 @@ interface ItemBatchReadContract extends ItemStoreTestMethods {
 
     /** DynamoDB's BatchGetItem returns at most 16 MB per response. */
     @Test
-    default void getAllReturnsItemsThatSpanSeveralResponses() {
+    default void getAllReturnsAllItemsEvenIfTheirTotalSizeExceeds16Mb() {
         Item large = item(Map.of("b", ItemValue.of(Bytes.wrap(new byte[400_000]))));
         Map<ItemKey, Item> expected = new HashMap<>();
         for (int i = 0; i < 45; i++) {

@@ -124,7 +124,7 @@ interface ItemConditionContract extends ItemStoreTestMethods {
     }
 
     @Test
-    default void updateWithFalseConditionAndInvalidActionReportsOnlyTheCondition() {
+    default void updateWithFalseConditionReturnsConditionFailedEvenIfAnActionIsInvalid() {
         given(key("i"), SAMPLE);
         ItemUpdate misfit = ItemUpdate.builder()
                 .when(absent(AttributePath.of("n")))

@@ -14,8 +14,8 @@ public final class SeededTestRunner {
     public static final boolean THOROUGH = Boolean.getBoolean("tidemark.thorough");
 
     /**
-     * Some tests repeat an operation, each time with the fault at a later store call. This is the distance between
-     * these calls. CI tries every call. Local runs try calls 1, 4, 7 and so on, to save time.
+     * Loop increment for tests that make the 1st store call of an operation fail, then the 2nd, and so on. CI tries
+     * every call. Local runs try only calls 1, 4, 7 and so on, to save time.
      */
     public static final int CALL_STEP = THOROUGH ? 1 : 3;
 

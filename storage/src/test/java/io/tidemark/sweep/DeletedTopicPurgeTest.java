@@ -60,7 +60,7 @@ final class DeletedTopicPurgeTest {
     }
 
     @Test
-    void itemWrittenAfterTopicPurgeIsDeletedOneHourLater() {
+    void itemWrittenAfterATopicPurgeIsDeletedByASecondPurgeOneHourLater() {
         Topic topic = filled("orders");
         ItemQueryResult.ItemWithKey page = env.itemsOf(topic.partition(1)).stream()
                 .filter(entry -> entry.key().sortKey().startsWith("B#"))
@@ -141,7 +141,7 @@ final class DeletedTopicPurgeTest {
      * A process crashes while it creates a topic: after writing the partition heads, but before writing the topic item.
      */
     @Test
-    void orphanPartitionsAreDeletedOneHourAfterTopicCreationCrashes() {
+    void partitionsOfAHalfCreatedTopicAreDeletedAfterOneHour() {
         FaultInjector stopping = new FaultInjector().stopAt(6, Stop.BEFORE);
         try {
             env.process(stopping).topics().create(new NewTopic("orders", Optional.of(2), Map.of()));

@@ -125,8 +125,8 @@ final class OrphanObjectSweepTest {
     }
 
     /**
-     * Simulates a slow append: 1. It writes the batch object. 2. The given time passes, and a sweep runs. 3. The append
-     * continues, and updates the head.
+     * Simulates an append that pauses between writing its object and updating the head. During the pause, the given
+     * time passes and a sweep runs.
      */
     private ResultOrError<?> appendSlowly(Topic topic, Duration time) {
         FaultInjector stalling = new FaultInjector();
@@ -294,7 +294,7 @@ final class OrphanObjectSweepTest {
     }
 
     @Test
-    void sweepDeletesNothingIfANewerReleaseSavedTheSweepProgress() {
+    void sweepDeletesNothingIfItsSavedProgressHasANewerFormatVersion() {
         String garbage = env.garbage(DAY);
         env.items().put(OrphanSweepCursor.key(), new Item(Map.of("v", ItemValue.of(3))), List.of());
 

@@ -50,7 +50,7 @@ final class ReferencedObjectIdsTest {
     }
 
     @Test
-    void setCoversOnlyObjectsWithinItsRangeOfKeyPrefixes() {
+    void setTracksOnlyObjectsWhoseKeyPrefixIsInItsRange() {
         ReferencedObjectIds marks = new ReferencedObjectIds(10, 3, 5);
         for (int prefixNumber = 2; prefixNumber <= 5; prefixNumber++) {
             marks.add(withPrefix(prefixNumber));

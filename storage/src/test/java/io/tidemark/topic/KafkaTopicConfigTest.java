@@ -41,7 +41,7 @@ final class KafkaTopicConfigTest {
     }
 
     @Test
-    void sampleConfigValuesAreHandledAsInKafka() {
+    void sampleConfigValuesAreValidatedAndParsedAsInKafka() {
         for (String name : LogConfig.nonInternalConfigNames()) {
             for (String value : values()) {
                 compare(Map.of(name, value));
@@ -60,7 +60,7 @@ final class KafkaTopicConfigTest {
     }
 
     @Test
-    void randomConfigsAreHandledAsInKafka() {
+    void randomConfigsAreValidatedAndParsedAsInKafka() {
         long seed = Long.getLong("tidemark.seed", 1);
         Random random = new Random(seed);
         List<String> names = LogConfig.nonInternalConfigNames();

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 final class TopicConfigTest {
     @Test
-    void defaultBatchLimitsMatchKafka() {
+    void defaultTimestampCompressionAndSizeConfigsMatchKafka() {
         assertThat(TopicConfig.DEFAULTS.batchRules())
                 .isEqualTo(new BatchValidationSettings(
                         TimestampType.CREATE_TIME,
@@ -32,7 +32,7 @@ final class TopicConfigTest {
     }
 
     @Test
-    void timestampCompressionAndSizeConfigsAreCopiedToBatchValidationSettings() {
+    void batchValidationUsesTheTimestampCompressionAndSizeConfigs() {
         TopicConfig config = config(Map.of(
                 "message.timestamp.type", " LogAppendTime",
                 "message.timestamp.before.max.ms", "11",
@@ -57,7 +57,7 @@ final class TopicConfigTest {
     }
 
     @Test
-    void eachCompressionCodecUsesItsOwnLevel() {
+    void compressionLevelComesFromTheConfigOfTheSelectedCodec() {
         Map<String, String> levels =
                 Map.of("compression.gzip.level", "1", "compression.lz4.level", "2", "compression.zstd.level", "3");
 

@@ -46,7 +46,7 @@ final class EndTransactionDeciderTest {
         "CompleteAbort,  7, 5, false, CompleteAbort 7.6",
         "CompleteAbort,  7, 3, false, PRODUCER_FENCED",
     })
-    void endTransactionIsAcceptedOnlyWithTheRightStateAndEpoch(
+    void responseToEndTransactionDependsOnStoredStateAndProducerEpoch(
             String state, long id, int epoch, boolean committed, String decision) {
         assertThat(summary(EndTransactionDecider.decide(
                         request(id, epoch, committed),

@@ -214,7 +214,8 @@ final class OlderClientTest {
 
     /**
      * Returns a simulated process whose first update of a partition head is delayed in the network. The update reaches
-     * the store only when the test calls {@link #applyLateUpdate}. All later store calls of the process fail.
+     * the store only when the test calls {@link #applyLateUpdate}. All later store calls of the process fail, so
+     * the process cannot retry the update.
      */
     private Tidemark stallingProcess() {
         FaultInjector faults =

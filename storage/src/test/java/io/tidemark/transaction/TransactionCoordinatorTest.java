@@ -135,7 +135,7 @@ final class TransactionCoordinatorTest {
      * would share an epoch.
      */
     @Test
-    void initProducerGetsARetriableErrorIfItLosesARace() {
+    void slowerOfTwoConcurrentInitProducerRequestsGetsARetriableError() {
         TestTransactionalProducer first = TestTransactionalProducer.started(process);
         TestTransactionalProducer other = first.on(env.process());
         FaultInjector faults = new FaultInjector()
@@ -223,7 +223,7 @@ final class TransactionCoordinatorTest {
     }
 
     @Test
-    void secondAppendInATransactionOnlyWritesAnObjectAndUpdatesTheHead() {
+    void secondAppendInATransactionNeedsOnlyOneObjectPutAndOneItemUpdate() {
         FaultInjector faults = new FaultInjector();
         TestTransactionalProducer client = TestTransactionalProducer.started(env.process(faults));
         value(client.send(0, "a"));
@@ -236,7 +236,7 @@ final class TransactionCoordinatorTest {
     }
 
     @Test
-    void allocatingUniqueProducerIdsNeedsFewStoreCalls() {
+    void allocating1500UniqueProducerIdsNeedsAtMostFourStoreCalls() {
         FaultInjector faults = new FaultInjector();
         List<Tidemark> processes = List.of(env.process(faults), env.process());
         Set<Long> given = new HashSet<>();

@@ -26,8 +26,8 @@ final class TransactionCostTest {
     private final TestTransactionalProducer producer = TestTransactionalProducer.started(env.process());
 
     /**
-     * DynamoDB write units: 1 to store the batch, 1 to append it, and 1 for the commit marker. 3 more store the
-     * transaction's state: open, decided and complete. Sealing adds a fraction of a unit on average.
+     * Three write units are for the data: storing the batch, appending it, and writing the commit marker. Three are for
+     * the transaction's states: open, decided and complete. Sealing adds a fraction of a unit on average.
      */
     @Test
     void committedTransactionCostsAboutSixWriteUnits() {

@@ -18,7 +18,7 @@ final class TransactionExpiryRulesTest {
 
     @ParameterizedTest
     @CsvSource({"-1, false", "0, true", "1, true"})
-    void openTransactionExpiresAtItsTimeout(long pastMs, boolean due) {
+    void openTransactionNeedsMaintenanceOnceItsTimeoutIsReached(long pastMs, boolean due) {
         TransactionItem open = item(TransactionItemSamples.ongoing());
 
         assertThat(TransactionExpiryRules.isDue(open, DEADLINE.plusMillis(pastMs)))

@@ -67,8 +67,8 @@ final class TransactionItemSamples {
     }
 
     /**
-     * Returns the transaction state with this name. All names are Kafka's, except {@code Empty+}: an empty state that
-     * still contains the producer's previous epoch.
+     * Returns the transaction state with this name. All names are Kafka's, except {@code Empty+}. That is {@code Empty}
+     * with the producer's previous epoch, which is kept to recognize a retry of InitProducerId.
      */
     static TransactionState named(String name) {
         return switch (name) {

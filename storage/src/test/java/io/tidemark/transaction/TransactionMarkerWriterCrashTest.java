@@ -33,8 +33,10 @@ final class TransactionMarkerWriterCrashTest {
     private static final ProducerEpoch OPEN = transaction(8, 0);
 
     /**
-     * Returns the test cases. Each has a kind of store failure, commit or abort, and a tail length. The tail is short,
-     * or so full that the marker does not fit. Only two kinds of failure get a full tail, because filling it is slow.
+     * Returns each combination of store failure and result (commit or abort), for a tail of 3 batches.
+     *
+     * <p>LOST_REPLY and LATE also run with a full tail, which has no room for the marker. The other failures do not,
+     * because filling the tail is slow.
      */
     static Stream<Arguments> ways() {
         return Stream.of(Loss.values())

@@ -44,7 +44,7 @@ final class TransactionMarkerWriterTest {
         value(process.write(1, FIRST, 0));
         FaultInjector counted = new FaultInjector();
         TransactionWritingProcess newProcess = new TransactionWritingProcess(env, counted);
-        // Load the topic into the cache now, so that reading it does not add to the store calls counted below.
+        // The first commit of a process reads the topic and caches it. Do that now, before counting store calls.
         newProcess.commit(0, OTHER);
         long reads = counted.count(CallType.GET);
         long updates = counted.count(CallType.UPDATE);
@@ -130,7 +130,7 @@ final class TransactionMarkerWriterTest {
     }
 
     @Test
-    void firstBatchIsRejectedIfItsTransactionEndsDuringTheAppend() {
+    void transactionThatEndsDuringItsFirstAppendMakesTheAppendFail() {
         for (boolean committed : List.of(true, false)) {
             TopicEnvironment fresh = TopicEnvironment.inMemory(1);
             AtomicBoolean ended = new AtomicBoolean();
@@ -152,7 +152,7 @@ final class TransactionMarkerWriterTest {
     }
 
     @Test
-    void secondBatchIsRejectedIfItsTransactionCommitsDuringTheAppend() {
+    void transactionThatCommitsDuringItsSecondAppendMakesTheAppendFail() {
         value(process.write(0, FIRST, 0));
         FaultInjector faults = new FaultInjector().beforeFirst(StoreCall::isHeadUpdate, () -> end(env, true));
         TransactionWritingProcess overtaken = new TransactionWritingProcess(env, faults);
@@ -163,7 +163,7 @@ final class TransactionMarkerWriterTest {
     }
 
     @Test
-    void abortItemContainsTheLastStableOffsetAfterTheAbort() {
+    void abortedTransactionIsStoredWithTheLastStableOffsetAfterItsAbort() {
         ProducerEpoch third = transaction(9, 0);
         value(process.write(0, FIRST, 0)); // offset 0
         value(process.write(0, OTHER, 0)); // offset 1
@@ -196,7 +196,7 @@ final class TransactionMarkerWriterTest {
     }
 
     @Test
-    void tailIsSealedIfAMarkerBringsItToTheSealingThreshold() {
+    void tailIsSealedIfAMarkerBecomesItsSixteenthEntry() {
         for (int i = 0; i < 15; i++) {
             value(process.write(0, FIRST, i));
         }

@@ -9,9 +9,9 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * Simulates the Lambda function that delivers records to a subscriber. The list {@code starts} holds the partitions
- * that wait for delivery. Some entries are dropped or handled twice, to imitate lost and repeated Lambda invocations.
- * Used by one thread.
+ * Simulates the Lambda function that delivers records to a subscriber. Each entry of {@code starts} is a request to
+ * deliver the records of one partition. This class drops some requests and repeats others, to imitate lost and repeated
+ * Lambda invocations. Used by one thread.
  */
 record DeliveryActor(
         SimulatedProcess process, SimulatedFunction function, List<SubscriptionAndPartition> starts, Random random)

@@ -19,8 +19,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Simulated subscriber function. It always fails on poison records, and sometimes has an outage. It remembers the
- * handled records, so that a test can check their order. Used by one thread at a time.
+ * Simulated subscriber function. It fails on records whose value begins with "poison", and on all records while it is
+ * set to broken. It remembers the handled records, so that a test can check their order. Used by one thread at a time.
  */
 final class SimulatedFunction {
     private static final String POISON = "poison";

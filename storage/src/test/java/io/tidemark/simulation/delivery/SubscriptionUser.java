@@ -12,7 +12,7 @@ import java.util.function.Function;
 
 /**
  * Simulated user who creates the subscription, changes its offsets and pauses it. Also adds partitions to the topic,
- * and makes the subscribed function fail for a while. Repeats each request until it succeeds. Used by one thread.
+ * and makes the subscriber's function fail for a while. Repeats each request until it succeeds. Used by one thread.
  */
 record SubscriptionUser(SimulatedProcess process, SimulatedFunction function, TopicEnvironment env, Random random)
         implements Runnable {

@@ -1,6 +1,7 @@
 /**
  * Random simulations of subscriptions. Records are produced and delivered while users pause the subscription and reset
- * its offsets. The injected faults are store failures, process crashes and early lease expiry.
+ * its offsets. Store calls fail, and processes crash. A process's lease (its lock on a partition) can expire during a
+ * delivery.
  */
 @NullMarked
 package io.tidemark.simulation.delivery;

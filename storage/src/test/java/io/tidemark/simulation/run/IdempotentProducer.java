@@ -59,8 +59,8 @@ final class IdempotentProducer implements Runnable {
 
     @Override
     public void run() {
-        // Send the first batch alone. Otherwise the second batch could arrive first and be accepted: a new producer may
-        // start with any sequence number.
+        // Send the first batch alone. A partition accepts any sequence number from a new producer. So it could store
+        // the second batch first, and would then reject the first batch as out of order.
         sendNext(1);
         while (acknowledged.size() < BATCHES) {
             sendOldBatchAgain();

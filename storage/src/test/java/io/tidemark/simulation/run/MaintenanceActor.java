@@ -27,8 +27,9 @@ import java.util.Set;
 /**
  * Simulated client that randomly deletes records or runs maintenance.
  *
- * <p>It also provokes this race: an append has uploaded its object, and the sweep deletes the object before the append
- * commits. The sweep deletes only old objects, so this client first advances the clock.
+ * <p>It also provokes a race, in which no acknowledged record may be lost. An append uploads its object, and the sweep
+ * deletes the object before the append commits. The sweep deletes only old objects, so this client first advances the
+ * clock.
  */
 record MaintenanceActor(
         SimulatedProcess process,
@@ -80,7 +81,8 @@ record MaintenanceActor(
 
     /**
      * Moves the state of producers, such as their sequence numbers, from the head into separate items. Tidemark does
-     * this to keep the head small, usually only for idle producers. Here, active producers move too.
+     * this to keep the head small, usually only for idle producers. The simulation also moves the state of active
+     * producers, so that moves race with appends.
      */
     private boolean offload(ItemStore items) {
         try {

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * History of a test's model of the log, that is, of what the log should contain. The log can change during a request.
- * So a response is correct if it matches any state that the model had during the request.
+ * All expected states of the log during a test, oldest first. The log can change during a request. So a response is
+ * correct if it matches any state that the log had during the request.
  */
 public final class ModelHistory<M> {
     private final List<M> states = new ArrayList<>();

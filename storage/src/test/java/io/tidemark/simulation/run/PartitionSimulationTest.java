@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
  */
 final class PartitionSimulationTest {
     @Test
-    void randomSimulationsBreakNoInvariant() throws InterruptedException {
+    void appendsFetchesAndLookupsStayCorrectDespiteRandomFaults() throws InterruptedException {
         SeededTestRunner.forEach(20, 60, PartitionSimulationTest::run);
     }
 

@@ -71,7 +71,7 @@ public final class SimulatedProcess {
     }
 
     /**
-     * Calls an external service, such as the function of a subscription. The call can fail in the same ways as a store
+     * Calls an external service, such as a subscriber's Lambda function. The call can fail in the same ways as a store
      * call, and the process can crash.
      */
     public <T> T callOutside(StoreCall call, Supplier<T> action) {
@@ -87,8 +87,9 @@ public final class SimulatedProcess {
     }
 
     /**
-     * Runs maintenance with its clock set forward. So steps that wait until data is old, such as merging, run now. The
-     * store's clock does not change. Returns an empty result if the process crashed.
+     * Runs maintenance as if the time were later by {@code ahead}. So steps that wait until data is old, such as
+     * merging, run now. Steps that ask the store for the time, such as the sweep, still get the true time. Returns an
+     * empty result if the process crashed.
      */
     public <T> Optional<T> maintainAhead(Duration ahead, Function<MaintenanceRunner, T> steps) {
         return run(running -> {
@@ -109,8 +110,8 @@ public final class SimulatedProcess {
     }
 
     /**
-     * Returns whether the process crashed or had a failed store call during this client's last operation. Failed calls
-     * of other clients of the same process also count.
+     * Returns whether the process crashed or had a failed store call during this thread's last operation. Failed calls
+     * of other threads in the same simulated process also count.
      */
     public boolean wasFaulty() {
         return faulty;
@@ -118,7 +119,7 @@ public final class SimulatedProcess {
 
     /**
      * Returns an executor that simulates a busy thread pool. It runs about half of the tasks immediately, and never
-     * starts the others. This tests that Tidemark's calling thread runs the tasks that no pool thread has started.
+     * starts the others. Tidemark must then run those tasks on the thread that submitted them.
      */
     Executor executor() {
         return host.executor();

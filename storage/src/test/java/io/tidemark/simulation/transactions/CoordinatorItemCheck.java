@@ -18,12 +18,12 @@ import java.util.Set;
 
 /**
  * Checks the items in which the transaction coordinator stores its decisions. A decision to commit or abort must never
- * change, and a transaction must never lose a partition from its list.
+ * change, and a partition must never be removed from an open transaction.
  */
 final class CoordinatorItemCheck {
     /**
-     * Minimum time that maintenance gets to abort a transaction, counted from when the transaction was first stored.
-     * After a slow write, a transaction may already have timed out. Tidemark then schedules the abort a moment later.
+     * Maintenance need not abort a transaction that was first stored less than this time ago. If storing is slow, a
+     * transaction can time out before it is stored. Tidemark then schedules its abort about one second later.
      */
     private static final Duration ABORT_GRACE_PERIOD = Duration.ofSeconds(4);
 

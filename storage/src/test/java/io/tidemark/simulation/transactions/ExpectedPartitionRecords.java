@@ -130,8 +130,8 @@ final class ExpectedPartitionRecords {
      * Remembers a new record, and checks that it was not stored before. Each record has a unique value,
      * {@code <producer>:<number>}.
      *
-     * @param ordered whether the number must be above the producer's previous one. Only idempotent and transactional
-     *     producers have this guarantee.
+     * @param ordered whether to also check that the producer's records are stored in the order of their numbers. Only
+     *     idempotent and transactional producers have this guarantee.
      */
     private void addRecord(StoredRecord found, boolean ordered) {
         String value = value(found);

@@ -36,8 +36,8 @@ final class TransactionSimulation {
     private static final int[] FAULTS_ONE_IN = {0, 80, 40, 15};
 
     /**
-     * The clock of a simulated process is wrong by at most this number times {@link #stepMs} ms. Keep it small:
-     * Tidemark's checks for transaction timeouts assume that clocks differ by at most one second.
+     * Maximum error of a process's clock, in units of {@link #stepMs} (at most 60 ms). Two clocks then differ by at
+     * most 2 * 8 * 60 = 960 ms. Tidemark's checks for transaction timeouts need a difference of at most one second.
      */
     private static final int MAX_SKEW_STEPS = 8;
 
@@ -46,7 +46,7 @@ final class TransactionSimulation {
     private static final int READ_ONE_IN = 4;
     private static final String FEW_BYTES = "2000";
     /**
-     * One simulated consumer is slow on purpose: about 1 in this many of its store calls is delayed. So maintenance has
+     * Makes one simulated consumer slow: 4 means that about 1 in 4 of its store calls is delayed. So maintenance has
      * time to seal or merge the batches that the consumer is reading.
      */
     private static final int FEW_CALLS = 4;
@@ -177,13 +177,13 @@ final class TransactionSimulation {
         env.clock().advance(Duration.ofMinutes(16));
         maintain(process);
         if (!jumps.isEmpty() && faults.oneIn() > 0) {
-            // After a clock jump and a failed store call, a transaction can be missing from the maintenance queue. Wait
-            // for the daily sweep, which adds it again.
+            // After a clock jump, a transaction's timeout check can run before the transaction is stored. A store
+            // failure can then prevent a new check. Wait for the daily sweep, which schedules missing checks.
             passDays(process, 1);
         }
         assertNothingIsOpen();
         passDays(process, 5);
-        // The sweep runs only once a day. Run it again, to delete the objects that have become unused since then.
+        // Some objects may have become unused after the last daily sweep. Run one more sweep to delete them.
         MaintenanceRequest sweep = new MaintenanceRequest(MINUTE, Set.of(MaintenanceStepName.SWEEP), Set.of());
         assertThat(process.maintain(sweep).failed()).isEmpty();
         assertNothingIsOpen();

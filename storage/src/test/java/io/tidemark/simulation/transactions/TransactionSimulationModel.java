@@ -42,8 +42,8 @@ final class TransactionSimulationModel {
     /**
      * Creates a model of the records and transactions that the simulation should have stored.
      *
-     * @param readOneIn 4 means that the model checks about 1 in 4 changes of a partition with a READ_COMMITTED fetch.
-     *     Only changes that can affect such a fetch count.
+     * @param readOneIn how often the model checks a partition with a READ_COMMITTED fetch. 4 means after about 1 in 4
+     *     of the changes that can affect the fetch result.
      */
     TransactionSimulationModel(TopicEnvironment env, WrittenKeyRecorder written, Random random, int readOneIn) {
         this.env = env;

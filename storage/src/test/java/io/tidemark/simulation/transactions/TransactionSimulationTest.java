@@ -19,7 +19,7 @@ final class TransactionSimulationTest {
     static final SilencedLogger LOG = SilencedLogger.of("io.tidemark");
 
     @Test
-    void randomSimulationsBreakNoInvariant() throws InterruptedException {
+    void transactionsAreAllOrNothingDespiteRandomFaults() throws InterruptedException {
         SeededTestRunner.forEach(12, 40, TransactionSimulationTest::run);
     }
 

@@ -18,8 +18,8 @@ import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.TestPlan;
 
 /**
- * JUnit listener that counts the tests that used AWS or an emulator, and appends the count to a file for CI. If neither
- * was available, prints the skipped tests and how to run them.
+ * JUnit listener that counts the tests that used AWS or an emulator, and appends the count to a file. CI reads this
+ * file, and fails if all these tests were skipped. The listener also prints the skipped tests and how to run them.
  */
 public final class AwsTestReport implements TestExecutionListener {
     private static final Path REPORT = Path.of("target", "endpoint-tests.txt");

@@ -94,7 +94,7 @@ class LostAwsRepliesIT {
      *
      * <ol>
      *   <li>The first update.
-     *   <li>If its outcome is unknown: an update that makes sure that the first one fails if it arrives late.
+     *   <li>If its outcome is unknown: a second update. After it, the first update can no longer be applied.
      *   <li>If the first update was not applied: a retry.
      * </ol>
      */
@@ -105,7 +105,7 @@ class LostAwsRepliesIT {
     }
 
     @Test
-    void headUpdateThatArrivesAfterItsTimeoutDoesNotStoreTheRecordTwice() {
+    void recordIsStoredOnceIfATimedOutHeadUpdateReachesDynamoDbLater() {
         LogWithLostRequests log = logWithOneBatch("late", WIRE.stores(AwsConnectionFault.LATE_REQUEST));
         PROXY.injectOnce("UpdateItem", AwsConnectionFault.LATE_REQUEST);
         assertThat(baseOffset(log.produce("second", 20, Optional.empty()))).isEqualTo(1);

@@ -23,7 +23,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Checks that every store call fails if the table or bucket does not exist. The error must contain its name. */
+/**
+ * Checks that every store call fails if the table or bucket does not exist. The error must name the table or bucket.
+ */
 @NeedsAws
 class MissingTableOrBucketIT {
     private static final ItemKey KEY = new ItemKey("p", "s");

@@ -86,7 +86,7 @@ class S3FaultsIT {
     }
 
     @Test
-    void failedReadIsReportedAsHavingNoEffect() {
+    void failedReadReportsThatNoDataWasChanged() {
         PROXY.inject(operation -> AwsConnectionFault.ERROR_503);
         assertUnavailable(() -> objects.get("o", 0, 9), Effect.NONE, Kind.OUTAGE);
         assertUnavailable(() -> objects.list("o", "", 9), Effect.NONE, Kind.OUTAGE);

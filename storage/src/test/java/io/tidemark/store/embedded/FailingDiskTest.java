@@ -58,7 +58,7 @@ class FailingDiskTest {
     }
 
     @Test
-    void itemIsNotWrittenIfEarlierObjectsCannotBeSyncedToDisk() throws IOException {
+    void itemPutFailsIfFsyncOfTheObjectStoreFails() throws IOException {
         store.close();
         AtomicBoolean isFull = new AtomicBoolean(true);
         store = ItemStoreDiskRecorder.openStore(directory, () -> {

@@ -33,8 +33,8 @@ public final class ItemStoreDiskRecorder extends FilePathWrapper {
     }
 
     /**
-     * The files of the item store. There are two journals: {@code DATABASE_JOURNAL} logs changed bytes of the database
-     * file, and {@code WRITES} logs changed items.
+     * The files of the item store. The journal {@code WRITES} holds item changes until they are written to
+     * {@code DATABASE}. That write goes through {@code DATABASE_JOURNAL}, so that a crash cannot leave it incomplete.
      */
     enum StoreFile {
         DATABASE(""),

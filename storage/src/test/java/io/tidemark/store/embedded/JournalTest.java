@@ -86,7 +86,7 @@ class JournalTest {
     }
 
     @Test
-    void journalRecoversFromFsyncFailureDuringClear() throws IOException {
+    void entryWrittenAfterAFailedJournalClearSurvivesARestart() throws IOException {
         Path file = directory.resolve("journal");
         AtomicBoolean isBroken = new AtomicBoolean();
         try (Journal journal = new Journal(new WithFailingSync(file, isBroken), MAX_BYTES)) {
@@ -101,9 +101,8 @@ class JournalTest {
     }
 
     /**
-     * After the journal (a write-ahead log) is cleared, new entries overwrite the old ones in the same file. Here the
-     * power fails during such a write, so the start of the file keeps its old bytes. The old entry at the start must
-     * not come back after a restart.
+     * A cleared journal (a write-ahead log) is overwritten from its beginning. Here the power fails during that write,
+     * and the first sector is not overwritten. That sector held an old entry, which must not come back after a restart.
      */
     @Test
     void powerLossDuringOverwriteDoesNotRestoreClearedEntries() throws IOException {

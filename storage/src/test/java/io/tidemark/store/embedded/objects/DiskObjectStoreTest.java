@@ -114,7 +114,7 @@ class DiskObjectStoreTest extends ObjectStoreContract {
     }
 
     @Test
-    void putFailsWhenBothDiskAndWriteBufferAreFull() {
+    void putFailsIfTooManyBytesAreWaitingToBeWrittenToDisk() {
         diskFiles.fault = event -> true;
         Bytes content = Bytes.wrap(new byte[DiskObjectStore.MAX_PACKED_BYTES]);
         int fitting = DiskObjectStore.MAX_NEW_BYTES / content.size();

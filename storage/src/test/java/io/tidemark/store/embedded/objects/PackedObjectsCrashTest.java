@@ -43,8 +43,8 @@ class PackedObjectsCrashTest {
     private final List<Map<String, Bytes>> states = new ArrayList<>(List.of(Map.of()));
 
     /**
-     * Like {@link #states}, but as if each put had succeeded. A failed put may have reached the disk, so its object may
-     * exist after a crash.
+     * For each put or delete, the content that the store has if this call succeeds. Even a failed put may have reached
+     * the disk, so its object may exist after a crash.
      */
     private final List<Map<String, Bytes>> attempts = new ArrayList<>();
 
@@ -119,8 +119,8 @@ class PackedObjectsCrashTest {
     }
 
     /**
-     * Stores an object, and returns whether that succeeded. Picks a random number n below 12, and fails the n-th file
-     * operation of this put. Most puts need fewer operations, so they succeed.
+     * Stores an object, and returns whether that succeeded. Makes some puts fail: one of the next 12 file operations,
+     * chosen at random, is set to fail. Most puts finish before they reach that operation.
      */
     private boolean put(SmallObjectDiskStore store, String key, Bytes content, ObjectStoreDiskRecorder files) {
         int failing = random.nextInt(12);
