@@ -12,7 +12,7 @@ public enum MaintenanceStepName {
     REMOVE("remove"),
     MERGE("merge"),
     COMPACT("compact"),
-    PARK_PRODUCERS("park-producers"),
+    OFFLOAD_PRODUCERS("offload-producers"),
     PURGE("purge"),
     SWEEP("sweep");
 

@@ -55,7 +55,7 @@ final class MoveIdleProducersOutOfHeadStep implements MaintenanceStep {
 
     @Override
     public MaintenanceStepName name() {
-        return MaintenanceStepName.PARK_PRODUCERS;
+        return MaintenanceStepName.OFFLOAD_PRODUCERS;
     }
 
     @Override

@@ -109,8 +109,8 @@ enum MaintenanceStepConflict {
      * Test case: maintenance moves the state of idle producers out of the head, to keep the head small. Just before it
      * commits, one such producer becomes active again.
      */
-    PARK_PRODUCERS(
-            MaintenanceStepName.PARK_PRODUCERS,
+    OFFLOAD_PRODUCERS(
+            MaintenanceStepName.OFFLOAD_PRODUCERS,
             (env, partition) -> {
                 env.append(partition, ConcurrentChangeEnvironment.PAGE, 1);
                 for (int id = 0; id < IdleProducerStore.OFFLOAD_IDLE_ABOVE; id++) {

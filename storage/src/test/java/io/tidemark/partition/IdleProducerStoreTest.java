@@ -149,7 +149,7 @@ final class IdleProducerStoreTest {
                         StoreInterceptor.NONE,
                         new MaintenanceRequest(
                                 Duration.ofMinutes(5),
-                                Set.of(MaintenanceStepName.PARK_PRODUCERS),
+                                Set.of(MaintenanceStepName.OFFLOAD_PRODUCERS),
                                 Set.of(TopicEnvironment.TOPIC)));
             }
         });
