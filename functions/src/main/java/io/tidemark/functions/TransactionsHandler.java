@@ -69,9 +69,9 @@ public final class TransactionsHandler implements RequestHandler<APIGatewayV2HTT
     private static String id(ApiRequest request) {
         String inPath = request.variable(TRANSACTIONAL_ID);
         Optional<String> inQuery = request.query().text(TRANSACTIONAL_ID);
-        if (inQuery.isPresent() && !inPath.equals(RouteTable.IN_THE_QUERY)) {
+        if (inQuery.isPresent() && !inPath.equals(RouteTable.ID_IN_QUERY_PLACEHOLDER)) {
             throw HttpErrorException.badRequest("The transactional id is given twice. If it is in the query, put "
-                    + RouteTable.IN_THE_QUERY + " in the path instead of the id.");
+                    + RouteTable.ID_IN_QUERY_PLACEHOLDER + " in the path instead of the id.");
         }
         return inQuery.orElse(inPath);
     }

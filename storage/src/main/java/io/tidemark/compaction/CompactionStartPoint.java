@@ -31,14 +31,14 @@ record CompactionStartPoint(long scanEnd, long next, Set<Long> openProducers, bo
         PartitionHead.Offsets offsets = task.head().offsets();
         boolean isContinued = cursor.filter(found -> found.cleaned() == offsets.cleaned())
                 // ignore the saved progress if all offsets that it covers were deleted since, such as by retention
-                .filter(found -> found.mappedTo() > range.from())
+                .filter(found -> found.scanEnd() > range.from())
                 .isPresent();
         if (!isContinued) {
             return new CompactionStartPoint(range.to(), offsets.low(), Set.of(), false);
         }
         CompactionCursor found = cursor.get();
         return new CompactionStartPoint(
-                Math.min(range.to(), found.mappedTo()), Math.max(offsets.low(), found.next()), found.producers(), true);
+                Math.min(range.to(), found.scanEnd()), Math.max(offsets.low(), found.next()), found.producers(), true);
     }
 
     /**

@@ -18,7 +18,7 @@ import java.util.Set;
  */
 final class OutdatedRecordRemover {
     private final KeyOffsetTable keys;
-    private final long mappedTo;
+    private final long scanEnd;
     private final CompactionTransactionTracker transactions;
     private final Instant now;
     private final long horizonMs;
@@ -36,7 +36,7 @@ final class OutdatedRecordRemover {
             Instant now,
             Duration deleteRetention) {
         this.keys = dirty.newestOffsets();
-        this.mappedTo = dirty.end();
+        this.scanEnd = dirty.end();
         this.transactions = transactions;
         this.now = now;
         this.horizonMs = horizon(now, deleteRetention);
@@ -64,12 +64,12 @@ final class OutdatedRecordRemover {
         if (transactions.isAborted(batch)) {
             return Optional.empty();
         }
-        return BatchCompactor.compact(batch, NewestPerKeyFilter.of(keys, mappedTo, batch, now), horizonMs);
+        return BatchCompactor.compact(batch, NewestPerKeyFilter.of(keys, scanEnd, batch, now), horizonMs);
     }
 
     private Optional<StoredBatch> applyToMarker(StoredBatch marker) {
         boolean isNeeded = transactions.endWithMarker(marker);
-        if (isNeeded || marker.lastOffset() >= mappedTo) {
+        if (isNeeded || marker.lastOffset() >= scanEnd) {
             return Optional.of(marker);
         }
         boolean horizonHasPassed = marker.deleteHorizonMs()

@@ -188,7 +188,7 @@ final class PartitionCompactionRun {
         items.put(CompactionCursor.key(task.partition()), cursor.encode(), List.of());
         LOG.warn(
                 "compaction ran out of time and continues in the next run, topic={} partition={} next={}"
-                        + " mappedTo={} segments={} rewritten={}",
+                        + " scanEnd={} segments={} rewritten={}",
                 task.topic().name(),
                 task.partition().partition(),
                 next,

@@ -25,12 +25,12 @@ import java.util.TreeSet;
  *
  * @param cleaned the first offset that was not compacted when this compaction started. The scanned range starts there,
  *     or at the log start if that is higher.
- * @param mappedTo the exclusive end of the scanned range
+ * @param scanEnd the exclusive end of the scanned range
  * @param next the offset at which the compaction continues. All segments below it are already compacted.
  * @param producers the ids of the producers with an open transaction at offset {@code next}; at most 1,000. The next
  *     run must keep the markers of these transactions.
  */
-public record CompactionCursor(long cleaned, long mappedTo, long next, Set<Long> producers) {
+public record CompactionCursor(long cleaned, long scanEnd, long next, Set<Long> producers) {
     private static final String SORT_KEY = "C";
     private static final AttributePath CLEANED = AttributePath.of("cleaned");
     private static final String MAPPED_TO = "mapped";
@@ -39,9 +39,9 @@ public record CompactionCursor(long cleaned, long mappedTo, long next, Set<Long>
 
     public CompactionCursor {
         producers = Set.copyOf(producers);
-        if (cleaned < 0 || mappedTo <= cleaned || next < 0) {
+        if (cleaned < 0 || scanEnd <= cleaned || next < 0) {
             throw new IllegalArgumentException(
-                    "invalid offsets: cleaned " + cleaned + ", mappedTo " + mappedTo + ", next " + next);
+                    "invalid offsets: cleaned " + cleaned + ", scanEnd " + scanEnd + ", next " + next);
         }
     }
 
@@ -60,7 +60,7 @@ public record CompactionCursor(long cleaned, long mappedTo, long next, Set<Long>
     public Item encode() {
         return new ItemBuilder()
                 .set(CLEANED, ItemValue.of(cleaned))
-                .set(MAPPED_TO, ItemValue.of(mappedTo))
+                .set(MAPPED_TO, ItemValue.of(scanEnd))
                 .set(NEXT, ItemValue.of(next))
                 .set(PRODUCERS, ItemValue.of(packProducers()))
                 .build();

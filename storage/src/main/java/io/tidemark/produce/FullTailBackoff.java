@@ -23,7 +23,7 @@ final class FullTailBackoff {
      * After this many tries, the chance to seal drops to 50%. The seals so far have probably failed because too many
      * processes tried at once.
      */
-    private static final int TRIES_BEFORE_HALF_SEAL = 6;
+    private static final int TRIES_BEFORE_50_PERCENT_CHANCE = 6;
 
     private static final int MAX_PAUSE_DOUBLINGS = 5;
     private static final Duration PAUSE = Duration.ofMillis(20);
@@ -57,7 +57,7 @@ final class FullTailBackoff {
     }
 
     private boolean seals(int tries) {
-        if (tries >= TRIES_BEFORE_HALF_SEAL) {
+        if (tries >= TRIES_BEFORE_50_PERCENT_CHANCE) {
             return environment.random().nextBoolean();
         }
         return tries >= TRIES_BEFORE_ALL_SEAL || environment.random().nextInt(ONE_SEALS_IN) == 0;

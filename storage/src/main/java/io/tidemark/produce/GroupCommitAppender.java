@@ -236,7 +236,7 @@ final class GroupCommitAppender {
                 }
                 failures++;
                 if (e.effect() == Effect.UNKNOWN) {
-                    findOut(plan.batches(), before);
+                    resolveLostReply(plan.batches(), before);
                 } else {
                     environment.sleeper().sleep(OUTAGE_PAUSE);
                 }
@@ -244,7 +244,7 @@ final class GroupCommitAppender {
         }
 
         /** Checks whether a head update was applied, after its response was lost. */
-        private void findOut(List<PendingBatch> sent, PartitionHead before) {
+        private void resolveLostReply(List<PendingBatch> sent, PartitionHead before) {
             boolean isLate = sent.stream().allMatch(batch -> batch.deadline().hasPassed(environment.clock()));
             LostAppendReplyResolver.Result result = isLate
                     ? new LostAppendReplyResolver.Result.Unclear()

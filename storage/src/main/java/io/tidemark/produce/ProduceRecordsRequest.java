@@ -68,7 +68,7 @@ public record ProduceRecordsRequest(
      * Returns whether any record has neither a partition nor a key. A retry could send such a record to another
      * partition, where it would not be detected as a duplicate.
      */
-    boolean leavesPartitionOpen() {
+    boolean hasRecordWithoutKeyOrPartition() {
         return records.stream()
                 .anyMatch(entry ->
                         entry.partition().isEmpty() && entry.record().key().isEmpty());

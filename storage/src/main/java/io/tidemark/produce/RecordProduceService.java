@@ -81,7 +81,7 @@ public final class RecordProduceService {
                     "The records of an idempotent request must go to one partition, but these go to " + groups.size()
                             + ". Send one request for each partition.");
         }
-        if (request.producer().isPresent() && topic.partitionCount() > 1 && request.leavesPartitionOpen()) {
+        if (request.producer().isPresent() && topic.partitionCount() > 1 && request.hasRecordWithoutKeyOrPartition()) {
             return refused(
                     request,
                     "An idempotent record needs a key or a partition. Otherwise it could go to another partition when"

@@ -84,7 +84,7 @@ public record ProducerState(short epoch, int nextSequence, int minute, List<Batc
     }
 
     /** Returns the batches that stay in this state when a new batch is added, newest first. */
-    List<Batch> keptBehindNext() {
+    List<Batch> batchesKeptOnAppend() {
         return batches.subList(0, Math.min(batches.size(), MAX_BATCHES - 1));
     }
 
@@ -92,7 +92,7 @@ public record ProducerState(short epoch, int nextSequence, int minute, List<Batc
     public ProducerState withNewest(Batch newest) {
         List<Batch> all = new ArrayList<>(MAX_BATCHES);
         all.add(newest);
-        all.addAll(keptBehindNext());
+        all.addAll(batchesKeptOnAppend());
         return new ProducerState(epoch, nextSequence, minute, all);
     }
 }

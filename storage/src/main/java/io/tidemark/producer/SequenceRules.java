@@ -59,7 +59,7 @@ public final class SequenceRules {
             return new Verdict.AlreadyAppended(appendedAt.get());
         }
         return idAndSequence.baseSequence() == state.nextSequence()
-                ? new Verdict.Next(state.keptBehindNext(), next)
+                ? new Verdict.Next(state.batchesKeptOnAppend(), next)
                 : gap(idAndSequence, state.nextSequence());
     }
 

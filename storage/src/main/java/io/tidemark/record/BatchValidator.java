@@ -125,7 +125,7 @@ public final class BatchValidator {
                 builder.appendWithOffset(offset, records.next());
             }
         }
-        return SerializedBatch.parseFirst(Bytes.copyOf(builder.build().buffer()).unguarded());
+        return SerializedBatch.parseFirst(Bytes.copyOf(builder.build().buffer()).sharedWritableBuffer());
     }
 
     private static SerializedBatch correctHeader(

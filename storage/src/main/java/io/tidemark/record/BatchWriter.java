@@ -57,7 +57,7 @@ public final class BatchWriter {
     }
 
     private static @Nullable ByteBuffer buffer(Optional<Bytes> bytes) {
-        return bytes.map(Bytes::unguarded).orElse(null);
+        return bytes.map(Bytes::sharedWritableBuffer).orElse(null);
     }
 
     /**

@@ -98,7 +98,7 @@ public final class Bytes implements Comparable<Bytes> {
      * Returns a writable buffer that shares the bytes of this object. Some of Kafka's record classes need such a
      * buffer. Callers must not write to it, because this would change the immutable object.
      */
-    ByteBuffer unguarded() {
+    ByteBuffer sharedWritableBuffer() {
         return ByteBuffer.wrap(array, from, size).slice();
     }
 

@@ -29,7 +29,7 @@ record SerializedBatch(ByteBuffer buffer, DefaultRecordBatch kafka) {
      * @throws CorruptBatchException CORRUPT_MESSAGE if a length or the format number (magic) is invalid
      */
     static ResultOrError<SerializedBatch> parseSingle(Bytes raw) {
-        Optional<MutableRecordBatch> first = parse(raw.unguarded());
+        Optional<MutableRecordBatch> first = parse(raw.sharedWritableBuffer());
         if (first.isEmpty()) {
             return ResultOrError.failure(
                     KafkaError.INVALID_RECORD,
@@ -41,11 +41,11 @@ record SerializedBatch(ByteBuffer buffer, DefaultRecordBatch kafka) {
                     "magic " + first.get().magic() + " is an old message format; send record batch format 2");
         }
         int size = kafka.sizeInBytes();
-        if (parse(raw.slice(size, raw.size() - size).unguarded()).isPresent()) {
+        if (parse(raw.slice(size, raw.size() - size).sharedWritableBuffer()).isPresent()) {
             return ResultOrError.failure(
                     KafkaError.INVALID_RECORD, "there is a second record batch at byte " + size + "; send exactly one");
         }
-        return ResultOrError.of(new SerializedBatch(raw.slice(0, size).unguarded(), kafka));
+        return ResultOrError.of(new SerializedBatch(raw.slice(0, size).sharedWritableBuffer(), kafka));
     }
 
     /**
@@ -81,7 +81,7 @@ record SerializedBatch(ByteBuffer buffer, DefaultRecordBatch kafka) {
 
     /** Returns a copy of this batch with its own bytes. Changes of the copy do not change this batch. */
     SerializedBatch copy() {
-        return parseFirst(Bytes.copyOf(buffer).unguarded());
+        return parseFirst(Bytes.copyOf(buffer).sharedWritableBuffer());
     }
 
     Bytes bytes() {

@@ -34,7 +34,7 @@ final class SnappySizeValidator {
      * @throws IllegalArgumentException if the length fields do not match the data
      */
     static void check(Bytes payload, int limitBytes) throws LimitedInputStream.LimitException {
-        ByteBuffer rest = payload.unguarded();
+        ByteBuffer rest = payload.sharedWritableBuffer();
         try {
             if (!hasStreamHeader(payload)) {
                 inflatedSize(rest, limitBytes);

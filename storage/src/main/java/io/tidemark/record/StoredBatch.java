@@ -52,7 +52,7 @@ public final class StoredBatch {
      * @throws CorruptBatchException CORRUPT_MESSAGE if the batch is incomplete or its header is invalid
      */
     public static StoredBatch at(long baseOffset, Bytes bytes) {
-        return parse(baseOffset, bytes.unguarded());
+        return parse(baseOffset, bytes.sharedWritableBuffer());
     }
 
     /**

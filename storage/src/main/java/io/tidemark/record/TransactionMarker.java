@@ -43,7 +43,7 @@ public record TransactionMarker(
                         producerEpoch,
                         new EndTransactionMarker(type, COORDINATOR_EPOCH))
                 .buffer();
-        SerializedBatch batch = SerializedBatch.parseFirst(Bytes.copyOf(buffer).unguarded());
+        SerializedBatch batch = SerializedBatch.parseFirst(Bytes.copyOf(buffer).sharedWritableBuffer());
         if (timestampType == TimestampType.LOG_APPEND_TIME) {
             batch.kafka().setMaxTimestamp(timestampType.kafka(), timestampMs);
         }

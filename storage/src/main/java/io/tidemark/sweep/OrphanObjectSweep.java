@@ -128,8 +128,8 @@ public final class OrphanObjectSweep {
      * Returns whether the last sweep started at least {@link #EVERY} ago. Also returns true if its start time is far in
      * the future, which indicates a wrong clock.
      */
-    private static boolean isDue(Instant latestCommitStart, Instant now) {
-        return !now.isBefore(latestCommitStart.plus(EVERY)) || latestCommitStart.isAfter(now.plus(EVERY));
+    private static boolean isDue(Instant lastSweepStart, Instant now) {
+        return !now.isBefore(lastSweepStart.plus(EVERY)) || lastSweepStart.isAfter(now.plus(EVERY));
     }
 
     /** The state of a sweep during one maintenance run. Used by one thread. */

@@ -17,7 +17,7 @@ enum TopicPurgePlan {
      * A stored request asks to delete the topic's items, but the topic is still in use. This happens, for example, if
      * DeleteTopics crashed right after storing the request. Remove the request, and keep the items.
      */
-    DELETE_ENTRY,
+    DELETE_REQUEST,
     /**
      * Delete the topic's items, but keep the purge request. Writes that are still in flight can create new items, so
      * maintenance must delete the items again later.
@@ -27,7 +27,7 @@ enum TopicPurgePlan {
      * Delete the topic's items a second time, and then remove the purge request. Writes that were in flight during the
      * first deletion may have created new items. Those writes have finished by now.
      */
-    DELETE_ITEMS_AND_ENTRY;
+    DELETE_ITEMS_AND_REQUEST;
 
     /**
      * Time after which a CreateTopics, DeleteTopics or other write is assumed to have finished or crashed. Maintenance
@@ -50,12 +50,12 @@ enum TopicPurgePlan {
             // The topic is still in use, but DeleteTopics may be running. It first stores a purge request, and then
             // deletes the topic. If we removed the request between these steps, the topic's items would stay forever.
             // So remove only an old request.
-            return settled ? DELETE_ENTRY : WAIT;
+            return settled ? DELETE_REQUEST : WAIT;
         }
         return switch (entry.cause()) {
             case CREATING -> settled ? DELETE_ITEMS : WAIT;
             case DELETING -> same.isPresent() && !settled ? WAIT : DELETE_ITEMS;
-            case PURGED -> settled ? DELETE_ITEMS_AND_ENTRY : WAIT;
+            case PURGED -> settled ? DELETE_ITEMS_AND_REQUEST : WAIT;
         };
     }
 }

@@ -171,7 +171,7 @@ final class CompactionInSeveralRunsTest {
 
     private static CompactionCursor skippingAllSegments(CompactionCursor cursor, CompactedTopicEnvironment compacted) {
         return new CompactionCursor(
-                cursor.cleaned(), cursor.mappedTo(), compacted.offsets().merged(), cursor.producers());
+                cursor.cleaned(), cursor.scanEnd(), compacted.offsets().merged(), cursor.producers());
     }
 
     @Test
@@ -207,7 +207,7 @@ final class CompactionInSeveralRunsTest {
         LimitedCompactionRunner limited = new LimitedCompactionRunner(compacted);
         long mapped = compacted.offsets().merged();
         assertThat(limited.run(20)).isInstanceOf(MaintenanceStepResult.Unfinished.class);
-        assertThat(limited.cursor().map(CompactionCursor::mappedTo)).contains(mapped);
+        assertThat(limited.cursor().map(CompactionCursor::scanEnd)).contains(mapped);
         for (int i = 0; i < 8; i++) {
             compacted.append("k" + i + "=merged meanwhile@" + i);
         }

@@ -58,7 +58,7 @@ class BatchRecordsValidatorTest {
 
     @Test
     void compactedTopicAcceptsEmptyKey() {
-        ForgedRecord emptyKey = new ForgedRecord(0, 1, Bytes.EMPTY.unguarded(), null);
+        ForgedRecord emptyKey = new ForgedRecord(0, 1, Bytes.EMPTY.sharedWritableBuffer(), null);
 
         lenient().compacted().accepts(HandmadeBatchBuilder.of(RAW, List.of(emptyKey)));
     }

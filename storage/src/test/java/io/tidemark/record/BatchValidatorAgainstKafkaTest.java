@@ -121,7 +121,7 @@ class BatchValidatorAgainstKafkaTest {
     private static Set<Difference> possibleDifferences(RandomBatch input) {
         Set<Difference> reasons = EnumSet.noneOf(Difference.class);
         DefaultRecordBatch batch =
-                (DefaultRecordBatch) MemoryRecords.readableRecords(input.raw().unguarded())
+                (DefaultRecordBatch) MemoryRecords.readableRecords(input.raw().sharedWritableBuffer())
                         .batches()
                         .iterator()
                         .next();

@@ -45,7 +45,7 @@ class DamagedBatchValidationTest {
         Bytes payload = HandmadeBatchBuilder.at(codec, 100, 200, 300).build();
 
         for (int size = PAYLOAD; size < payload.size(); size++) {
-            ByteBuffer cut = payload.slice(PAYLOAD, size - PAYLOAD).unguarded();
+            ByteBuffer cut = payload.slice(PAYLOAD, size - PAYLOAD).sharedWritableBuffer();
             HandmadeBatchBuilder batch = HandmadeBatchBuilder.of(cut)
                     .set(ATTRIBUTES, (short) codec.compression().type().id)
                     .set(COUNT, 3)

@@ -163,7 +163,7 @@ final class HandmadeBatchBuilder {
         }
 
         private static ByteBuffer text(String text) {
-            return Bytes.utf8(text).unguarded();
+            return Bytes.utf8(text).sharedWritableBuffer();
         }
     }
 }

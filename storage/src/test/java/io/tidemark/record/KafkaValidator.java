@@ -51,7 +51,7 @@ final class KafkaValidator {
         try {
             return check(
                     MemoryRecords.readableRecords(
-                            Bytes.copyOf(raw.toByteArray()).unguarded()),
+                            Bytes.copyOf(raw.toByteArray()).sharedWritableBuffer()),
                     rules,
                     nowMs);
         } catch (RecordValidationException e) {

@@ -26,7 +26,7 @@ class RecordReaderTest {
     @EnumSource(CompressionCodec.class)
     void readerReturnsOffsetTimestampAndSizeWhenSkippingKeyAndValue(CompressionCodec codec) {
         SerializedBatch batch = SerializedBatch.parseFirst(
-                HandmadeBatchBuilder.at(codec, 100, 300, 200).build().unguarded());
+                HandmadeBatchBuilder.at(codec, 100, 300, 200).build().sharedWritableBuffer());
         try (RecordReader whole = open(batch);
                 RecordReader outlines = open(batch)) {
             while (whole.hasNext()) {
@@ -51,7 +51,7 @@ class RecordReaderTest {
             payload.put((byte) Integer.parseInt(octet, 16));
         }
         SerializedBatch batch = SerializedBatch.parseFirst(
-                HandmadeBatchBuilder.of(payload.flip()).set(COUNT, 1).build().unguarded());
+                HandmadeBatchBuilder.of(payload.flip()).set(COUNT, 1).build().sharedWritableBuffer());
 
         try (RecordReader reader = open(batch)) {
             assertThatThrownBy(reader::nextOutline).isInstanceOf(CorruptBatchException.class);
@@ -66,7 +66,7 @@ class RecordReaderTest {
         Bytes value = Bytes.wrap(new byte[LARGE_SIZE_BYTES]);
         NewRecord large = new NewRecord(100, Optional.empty(), Optional.of(value), List.of());
         Bytes raw = BatchWriter.write(List.of(large), CompressionCodec.GZIP, Optional.empty(), false);
-        SerializedBatch batch = SerializedBatch.parseFirst(raw.unguarded());
+        SerializedBatch batch = SerializedBatch.parseFirst(raw.sharedWritableBuffer());
 
         long before = allocatedBytes();
         try (RecordReader reader = open(batch)) {

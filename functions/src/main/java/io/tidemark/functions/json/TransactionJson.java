@@ -114,7 +114,7 @@ public final class TransactionJson {
         }
         String collection = ResourceMetadataJson.cluster(clusterId).path() + "/" + TRANSACTIONS;
         return new ResourceMetadataJson(
-                collection + "/" + RouteTable.IN_THE_QUERY + "?transactional_id=" + encoded, inPath.name());
+                collection + "/" + RouteTable.ID_IN_QUERY_PLACEHOLDER + "?transactional_id=" + encoded, inPath.name());
     }
 
     private static ObjectNode putProducer(ObjectNode json, ProducerEpoch producer) {

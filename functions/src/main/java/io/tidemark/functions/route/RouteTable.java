@@ -26,7 +26,7 @@ public final class RouteTable {
      * {@code transactions/-?transactional_id=a%2Fb}. An id with a slash needs this form. API Gateway decodes
      * {@code %2F} in a path, and then finds no route.
      */
-    public static final String IN_THE_QUERY = "-";
+    public static final String ID_IN_QUERY_PLACEHOLDER = "-";
 
     public static final List<Route> ALL = List.of(
             post(TOPIC + "/records", PRODUCE, "produceRecords", JSON),

@@ -49,9 +49,9 @@ final class TransactionSimulation {
      * Makes one simulated consumer slow: 4 means that about 1 in 4 of its store calls is delayed. So maintenance has
      * time to seal or merge the batches that the consumer is reading.
      */
-    private static final int FEW_CALLS = 4;
+    private static final int SLOW_STALL_ONE_IN = 4;
 
-    private static final int MANY_CALLS = 40;
+    private static final int USUAL_STALL_ONE_IN = 40;
     private static final Duration MINUTE = Duration.ofMinutes(1);
 
     /**
@@ -132,7 +132,7 @@ final class TransactionSimulation {
         for (int i = 0; i < 2; i++) {
             int partition = random.nextInt(model.partitionCount());
             actors.add(new IsolationLevelConsumerActor(
-                    process(faults.stalledOneIn(i == 0 ? FEW_CALLS : MANY_CALLS)),
+                    process(faults.stalledOneIn(i == 0 ? SLOW_STALL_ONE_IN : USUAL_STALL_ONE_IN)),
                     model,
                     partition,
                     IsolationLevel.READ_COMMITTED,

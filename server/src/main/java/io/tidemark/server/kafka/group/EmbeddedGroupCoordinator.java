@@ -99,7 +99,8 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
                     timer,
                     MARKER_POLL_INTERVAL,
                     () -> current()
-                            .ifPresent(each -> leaderElection.loaded().forEach(each.endNotifier()::runIfLoaded)));
+                            .ifPresent(each ->
+                                    leaderElection.loaded().forEach(each.endNotifier()::forwardMarkersIfLoaded)));
         }
     }
 

@@ -34,7 +34,7 @@ final class TransactionEndNotifier {
      * transaction in this partition.
      */
     void run(CoordinatorPartitionState partition) {
-        if (!runIfLoaded(partition)) {
+        if (!forwardMarkersIfLoaded(partition)) {
             // This server has not loaded the group's __consumer_offsets partition. If it is the elected coordinator,
             // the client should retry here. Otherwise the client must look up the coordinator again.
             throw leaderElection.isElected(partition)
@@ -44,7 +44,7 @@ final class TransactionEndNotifier {
     }
 
     /** Works like {@link #run}, but returns false instead of throwing if the partition's groups are not loaded. */
-    boolean runIfLoaded(CoordinatorPartitionState partition) {
+    boolean forwardMarkersIfLoaded(CoordinatorPartitionState partition) {
         // Without the lock, markers could reach the coordinator out of order, or race with a partition reload.
         synchronized (partition) {
             if (!partition.isLoaded()) {

@@ -38,7 +38,7 @@ public final class FetchApi {
     private final Executor workers;
     private final TopicNameResolver topics;
     private final NewRecordsWatcher watcher;
-    private final NextFetchPredictor planner;
+    private final NextFetchPredictor predictor;
     private final FetchServices services;
 
     /**
@@ -51,9 +51,9 @@ public final class FetchApi {
         this.workers = workers;
         this.topics = new TopicNameResolver(tidemark.topics());
         this.watcher = new NewRecordsWatcher(tidemark::status, clock);
-        this.planner = new NextFetchPredictor(tidemark.prefetcher(), workers);
+        this.predictor = new NextFetchPredictor(tidemark.prefetcher(), workers);
         this.services =
-                new FetchServices(tidemark, watcher, new FetchMemoryLimiter(MAX_UNSENT_BYTES), planner, workers);
+                new FetchServices(tidemark, watcher, new FetchMemoryLimiter(MAX_UNSENT_BYTES), predictor, workers);
         tidemark.onAppend(watcher::changed);
         long intervalMs = NewRecordsWatcher.CHECK_INTERVAL.toMillis();
         ScheduledFuture<?> unused = timer.scheduleWithFixedDelay(
@@ -87,9 +87,10 @@ public final class FetchApi {
         }
         if (tidemark.prefetcher().hasLocalStores() && hasOnePartition(request)) {
             FetchRequestConverter converted = new FetchRequestConverter(request, topics);
-            // The planner predicts the next fetch of a consumer that is behind. If this is that fetch, and it reads few
+            // The predictor predicts the next fetch of a consumer that is behind. If this is that fetch, and it reads
+            // few
             // batches, run it on the network thread. Switching to a worker thread would only add latency.
-            if (converted.reads().stream().anyMatch(planner::isNextCheapRead)) {
+            if (converted.reads().stream().anyMatch(predictor::isNextCheapRead)) {
                 return start(converted, source).reply();
             }
         }

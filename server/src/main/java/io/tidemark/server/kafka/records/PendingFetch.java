@@ -38,7 +38,7 @@ final class PendingFetch {
     private final Tidemark tidemark;
     private final NewRecordsWatcher watcher;
     private final FetchMemoryLimiter memory;
-    private final NextFetchPredictor planner;
+    private final NextFetchPredictor predictor;
     private final Executor workers;
     private final FetchRequestConverter topics;
     private final BooleanSupplier isConnected;
@@ -51,14 +51,14 @@ final class PendingFetch {
             Tidemark tidemark,
             NewRecordsWatcher watcher,
             FetchMemoryLimiter memory,
-            NextFetchPredictor planner,
+            NextFetchPredictor predictor,
             Executor workers) {}
 
     PendingFetch(FetchServices services, FetchRequestConverter topics, BooleanSupplier isConnected) {
         this.tidemark = services.tidemark();
         this.watcher = services.watcher();
         this.memory = services.memory();
-        this.planner = services.planner();
+        this.predictor = services.predictor();
         this.workers = services.workers();
         this.topics = topics;
         this.isConnected = isConnected;
@@ -156,7 +156,7 @@ final class PendingFetch {
         try {
             FetchResponse response = topics.response(answers, reserved::allocate);
             reserved.fitToBuffers();
-            Runnable startPrefetches = planner.plan(reads, answers, topics.maxBytes());
+            Runnable startPrefetches = predictor.plan(reads, answers, topics.maxBytes());
             // Prefetch only after the response is sent. Otherwise the prefetch would slow the response down.
             reply.complete(new KafkaReply(Optional.of(response), () -> {
                 reserved.release();
