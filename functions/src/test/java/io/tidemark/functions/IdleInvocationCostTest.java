@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
  * if the log is idle. The other sends each HTTP function an empty event once a day. Without it, Lambda would deactivate
  * unused SnapStart functions.
  */
-class DailyEmptyEventTest {
+class IdleInvocationCostTest {
     private static final Logger LOG = Logger.getLogger("io.tidemark");
 
     private final StoreUsageCounter meter = new StoreUsageCounter();
