@@ -145,11 +145,11 @@ public final class Tidemark {
     /**
      * Queues produce requests that a client sent without waiting for responses, so that they keep their order.
      *
-     * <p>Appends nothing yet. Always call the returned supplier: until then, the sender's later batches for the same
-     * partitions must wait.
+     * <p>Appends nothing yet. Always call the returned supplier. Otherwise these requests block the later batches of
+     * the same source in the same partitions.
      *
      * @param requests the requests, in arrival order
-     * @param source the sender, such as a connection. For batches with a producer id, that id is the sender instead.
+     * @param source identifies the client, such as its connection. If a batch has a producer id, that id is its source.
      * @return a supplier that appends the batches. It returns one list per request, with one result per batch.
      */
     public Supplier<List<List<ResultOrError<BatchAppendResult>>>> beginProduce(

@@ -16,7 +16,7 @@ import java.time.Duration;
  */
 public record TidemarkSettings(
         MaintenanceSettings maintenance, Duration maxTransactionTimeout, long cacheBytes, boolean sealsInBackground) {
-    /** Default settings. New batches are not cached for readers, because a short-lived process would gain little. */
+    /** Default settings, made for Lambda. New batches are not cached, because a short-lived process gains little. */
     public static final TidemarkSettings DEFAULT =
             new TidemarkSettings(MaintenanceSettings.USUAL, TransactionCoordinator.DEFAULT_MAX_TIMEOUT, 0, false);
 

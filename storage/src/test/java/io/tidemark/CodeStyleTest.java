@@ -79,7 +79,7 @@ class CodeStyleTest {
     }
 
     @Test
-    void classNamesDatabaseAndMetadataAreNotRejectedAsVague() {
+    void vagueNameRuleAcceptsClassesNamedDatabaseOrMetadata() {
         assertThat(violatedRules("class Database { Metadata metadata; class Metadata {} }"))
                 .isEmpty();
     }

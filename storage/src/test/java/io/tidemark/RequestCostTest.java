@@ -111,7 +111,7 @@ final class RequestCostTest {
     }
 
     @Test
-    void writeCostStaysLowWithManyActiveProducers() {
+    void averageAppendCostsAtMostSixWriteUnitsWithUpTo500ActiveProducers() {
         Map<Integer, Double> maxUnits = new TreeMap<>(Map.of(1, 2.25, 8, 2.3, 64, 4.0, 500, 6.0));
         maxUnits.forEach((producers, max) -> {
             double units = writeUnitsPerAppend(producers);

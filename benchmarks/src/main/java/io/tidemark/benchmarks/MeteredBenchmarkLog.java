@@ -46,9 +46,9 @@ final class MeteredBenchmarkLog {
     private Duration passed = Duration.ZERO;
 
     /**
-     * Creates a log with this total number of partitions. The first 1,000 (the limit for one topic) belong to the topic
-     * that benchmarks use. The rest go to empty topics, to show whether idle partitions make maintenance more
-     * expensive.
+     * Creates a log with this total number of partitions. The topic that benchmarks use gets up to 1,000 of them, the
+     * limit for one topic. Any others belong to extra topics that stay empty. They show whether idle partitions make
+     * maintenance more expensive.
      */
     MeteredBenchmarkLog(EmbeddedStore store, int partitions) {
         InstantSource system = Clock.systemUTC();

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * @param clusterId the id of the cluster in URLs
  * @param commitMargin a write to the log must start at least this long before Lambda's timeout
  * @param maintenanceMargin maintenance starts no new work if less than this time is left until Lambda's timeout.
- *     However, maintenance always gets at least half of the invocation's time.
+ *     If this margin is more than half of the invocation's time, that half is used as the margin.
  * @param metrics the formatter for metrics; absent if no metrics are sent
  */
 record FunctionSettings(

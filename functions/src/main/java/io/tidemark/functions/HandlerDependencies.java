@@ -27,7 +27,7 @@ import java.util.regex.Pattern;
  * @param clusterId the id of the cluster in URLs: 1 to 64 letters, digits, '-' or '_'
  * @param clock gives the current time, which becomes the timestamp of records without a timestamp
  * @param maintenanceMargin maintenance starts no new work if less than this time is left until Lambda's timeout.
- *     However, maintenance always gets at least half of the invocation's time.
+ *     If this margin is more than half of the invocation's time, that half is used as the margin.
  * @param delivery which subscriber functions are allowed, and how to invoke them
  */
 public record HandlerDependencies(

@@ -38,7 +38,7 @@ final class HandlerDependencyFactory {
     private final JsonLogFormatter log = new JsonLogFormatter();
     private Runnable closeStores = () -> {};
 
-    /** Keeps the SnapStart hooks from being garbage collected. The runtime holds only weak references to them. */
+    /** Keeps the SnapStart hooks from being garbage collected. Registering them stores only a weak reference. */
     private Optional<SnapStartHooks> snapStartHooks = Optional.empty();
 
     /**

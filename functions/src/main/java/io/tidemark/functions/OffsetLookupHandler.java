@@ -32,8 +32,7 @@ public final class OffsetLookupHandler implements RequestHandler<APIGatewayV2HTT
 
     /**
      * Maps each allowed value of the query parameter {@code offset_type} to its special timestamp in Kafka's
-     * ListOffsets request. "earliest_and_latest" and "timestamp" have no special timestamp; they map to 0 as a
-     * placeholder.
+     * ListOffsets request. "earliest_and_latest" and "timestamp" have no special timestamp, so their 0 is never used.
      */
     private static final Map<String, Long> TYPES = Map.of(
             BOTH,

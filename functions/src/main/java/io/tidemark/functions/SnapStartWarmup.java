@@ -73,8 +73,9 @@ public final class SnapStartWarmup {
     }
 
     /**
-     * Returns warm-up tasks that load the AWS SDK's classes by calling DynamoDB and S3. The only write has a false
-     * condition, so no data changes. Omits calls that the function's IAM role forbids.
+     * Returns warm-up tasks that load the AWS SDK's classes by calling DynamoDB and S3. No data changes: the only
+     * write is a conditional update of a missing item, which DynamoDB rejects. Omits calls that the function's IAM role
+     * forbids.
      *
      * @param handler the name of the function's handler
      */

@@ -73,7 +73,7 @@ class AdminHandlerTest {
                 "{\"topic_name\":\"b\",\"partitions_count\":0} | INVALID_PARTITIONS",
                 "{\"topic_name\":\"b\",\"configs\":[{\"name\":\"no.such\",\"value\":\"1\"}]} | INVALID_CONFIG",
             })
-    void invalidCreateTopicRequestReturnsKafkasError(String body, String error) {
+    void invalidCreateTopicRequestReturns400WithTheKafkaErrorName(String body, String error) {
         HttpAnswer rejected = api.post(TOPICS, body);
         assertThat(rejected.status()).isEqualTo(400);
         assertThat(rejected.json().path("error_code").intValue()).isEqualTo(40002);

@@ -219,7 +219,7 @@ class FetchHandlerTest {
     }
 
     @Test
-    void oversizedJsonFetchFailsWithHintToUseBinary() {
+    void recordTooLargeForJsonFetchReturns413WithHintToUseBinary() {
         Bytes batch = BatchWriter.write(
                 List.of(new NewRecord(1, Optional.empty(), Optional.of(Bytes.wrap(new byte[5_000_000])), List.of())),
                 CompressionCodec.GZIP,
@@ -235,8 +235,8 @@ class FetchHandlerTest {
     }
 
     /**
-     * Stores a record of the maximum size and a second record in one batch. This batch is too large for a binary
-     * response (status 413). The client must still be able to fetch each record as JSON.
+     * The test adds a second record to the batch, which makes the batch too large for a binary response (status 413).
+     * The client must still be able to fetch each of the two records as JSON.
      */
     @Test
     void largestAllowedRecordCanBeFetchedAsJson() {
@@ -252,7 +252,7 @@ class FetchHandlerTest {
     }
 
     @Test
-    void oversizedBinaryFetchFailsWithHintToUseJson() {
+    void batchTooLargeForBinaryFetchReturns413WithHintToUseJson() {
         String value = "x".repeat(2_400_000);
         produce(("{\"value\":{\"type\":\"STRING\",\"data\":\"" + value + "\"}}").repeat(2));
 
@@ -284,7 +284,7 @@ class FetchHandlerTest {
     }
 
     @Test
-    void binaryFetchWithKeyFormatIsRejected() {
+    void binaryFetchRejectsTheKeyFormatParameter() {
         assertThat(api.send("GET", RECORDS + "?offset=0&key_format=json", OCTETS, "")
                         .status())
                 .isEqualTo(400);

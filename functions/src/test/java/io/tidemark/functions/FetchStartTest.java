@@ -74,7 +74,7 @@ class FetchStartTest {
     }
 
     @Test
-    void bodyThatIsNotGzipIsRejected() {
+    void uncompressedBodyWithContentEncodingGzipReturns400() {
         HttpAnswer rejected =
                 api.sendBinary("POST", TOPICS + "/orders/records", GZIP, "{}".getBytes(StandardCharsets.UTF_8));
         assertThat(rejected.status()).isEqualTo(400);

@@ -85,7 +85,7 @@ class FunctionSettingsTest {
     }
 
     @Test
-    void timeoutOf100MsPerAwsAttemptAlsoLowersTheConnectTimeout() {
+    void awsConnectTimeoutIsLoweredToMatchAShortTimeoutPerAttempt() {
         assertThat(((StoreLocation.AwsLocation) FunctionSettings.of(with("TIDEMARK_STORE_ATTEMPT_MS", "100"))
                                 .stores())
                         .settings()
@@ -95,7 +95,7 @@ class FunctionSettingsTest {
     }
 
     @Test
-    void timeoutOf20SecondsPerAwsAttemptAlsoRaisesTheTotalTimeout() {
+    void totalTimeoutOfAnAwsCallIsRaisedToMatchALongTimeoutPerAttempt() {
         assertThat(((StoreLocation.AwsLocation) FunctionSettings.of(with("TIDEMARK_STORE_ATTEMPT_MS", "20000"))
                                 .stores())
                         .settings()
@@ -105,7 +105,7 @@ class FunctionSettingsTest {
     }
 
     @Test
-    void embeddedStoreNeedsNoAwsSettings() {
+    void storeInALocalDirectoryNeedsNoAwsSettings() {
         assertThat(FunctionSettings.of(Map.of("QUARKUS_LAMBDA_HANDLER", "fetch", "TIDEMARK_STORE", "embedded:/data"))
                         .stores())
                 .isEqualTo(new StoreLocation.Embedded(Path.of("/data")));

@@ -25,7 +25,7 @@ class IdempotencyKeyHeaderTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"{\"partition_id\":0}", "{}", "{}{}{}", TWO_PARTITIONS})
-    void repeatedRequestReturnsOriginalOffsetsWithoutAppending(String records) {
+    void retryWithSameIdempotencyKeyReturnsOriginalOffsetsWithoutAppending(String records) {
         List<JsonNode> first = send("/records", "order 9", records).values();
         long stored = recordCount();
 
@@ -37,7 +37,7 @@ class IdempotencyKeyHeaderTest {
     }
 
     @Test
-    void repeatedRequestReturnsTheTimestampsOfTheStoredRecords() {
+    void retryWithSameIdempotencyKeyReturnsTheOriginalTimestamps() {
         send("/records", "order 9", "{\"partition_id\":0,\"timestamp\":7}{\"partition_id\":0,\"timestamp\":5}");
 
         List<JsonNode> again = send(

@@ -184,8 +184,8 @@ final class InMemoryApiClient {
     }
 
     /**
-     * Finds the route that matches the event's HTTP method and path. URL-decodes the path first, unless the event has a
-     * {@code routeKey}. Such an event imitates API Gateway, which has already decoded the path.
+     * Finds the route that matches the event's HTTP method and path. If the event has a {@code routeKey}, it imitates
+     * API Gateway, so its path is already decoded. Otherwise this method decodes the path first.
      */
     private static Optional<Route> route(APIGatewayV2HTTPEvent event) {
         String path = event.getRawPath();

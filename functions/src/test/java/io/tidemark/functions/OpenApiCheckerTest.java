@@ -22,7 +22,7 @@ class OpenApiCheckerTest {
     /** OpenAPI tags of the operations that exist on the local server but not on Lambda. */
     private static final Set<String> ONLY_ON_THE_SERVER = Set.of("server", "consumer groups");
 
-    /** The media type of server-sent events, which the Lambda functions do not support. */
+    /** Server-sent events. The API description lists this media type, but only the local server supports it. */
     private static final String EVENTS = "text/event-stream";
 
     private final OpenApiChecker description = new OpenApiChecker();

@@ -143,7 +143,7 @@ class ProduceHandlerTest {
                         + " entry",
                 "{\"entries\":[{\"id\":\"a\"},{\"id\":\"b\",\"key\":0}]} | entries[1], key is not a JSON object",
             })
-    void produceWithInvalidEntriesListReturns400AndStoresNothing(String body, String message) {
+    void produceWithInvalidEntriesFieldReturns400AndStoresNothing(String body, String message) {
         HttpAnswer rejected = api.post(BATCH, body);
         assertThat(rejected.status()).isEqualTo(400);
         assertThat(rejected.json().path("message").textValue()).contains(message);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
  * Sends random requests, many of them with a small mistake. No response may have a status of 500 or higher, and each
  * response must match the API description.
  *
- * <p>To repeat a failed run, set {@code -Dtidemark.seed=} to the seed that it printed. CI sets
+ * <p>To repeat a failed run, pass the seed that it printed: {@code -Dtidemark.seed=SEED}. CI sets
  * {@code -Dtidemark.thorough=true}, which sends more requests.
  */
 class RandomHttpRequestsTest {

@@ -73,9 +73,9 @@ class SnapStartHooksTest {
     }
 
     /**
-     * SnapStart gives each restored process a copy of the same random generator, so this test copies it too. The copies
-     * create different ids, because they get their numbers from the operating system. Copies of a generator with a
-     * fixed seed would create equal ids.
+     * Processes that SnapStart restores from one snapshot all have a copy of the same random generator. The copies must
+     * still create different ids. They do, because they get their numbers from the operating system. For comparison,
+     * the test shows that copies of a generator with a fixed seed create equal ids.
      */
     @Test
     void processesRestoredFromOneSnapshotCreateDifferentObjectIds() throws IOException, ClassNotFoundException {

@@ -30,7 +30,7 @@ class StoreFailureReplyTest {
     private final InMemoryApiClient api = new InMemoryApiClient(env.process(faults), env.clock());
 
     @Test
-    void produceReturns503IfNothingWasStored() {
+    void produceReturns503IfAllStoreWritesFail() {
         faults.fail(StoreCall::isWrite);
 
         HttpAnswer failed = api.post(RECORDS, BOTH);
@@ -69,7 +69,7 @@ class StoreFailureReplyTest {
     }
 
     @Test
-    void produceReturns200WithAnErrorIfItIsUnknownWhetherTheRecordWasStored() {
+    void unknownOutcomeOfAWriteReturnsStatus200WithAnErrorInTheBody() {
         loseReplyToTheFirstAppend();
 
         HttpAnswer unknown = api.post(RECORDS, "{\"partition_id\":0}");

@@ -98,7 +98,7 @@ class TransactionsHandlerTest {
     }
 
     @Test
-    void transactionalIdInPathCanContainSlashAndColonWithoutApiGateway() {
+    void directRequestAcceptsEncodedSlashAndColonInTransactionalId() {
         init("a/b:end");
         JsonNode described = api.get(TRANSACTIONS + "/a%2Fb%3Aend").json();
 
@@ -123,7 +123,7 @@ class TransactionsHandlerTest {
                 ". | .",
                 ".. | .."
             })
-    void anyTransactionalIdCanBeSentAsQueryParameter(String id, String encoded) {
+    void transactionalIdWithSpecialCharactersWorksAsQueryParameter(String id, String encoded) {
         init(id);
         String address = TRANSACTIONS + "/-?transactional_id=" + encoded;
         String end = "{\"producer_id\":0,\"producer_epoch\":0,\"committed\":false}";
@@ -161,7 +161,7 @@ class TransactionsHandlerTest {
     }
 
     @Test
-    void transactionalIdWithSlashInPathReturns404BehindApiGateway() {
+    void requestThroughApiGatewayWithSlashInTransactionalIdReturns404() {
         init("a/b");
 
         assertThat(routed("GET", "", "a/b", "").status()).isEqualTo(404);

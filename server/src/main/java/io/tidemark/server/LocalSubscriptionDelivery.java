@@ -75,7 +75,8 @@ final class LocalSubscriptionDelivery implements AutoCloseable {
     /**
      * Starts to deliver records.
      *
-     * @param wake the Lambda handler that restarts stalled deliveries. This class invokes it every minute.
+     * @param wake the Lambda handler that restarts deliveries, for example after a failure. This class invokes it every
+     *     minute, as a schedule does on AWS.
      */
     void start(SubscriptionService all, LocalLambdaFunction<?, ?> wake, RuntimeEnvironment environment) {
         if (isActive) {

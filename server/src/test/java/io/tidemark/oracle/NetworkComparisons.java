@@ -18,8 +18,10 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
 /**
- * Compares Tidemark's server with a Kafka broker by sending the same network requests to both. Most nested classes
- * inherit their tests from a class such as {@link ProduceMatchesKafkaIT}, which calls Tidemark's methods directly.
+ * Compares Tidemark's server with a Kafka broker by sending the same network requests to both.
+ *
+ * <p>Tests such as {@link ProduceMatchesKafkaIT} normally call Tidemark's methods directly. Most nested classes extend
+ * such a test, to run it again over the network.
  */
 public abstract class NetworkComparisons {
     private static final List<AutoCloseable> OPEN = new ArrayList<>();
@@ -81,10 +83,10 @@ public abstract class NetworkComparisons {
     }
 
     /**
-     * Reads over the network, but writes by calling Tidemark's methods directly.
+     * Tests only reads over the network. Writes call Tidemark's methods directly, because their batches have producer
+     * ids from the Kafka broker, which Tidemark's server would reject.
      *
-     * <p>The written batches have producer ids that the Kafka broker assigned. Tidemark's server would reject these
-     * ids. {@link RandomTransactionsOverNetwork} tests writes over the network.
+     * <p>{@link RandomTransactionsOverNetwork} tests writes over the network.
      */
     @Nested
     class TransactionReadsOverNetwork extends TransactionReadsMatchKafkaIT {

@@ -28,7 +28,7 @@ class DocumentationCommandsIT {
     @Test
     void readmeCommandsPrintTheDocumentedOutput(@TempDir Path directory) throws Exception {
         // Only commands in "console" code blocks are run. The README has two more commands in its normal text: one
-        // streams records, and one deletes the topic. Test them too, in a copy of the README with an extra block.
+        // streams records, and one deletes the topic. To test them too, append them as a code block to a README copy.
         String readme = Files.readString(Path.of("..", "README.md"));
         String stream = "-N -H 'Accept: text/event-stream'";
         String delete = "curl -X DELETE \"$topics/orders\"";
@@ -49,7 +49,7 @@ class DocumentationCommandsIT {
     }
 
     @Test
-    void commandsOfTheTourSucceedTwiceOnTheSameServer() throws Exception {
+    void commandsOfTheTourCanBeRunASecondTimeOnTheSameServer() throws Exception {
         assertSucceeds("docs/tour.md");
         assertSucceeds("docs/tour.md");
     }

@@ -33,8 +33,8 @@ final class FrozenServerIT {
         int firstPort = ServerProcess.freePort();
         int secondPort = ServerProcess.freePort();
         String addresses = "127.0.0.1:" + firstPort + ",127.0.0.1:" + secondPort;
-        // The AWS emulator has only one thread. If a server froze in the middle of a request, the emulator could wait
-        // for it and serve nobody else. The proxy prevents that by buffering whole requests and responses.
+        // The AWS emulator has only one thread. A server that freezes in the middle of a request could block that
+        // thread, and with it the other server. The proxy prevents this by buffering whole requests and responses.
         try (FaultProxy proxy = new FaultProxy(stores.endpoint().orElseThrow());
                 ServerProcess first = start(stores, proxy, firstPort);
                 ServerProcess second = start(stores, proxy, secondPort);

@@ -77,8 +77,8 @@ class FullDiskIT {
                 if (answer.json().path("error_code").asInt() == 200) {
                     acknowledged.incrementAndGet();
                 } else if (answer.body().contains("disk")) {
-                    // Count only errors whose message mentions the disk. After any other error, the record may still
-                    // have been stored.
+                    // The test expects 503 ("retry") only for errors that mention the disk. After any other error, the
+                    // record may have been stored, so the status can differ.
                     statusesOfRejected.add(answer.status());
                     rejectedByDisk.incrementAndGet();
                 }

@@ -14,8 +14,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /**
- * Restarts the only server, gracefully and by killing it, while a consumer group copies a topic with transactions.
- * {@code -Dtidemark.thorough=true} and {@code -Dtidemark.endurance=true} increase the number of restarts.
+ * Restarts the only server while a consumer group copies a topic with transactions. By default, the test kills the
+ * server once. {@code -Dtidemark.thorough=true} and {@code -Dtidemark.endurance=true} add more restarts, and every
+ * second one is a graceful shutdown.
  */
 final class GroupDuringServerRestartIT {
     private static final int ROUNDS = rounds();

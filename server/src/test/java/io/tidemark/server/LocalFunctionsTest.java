@@ -18,13 +18,13 @@ class LocalFunctionsTest {
             SubscriberInvocationConfig.NONE);
 
     @Test
-    void requestIsAnsweredByTheFunctionOfItsRoute() {
+    void requestForAnOffsetIsRoutedToTheLookupFunction() {
         assertThat(function("GET", "/v3/clusters/c/topics/a%2Fb/partitions/7/offset?x=y"))
                 .isEqualTo("lookup");
     }
 
     @Test
-    void unknownPathGoesToAdminFunctionButWrongMethodIsRoutedByPath() {
+    void unknownPathGoesToAdminFunctionAndWrongMethodToTheFunctionOfThePath() {
         assertThat(function("GET", "/nowhere")).isEqualTo("admin");
         assertThat(function("PATCH", "/v3/clusters/c/topics/t/records")).isEqualTo("produce");
     }

@@ -14,8 +14,8 @@ import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that the heap size in the start script is large enough. In the worst case, the maximum number of clients read
- * the largest possible response at the same time.
+ * Checks that the heap size in the start script is large enough. Tests the worst case: many clients fetch the largest
+ * possible response at the same time.
  */
 class ServerHeapSizeIT {
     private static final int CLIENTS = 64;

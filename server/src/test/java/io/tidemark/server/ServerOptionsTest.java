@@ -59,7 +59,7 @@ class ServerOptionsTest {
     }
 
     @Test
-    void serverCanStoreDataInMemoryOrOnAws() {
+    void storageOptionsSelectMemoryAwsOrAnEmulator() {
         assertThat(parse("--in-memory")).contains(ServerOptions.DEFAULT.withLocation(new StorageBackend.Memory()));
         ServerOptions onAws = ServerOptions.DEFAULT.withLocation(new StorageBackend.Aws("t", "b", Optional.empty()));
         assertThat(parse("--table", "t", "--bucket", "b")).contains(onAws.withMaintenanceInterval(Optional.empty()));

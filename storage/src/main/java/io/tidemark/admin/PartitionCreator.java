@@ -133,8 +133,8 @@ final class PartitionCreator {
             for (int i = current.partitionCount(); i < grown.partitionCount(); i++) {
                 subscriptions.createCursor(subscription, grown.partition(i), () -> 0);
                 if (!subscription.paused()) {
-                    // A failed earlier attempt may have created this cursor while the subscription was paused.
-                    // Resuming the subscription misses such a cursor, because its partition is not visible yet.
+                    // A failed earlier attempt may have left a paused cursor here. Resuming the subscription changes
+                    // only the cursors of visible partitions, so resume this cursor now.
                     subscriptions.resume(subscription, grown.partition(i));
                 }
                 subscriptions.wake(grown.partition(i));

@@ -45,8 +45,8 @@ public enum AuditRule {
             "The item of a segment does not match the content of its object: lookups may return wrong offsets.",
             "Keep a copy of the item, report the problem, and restore the table to a time before it."),
     /**
-     * Each transaction that began below the last stable offset has ended. Each aborted transaction has its own item
-     * (sort key {@code A#}), so that READ_COMMITTED consumers skip its records.
+     * Each transaction that began below the last stable offset has ended. Each aborted transaction has its own item, so
+     * that READ_COMMITTED consumers skip its records. Messages call it an "A# item", after the start of its sort key.
      */
     TRANSACTION_IS_CONSISTENT(
             "A transaction is neither open nor ended, or an aborted transaction is not recorded correctly:"

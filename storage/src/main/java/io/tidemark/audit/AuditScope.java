@@ -9,8 +9,8 @@ import java.util.Set;
  *
  * @param deep whether to read and check every batch, instead of only checking that its object exists
  * @param maxOrphanAge used to detect that the sweep no longer runs. The audit reports an unused object if both the
- *     object and the last sweep are older than this. The object of a segment may be one day older, because the sweep
- *     deletes it one day later.
+ *     object and the last sweep are older than this. For segment objects, the age limit is one day longer, because the
+ *     sweep keeps them one day longer.
  * @param topics the topics to check; if empty, all stored data is checked
  */
 public record AuditScope(boolean deep, Duration maxOrphanAge, Set<TopicName> topics) {

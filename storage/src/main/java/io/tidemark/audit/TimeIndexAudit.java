@@ -25,8 +25,9 @@ final class TimeIndexAudit {
 
     private final List<TimeIndexEntry> byOffset;
     /**
-     * Lets {@link #check} stop early. Each entry promises "no timestamp above {@code previousMaxMs}" for some offsets.
-     * Element {@code i} is the lowest of these limits in {@link #byOffset}, from index {@code i} to the end.
+     * Element {@code i} is the lowest {@code previousMaxMs} of the entries in {@link #byOffset} from index {@code i}
+     * on. If a batch has no timestamp above this value, it contradicts none of these entries. So {@link #check} can
+     * stop early.
      */
     private final long[] lowestPreviousMax;
 
@@ -68,8 +69,8 @@ final class TimeIndexAudit {
     }
 
     /**
-     * Reports each index entry that contradicts one batch, or one block of a segment. Such an entry says that these
-     * offsets have only timestamps below {@code maxTimestampMs}. So a time lookup could wrongly skip them.
+     * Checks the time index against one batch, or one block of a segment. Reports each entry that would make a lookup
+     * of {@code maxTimestampMs} skip this batch or block.
      *
      * @param firstOffset base offset of the batch or block
      * @param lastOffset for a block, its last offset; for a batch, its base offset, because the index points only to

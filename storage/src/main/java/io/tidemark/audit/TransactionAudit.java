@@ -92,8 +92,8 @@ final class TransactionAudit {
      * Reports an aborted transaction whose stored first offset is impossible. The first offset must be below the
      * transaction's abort marker, and at least {@code stableOffset}.
      *
-     * @param stableOffset the highest last stable offset (LSO) stored with an earlier abort. A transaction that began
-     *     below this offset had already ended then, so it cannot be aborted later.
+     * @param stableOffset lowest possible first offset. An earlier {@link AbortedTransaction} item says that all
+     *     transactions that began below this offset had already ended.
      */
     private void checkAborted(AbortedTransaction transaction, long stableOffset) {
         aborted.put(transaction.markerOffset(), transaction);

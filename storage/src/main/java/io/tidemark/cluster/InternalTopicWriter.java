@@ -53,7 +53,8 @@ public final class InternalTopicWriter {
     }
 
     /**
-     * Returns the current leader of each partition, in the order of the partitions. Reads all heads with one request.
+     * Returns the id of each partition's leader, as set by {@link #becomeLeader}, in partition order. An element is
+     * empty if the partition has no leader. Reads all heads with one request.
      */
     public List<Optional<String>> leaders(Topic topic) {
         List<PartitionId> ids = IntStream.range(0, topic.partitionCount())

@@ -48,8 +48,8 @@ final class AbortedTransactionLoader {
             ItemQueryResult.ItemWithKey entry = entries.next();
             AbortedTransaction aborted = AbortedTransaction.decode(entry.key(), entry.item());
             loaded.add(aborted);
-            // The items are sorted by the offset of their abort marker. All transactions after this one begin at or
-            // above its stableOffset. So if loading stops now, none is missing below that offset.
+            // The items come in the order of the aborts. Transactions that aborted later have no records below
+            // stableOffset. So all aborted transactions with records below stableOffset are loaded now.
             long stableOffset = aborted.stableOffset();
             boolean isFull = loaded.size() >= MAX_LOADED && stableOffset > from;
             if (stableOffset >= to || isFull) {
@@ -80,8 +80,8 @@ final class AbortedTransactionLoader {
      * Deletes each {@link AbortedTransaction} item whose abort marker is no longer in the log. Readers need the item
      * only to skip aborted records, and compaction removes those records before the marker.
      *
-     * @param filter knows which markers were kept. It must have seen all batches from {@code firstOffset} to
-     *     {@code lastOffset}. Only items whose marker was in this range are deleted.
+     * @param filter must already have compacted the offsets {@code firstOffset} to {@code lastOffset}, so that it knows
+     *     which markers remain. Only markers in this range are checked.
      */
     void deleteWithoutMarker(OutdatedRecordRemover filter, long firstOffset, long lastOffset) {
         if (isEmpty) {

@@ -10,8 +10,8 @@ import java.util.Set;
 /**
  * Where the compaction of a partition starts, or resumes after it ran out of time.
  *
- * @param scanEnd compaction looks for the newest record of each key only below this offset
- * @param next first offset that is still to be compacted
+ * @param scanEnd the first phase of compaction reads the record keys below this offset
+ * @param next the second phase rewrites the segments from this offset on
  * @param openProducers ids of the producers with an open transaction at {@code next}
  * @param isContinued whether an unfinished compaction is resumed
  */
@@ -22,8 +22,8 @@ record CompactionStartPoint(long scanEnd, long next, Set<Long> openProducers, bo
      * <p>Compaction has two phases. First it finds the newest record of each key below {@link #scanEnd}. Then it
      * rewrites the segments one by one, without the older records.
      *
-     * <p>Never raise {@code scanEnd} when resuming. A longer scan can find that more records are outdated. Some of them
-     * may be in segments that are already rewritten, and would stay there.
+     * <p>Never raise {@code scanEnd} when resuming. A longer scan can show that records in already rewritten segments
+     * are outdated. Those records would stay, because later compactions do not repeat the scan.
      *
      * @param cursor the saved progress; ignored if stale
      */
@@ -45,8 +45,8 @@ record CompactionStartPoint(long scanEnd, long next, Set<Long> openProducers, bo
      * Returns the deadline for the first phase of compaction, which collects the record keys. This phase gets half of
      * the remaining time; the rest is for rewriting segments.
      *
-     * <p>A resumed compaction gets three quarters. The keys are not saved, so it must read them all again. The extra
-     * time helps if reading is slower than in the interrupted run.
+     * <p>A resumed compaction gets three quarters. It should read all keys of the interrupted run again, even if
+     * reading is slower this time.
      */
     Instant scanDeadline(Instant now, Instant end) {
         Duration quarter = Duration.between(now, end).dividedBy(4);

@@ -12,9 +12,10 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Finds the aborted batches and the transaction markers that compaction can remove. A marker can be removed only after
- * earlier compactions have removed all batches of its transaction. Call the methods in offset order. Used by one
- * thread.
+ * Finds the aborted batches and the transaction markers that compaction can remove. Readers of a batch need its marker.
+ * So a marker stays until earlier compactions have removed all batches of its transaction.
+ *
+ * <p>Pass the batches to this class in offset order. Used by one thread.
  */
 final class CompactionTransactionTracker {
     /**

@@ -25,9 +25,7 @@ public final class LogCompactor {
      */
     public static final int MAX_MAP_SIZE_BYTES = 64 << 20;
 
-    /**
-     * Maximum number of segments whose timestamps are read to decide whether {@code max.compaction.lag.ms} has passed.
-     */
+    /** Maximum number of uncompacted segments to check against {@code max.compaction.lag.ms}. Each costs one read. */
     private static final int MAX_SEGMENTS_CHECKED = 100;
 
     private final ItemStore items;
@@ -88,8 +86,8 @@ public final class LogCompactor {
     }
 
     /**
-     * Returns the oldest segment timestamp in epoch milliseconds, if any. As in Kafka, a segment's timestamp is the
-     * {@code maxTimestamp} of its first batch.
+     * Returns the oldest timestamp of these segments, to check {@code max.compaction.lag.ms}. As in Kafka, a segment's
+     * timestamp is the {@code maxTimestamp} of its first batch, in epoch milliseconds.
      */
     private Optional<Long> oldestMs(PartitionId partition, List<LogSegment> segments) {
         List<LogSegment> withObject =

@@ -85,7 +85,7 @@ final class PartitionCompactionRun {
 
     /**
      * Builds a map from each record key to its newest offset, for the segments that are not compacted yet. Stops when
-     * the map is full or the deadline passes. The deadline never interrupts a segment, so even a late compaction makes
+     * the map is full or the deadline passes. Checks the deadline only after each segment, so that every run makes
      * progress.
      */
     private void readKeys(KeyOffsetTableBuilder keys, long from, AbortedTransactionLoader aborted, Instant until) {

@@ -49,8 +49,8 @@ final class SegmentRewriter implements AutoCloseable {
             List<StoredBatch> read = batches.load(pieces.get(i));
             List<StoredBatch> kept =
                     read.stream().flatMap(batch -> filter.apply(batch).stream()).toList();
-            // The lists are equal only if they hold the same instances. That is enough here, because filter.apply
-            // returns the same instance if it does not change a batch.
+            // StoredBatch.equals compares identity, not content. This still detects changes, because filter.apply
+            // returns the same instance for an unchanged batch.
             boolean pieceChanged = !read.equals(kept);
             if (pieceChanged && !changed) {
                 changed = true;

@@ -30,7 +30,7 @@ final class DeliveryRetryTimerStore {
      * Stores a timer that retries a delivery to a subscriber, in case the delivery never starts.
      *
      * <p>A delivery is an asynchronous Lambda invocation. Our Terraform module lets it wait at most one minute to
-     * start. After that minute it has started or is lost, so the timer fires at the next full minute.
+     * start. After that, the delivery has started or is lost. So the timer is set to one minute from now, rounded up.
      */
     void putForStart(SubscriptionAndPartition partition, Instant now) {
         put(DeliveryRetryTimer.notBefore(now.plus(DeliveryRetryTimer.STEP), partition), now);

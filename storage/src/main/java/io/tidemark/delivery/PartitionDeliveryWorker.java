@@ -92,8 +92,7 @@ final class PartitionDeliveryWorker {
             return;
         }
         if (subscription.get().paused()) {
-            // A pause request sets the cursor of each partition to PAUSED. The request can miss a partition that is
-            // being added at the same time. So set this cursor to PAUSED here.
+            // This cursor may not be PAUSED yet: a pause request can miss a partition that is added concurrently.
             SubscriptionCursor paused =
                     cursor.get().with(State.PAUSED, cursor.get().attempts());
             subscriptions.replace(id, cursor, paused);

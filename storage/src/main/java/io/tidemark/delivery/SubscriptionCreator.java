@@ -163,8 +163,8 @@ final class SubscriptionCreator {
                     "Another request has created or deleted this subscription. Try again.");
         }
         Subscription stored = saved.get();
-        // A CreatePartitions request that started earlier would not create cursors for this subscription. Records in
-        // the new partitions would then not be delivered. So restart such requests: they then see the subscription.
+        // A running CreatePartitions request may not know this subscription, and would create no cursors for it.
+        // Records in the new partitions would then not be delivered. So force such requests to retry.
         return topics.restartPartitionCreation(topic).map(current -> {
             forEachPartition(
                     current,

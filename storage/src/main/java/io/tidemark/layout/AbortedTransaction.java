@@ -15,8 +15,8 @@ import io.tidemark.topic.PartitionId;
  * @param markerOffset the offset of the abort marker
  * @param firstOffset the offset of the transaction's first record. It may be below the log start, if this record was
  *     deleted.
- * @param stableOffset lets a reader stop loading these items early; 0 if unknown. Transactions that abort later than
- *     this one have no records below this offset. So a fetch below it does not need their items.
+ * @param stableOffset transactions that abort after this one have no records below this offset; 0 if unknown. So a
+ *     fetch of lower offsets does not need to load any later {@code AbortedTransaction} item.
  */
 public record AbortedTransaction(long markerOffset, long producerId, long firstOffset, long stableOffset) {
     private static final String PREFIX = "A#";

@@ -14,7 +14,8 @@ import java.util.List;
  * The location of a stored batch, with metadata that lets readers skip the batch without loading it.
  *
  * <p>The reference does not contain the base offset of the batch. With concurrent appends, that offset is known only
- * after the append has committed. Readers compute it from the offset counts of the earlier batches in the tail or page.
+ * after the append has committed. Readers compute it: each batch in a tail or page begins where the previous batch
+ * ends.
  *
  * <p>Encoded format, usually 26 to 30 bytes:
  *

@@ -26,7 +26,7 @@ import java.util.TreeSet;
  * @param cleaned the first offset that was not compacted when this compaction started. The scanned range starts there,
  *     or at the log start if that is higher.
  * @param scanEnd the exclusive end of the scanned range
- * @param next the offset at which the compaction continues. All segments below it are already compacted.
+ * @param next the offset at which the compaction continues. This compaction has finished all segments below it.
  * @param producers the ids of the producers with an open transaction at offset {@code next}; at most 1,000. The next
  *     run must keep the markers of these transactions.
  */

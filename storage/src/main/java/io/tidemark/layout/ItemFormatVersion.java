@@ -16,8 +16,8 @@ public final class ItemFormatVersion {
     private ItemFormatVersion() {}
 
     /**
-     * Returns the condition that the item exists and has the current format version. Use this condition in updates,
-     * because DynamoDB would otherwise create a missing item.
+     * Returns the condition that the item exists and has the current format version. Use it in updates: without a
+     * condition, DynamoDB creates the item if it does not exist.
      */
     public static ItemCondition currentCondition() {
         return ItemCondition.equal(PATH, ItemValue.of(CURRENT));

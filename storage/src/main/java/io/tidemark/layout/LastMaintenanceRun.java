@@ -12,7 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Start time of the last scheduled maintenance run. Only used to report the interval between runs. Thread-safe.
+ * Start time of the last scheduled maintenance run. Only used to show the time between runs in the maintenance report.
+ * Thread-safe.
  *
  * <p>The time is kept in memory and stored at most once per {@link #STORE_INTERVAL}. The item has the partition key
  * {@code N} and the sort key {@code run}.

@@ -51,8 +51,8 @@ public record ObjectId(Bytes bytes) {
     }
 
     /**
-     * Returns the id to use for an object of this size. The id encodes whether the object is in DynamoDB or in S3. All
-     * references to the object must use the returned id.
+     * Returns this id, marked as {@link #isSmall small} if an object of this size belongs in DynamoDB instead of S3.
+     * All references to the object must use the returned id.
      */
     public ObjectId forSize(int sizeBytes) {
         if (sizeBytes > SmallObjectItem.MAX_SIZE_BYTES) {

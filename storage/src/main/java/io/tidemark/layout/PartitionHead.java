@@ -78,8 +78,8 @@ public record PartitionHead(
      * @param maxTimestampMs the largest timestamp from {@code fromOffset} on; -1 if there is none
      * @param indexVersion the version of the time index that lookups by timestamp must use; 0 if there is no index.
      *     Each rebuild of the index creates a new version.
-     * @param fromOffset the first offset that {@code maxTimestampMs} covers. If the log start has moved above this
-     *     offset, {@code maxTimestampMs} can belong to a deleted record.
+     * @param fromOffset the log start when the computation of {@code maxTimestampMs} last began from scratch. If the
+     *     log start is higher now, {@code maxTimestampMs} can belong to a deleted record.
      */
     public record TimeIndexState(long maxTimestampMs, long indexVersion, long fromOffset) {}
 
@@ -91,9 +91,9 @@ public record PartitionHead(
      *     already have deleted such an object as unused.
      * @param fencingCounter incremented to make all in-flight appends fail, such as one that timed out but may still
      *     arrive
-     * @param offloadedBelow all producers whose state was moved to an {@link IdleProducerItem} wrote their last batch
-     *     below this offset; 0 if there are none. If this value has grown, an append may have to read its producer's
-     *     item again. Otherwise the append could mistake an idle producer for a new one.
+     * @param offloadedBelow lets an append detect that it has read a stale {@link IdleProducerItem}, or missed a new
+     *     one. When a producer's state moves to such an item, this offset is raised above the producer's last batch. It
+     *     is 0 until then.
      * @param leaderToken only one server, the leader, may append to a partition of {@code __consumer_offsets}. Each new
      *     leader writes a unique token here, so that appends of the old leader fail. Empty for ordinary topics.
      */

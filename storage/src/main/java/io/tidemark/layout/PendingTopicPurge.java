@@ -36,8 +36,8 @@ public record PendingTopicPurge(TopicId topic, TopicName name, int partitionCoun
     /** Why the topic may need a cleanup. Stored as the constant's name in lower case. */
     public enum Cause {
         /**
-         * The topic is being created. A successful creation cancels this cleanup. After a crash, maintenance deletes
-         * the items of the half-created topic.
+         * The topic is being created. If the creation crashes, maintenance deletes the items of the half-created topic.
+         * If it succeeds, no cleanup is needed.
          */
         CREATING,
         /** The topic is being deleted. */

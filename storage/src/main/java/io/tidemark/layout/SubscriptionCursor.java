@@ -86,7 +86,8 @@ public record SubscriptionCursor(
      * @param tries how often the function has failed on the first undelivered record
      * @param refusals how often the function was unreachable since its last response
      * @param notBefore earliest time of the next invocation, with millisecond precision
-     * @param deadInARow number of records dead-lettered since the last successful delivery
+     * @param deadInARow number of failing records sent to the dead-letter topic since the last successful delivery. If
+     *     there are too many, the function is probably broken, and delivery blocks.
      * @param lastError why the last invocation failed; empty if it succeeded
      */
     public record Attempts(

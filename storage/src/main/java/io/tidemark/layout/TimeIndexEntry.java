@@ -10,8 +10,8 @@ import io.tidemark.topic.PartitionId;
 import java.util.List;
 
 /**
- * An entry of the time index, which tells a timestamp search where to start reading. A page or segment gets an entry if
- * it raises the partition's largest timestamp. The entry's sort key is {@code I<index version>#<timestamp>}.
+ * An entry of the time index, which tells a timestamp search where to start reading. A page or segment gets an entry
+ * only if it has a higher timestamp than all batches before it. The sort key is {@code I<index version>#<timestamp>}.
  *
  * <p>Example: {@code fromOffset} is 10, {@code offset} is 20 and {@code previousMaxMs} is 500. This guarantees that
  * <b>offsets 10 to 19 have no timestamp above 500.</b> A search for 501 can skip them.

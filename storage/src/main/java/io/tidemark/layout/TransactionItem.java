@@ -49,8 +49,8 @@ public record TransactionItem(
     private static final String CHANGED = "changed";
 
     /**
-     * Returns a copy with a new state, and with a new producer id and epoch. Call {@link #withRevision} before you
-     * store the copy, to set its time and revision.
+     * Returns a copy with a new state, and with a new producer id and epoch. The copy keeps the old change time and
+     * revision, so call {@link #withRevision} before you store it.
      */
     public TransactionItem with(ProducerEpoch epoch, TransactionState newState) {
         return new TransactionItem(id, epoch, number, timeout, newState, changedAt, revision);
@@ -65,7 +65,7 @@ public record TransactionItem(
         return new TransactionItem(id, next, number, timeout, state, time, newRevision);
     }
 
-    /** Returns the open transaction. If none is open, returns the transaction that will be opened next. */
+    /** Returns the producer and number of the open transaction, or of the next transaction if none is open. */
     public ProducerAndTransactionNumber openOrNext() {
         return new ProducerAndTransactionNumber(next, state instanceof TransactionState.Ongoing ? number : number + 1);
     }

@@ -62,8 +62,9 @@ public sealed interface TransactionState {
      * The decision to commit or abort is stored. Some partitions may not have their marker yet. Any process may write
      * the missing markers.
      *
-     * @param transaction the producer id and epoch of the transaction that is ending. The producer may already have a
-     *     newer epoch ({@link TransactionItem#next}): clients since Kafka 4.0 get one with each EndTxn request.
+     * @param transaction the producer id and epoch of the transaction that is ending. It can differ from
+     *     {@link TransactionItem#next}, because clients since Kafka 4.0 get a new epoch whenever they end a
+     *     transaction.
      */
     record Prepare(
             ProducerEpoch transaction, boolean committed, Instant startedAt, Set<PartitionInTransaction> partitions)

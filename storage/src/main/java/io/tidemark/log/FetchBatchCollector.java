@@ -55,9 +55,9 @@ record FetchBatchCollector(FetchRequest request, PartitionSnapshot snapshot, Int
     /**
      * Returns the aborted transactions to list in the fetch response: those that begin before {@code end}.
      *
-     * <p>Omits a transaction whose records and abort marker were removed by compaction. For each listed transaction, a
-     * consumer skips the producer's transactional records up to the marker. If the marker never comes, the consumer
-     * also skips later committed records.
+     * <p>Omits a transaction whose abort marker was removed by compaction. For a listed transaction, a consumer skips
+     * the producer's transactional records up to the marker. Without the marker, the consumer would also skip later
+     * committed records.
      */
     private static List<FetchedBatches.AbortedRecords> abortedWithin(
             List<StoredBatch> batches, long end, List<AbortedTransaction> aborted) {
@@ -105,7 +105,7 @@ record FetchBatchCollector(FetchRequest request, PartitionSnapshot snapshot, Int
 
     /**
      * Chooses the byte ranges to read, up to the size limit of the fetch. Each range is a batch or a segment block. The
-     * first range is read in full, even above the limit, because the requested offset may be at its end.
+     * first range is read in full, even above the limit, because the requested batch may be the last one in a block.
      */
     private List<BatchByteRange> rangesToRead(long from, long end) {
         List<BatchByteRange> chosen = new ArrayList<>();
@@ -118,8 +118,8 @@ record FetchBatchCollector(FetchRequest request, PartitionSnapshot snapshot, Int
             }
             if (chosen.isEmpty()) {
                 chosen.add(range);
-                // Do not count the first segment block toward the size limit. Most of the block may be before the
-                // requested offset, and the response would then be far too small.
+                // Most of the first block may be before the requested offset, and that part is dropped. So do not count
+                // this block toward the size limit, or the response could be far too small.
                 left -= range.isBlock() ? 0 : range.sizeBytes();
             } else if (range.isBlock() || range.sizeBytes() <= left) {
                 chosen.add(range.cutTo(left));

@@ -86,7 +86,7 @@ public final class FetchPrefetcher {
         try {
             executor.execute(() -> run(request, prefetch));
         } catch (RejectedExecutionException | OutOfMemoryError e) {
-            // the server is stopping, or cannot start a thread
+            // The server is stopping, or cannot start a thread. Skip the prefetch: the fetch also works without it.
             remove(request, prefetch);
         }
     }

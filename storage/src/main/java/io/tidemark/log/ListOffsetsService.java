@@ -147,9 +147,9 @@ public final class ListOffsetsService {
          * Returns {@code found}, unless the lookup may have missed a record because of a concurrent compaction. In that
          * case, throws {@code StalePartitionHeadException}, which restarts the lookup.
          *
-         * <p>A lookup sees the log only up to the end offset that it read at its start. Meanwhile, compaction can
-         * delete a matching record because its key has a newer record beyond that end. The lookup then finds neither
-         * record.
+         * <p>Example: a lookup starts when the log ends at offset 10, so it ignores all higher offsets. Offset 5
+         * matches. Then offset 12 is appended with the same key, and compaction deletes offset 5. The lookup finds
+         * neither record.
          *
          * <p>Also checks topics that seem not to be compacted, because the cached {@code cleanup.policy} may be stale.
          */

@@ -109,10 +109,12 @@ final class DeleteOldItemsStep implements MaintenanceStep {
     }
 
     /**
-     * Deletes the time-index entries that point to the log start or below it. They let a search skip nothing.
+     * Deletes the time-index entries that point to the log start or below it. They are useless, because a search never
+     * starts below the log start.
      *
-     * <p>The index is sorted by timestamp, not by offset, so such an entry can follow a useful one. The scan ends at
-     * the first useful entry whose timestamp is above that of every deleted record.
+     * <p>The index is sorted by timestamp, not by offset, so useless and useful entries can be mixed. The scan stops at
+     * the first useful entry with a higher timestamp than all deleted records. Later entries cannot belong to those
+     * records.
      */
     private void removeIndexEntries(PartitionId partition, PartitionHead head, Removed removed) {
         int limit = Math.min(removed.count() + 1, ITEMS_PER_QUERY);

@@ -27,8 +27,8 @@ final class MaintenanceQueue {
     private static final int MAX_PARTITIONS = 100;
 
     /**
-     * Maximum number of entries that one maintenance run reads from each shard. This is more than
-     * {@link #MAX_PARTITIONS}, so that the run also finds transactions that are queued behind many partitions.
+     * Maximum number of entries that one maintenance run reads from each shard. After {@link #MAX_PARTITIONS}
+     * partitions, the run keeps reading up to this limit, to find transactional ids that are queued behind them.
      */
     private static final int MAX_READ = 1_000;
 

@@ -18,7 +18,7 @@ public record MaintenanceRequest(Duration budget, Set<MaintenanceStepName> steps
         topics = Set.copyOf(topics);
     }
 
-    /** Returns whether this request counts as regular, scheduled maintenance: it selects no steps and no topics. */
+    /** Returns whether this is a request for scheduled maintenance. Such a request selects no steps and no topics. */
     boolean isScheduled() {
         return steps.isEmpty() && topics.isEmpty();
     }

@@ -11,9 +11,9 @@ import java.time.Duration;
  *     {@link #MIN_MERGE_MAX_AGE}
  * @param sweepGrace grace period before an unused object is deleted; at least {@link OrphanObjectSweep#MIN_GRACE}
  * @param parallel number of partitions maintained at once, 1 to {@link #MAX_PARALLEL}. Each can need 100 MiB of memory.
- * @param isOnlyProcess true if no other process uses the stores. The sweep then deletes unused objects without the long
- *     grace period. To make this safe, maintenance runs never overlap in this mode. Otherwise a sweep could delete a
- *     segment that a merge has uploaded but not yet committed.
+ * @param isOnlyProcess true if no other process uses the stores. The grace period is then only a few seconds, instead
+ *     of {@code sweepGrace}. So maintenance runs execute one at a time. Otherwise a sweep could delete a segment that a
+ *     merge has uploaded but not yet committed.
  */
 public record MaintenanceSettings(Duration mergeMaxAge, Duration sweepGrace, int parallel, boolean isOnlyProcess) {
     public static final Duration MIN_MERGE_MAX_AGE = Duration.ofMinutes(1);

@@ -79,7 +79,7 @@ final class MoveIdleProducersOutOfHeadStep implements MaintenanceStep {
      * Scans the items that hold the state of idle producers, and deletes the expired ones. To save reads, does nothing
      * until the partition's next scan is due.
      *
-     * @return when the next scan is due; empty if this scan saw no unexpired item
+     * @return when the next scan is due; empty if no items are left, so no scan is needed
      */
     private Optional<Instant> deleteExpired(MaintenanceStepInput job) {
         Optional<Instant> next = nextReads.get(job.partition());

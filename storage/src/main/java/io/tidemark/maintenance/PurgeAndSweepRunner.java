@@ -39,8 +39,9 @@ final class PurgeAndSweepRunner {
     /**
      * Number of upcoming maintenance runs that must sweep, even if the daily sweep is not due.
      *
-     * <p>These extra sweeps free disk space soon after a merge or a topic deletion. Two are needed, because the first
-     * skips objects that are only a few seconds old. Always 0 if other processes share the stores.
+     * <p>After a merge or a topic deletion, two extra sweeps free the disk space of the unused objects. The first
+     * sweep must skip objects that are only a few seconds old, and the second deletes them. Always 0 if other processes
+     * share the stores, because a sweep then keeps new objects for at least an hour.
      */
     private volatile int sweepsLeft;
 

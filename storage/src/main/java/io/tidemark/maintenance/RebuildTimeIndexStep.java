@@ -78,8 +78,7 @@ final class RebuildTimeIndexStep implements MaintenanceStep {
             if (outcome instanceof ConditionalWriteResult.Applied<PartitionHead> applied) {
                 log("time index rebuilt", job, builder, start);
                 deleteEntriesBefore(job.partition(), builder.newVersion());
-                // Pass more = true, so that this step runs again. Records that were deleted during this rebuild may
-                // require another rebuild.
+                // Ask to run this step again, because deletions during this rebuild may require another one.
                 return new MaintenanceStepResult.Done(applied.item(), true);
             }
             head = ((ConditionalWriteResult.ConditionFailed<PartitionHead>) outcome)

@@ -50,9 +50,11 @@ final class TimeIndexBuilder {
     }
 
     /**
-     * Returns the index entry at which an interrupted build resumes: the entry with the largest timestamp. Considers
-     * only entries that point above the log start and below the tail. If there is none, returns empty, and the build
-     * begins at the log start.
+     * Returns the index entry at which an interrupted build resumes: the entry with the largest timestamp. If there is
+     * none, returns empty, and the build begins at the log start.
+     *
+     * <p>Ignores entries at or below the log start, because their timestamps may come from deleted records. Also
+     * ignores entries for pages that are newer than {@code head}.
      */
     private Optional<TimeIndexEntry> highestEntry(PartitionHead head) {
         ItemIterator highestFirst = new ItemIterator(
@@ -104,8 +106,8 @@ final class TimeIndexBuilder {
      */
     ItemUpdate switchToNewVersion(PartitionHead head) {
         long sealed = head.offsets().sealed();
-        // The update requires that the pages end at indexedTo, so that the index misses no page. If the build began
-        // after the last page, there was nothing to index, and the current end of the pages is used.
+        // The update must fail if a page is missing from the index. So it requires that the last page still ends where
+        // indexing stopped. If the build began after the last page, it requires only that no page was added.
         long indexedTo = fromOffset >= sealed ? sealed : builtTo;
         return ItemUpdate.builder()
                 .when(ItemFormatVersion.currentCondition())
@@ -125,8 +127,10 @@ final class TimeIndexBuilder {
 
     /**
      * Returns whether this build can continue with a newer head. Returns false if another process has finished a
-     * rebuild first. Also returns false if all pages and segments were deleted meanwhile. This build would then write
-     * the largest timestamp of deleted records back into the head.
+     * rebuild first.
+     *
+     * <p>Also returns false if all pages and segments were deleted meanwhile. That deletion resets the largest
+     * timestamp in the head. Finishing this build would undo the reset.
      */
     boolean canContinueWith(PartitionHead head) {
         return head.timeIndex().indexVersion() == oldVersion

@@ -17,8 +17,8 @@ import java.util.List;
  * Shrinks the time index after a merge: replaces the index entries of the merged pages with a single entry.
  * Thread-safe.
  *
- * <p>A lookup starts reading at the offset of an entry. So the new entry must have the lowest offset of the old
- * entries, or lookups could skip matching records.
+ * <p>An entry maps a timestamp to the offset at which a lookup starts reading. The new entry gets the largest timestamp
+ * and the lowest offset of the old entries. With a higher offset, lookups could skip matching records.
  */
 final class TimeIndexEntryMerger {
     private static final int ENTRIES_PER_QUERY = 200;
@@ -41,8 +41,8 @@ final class TimeIndexEntryMerger {
                 new TimeIndexEntry(highest.timestampMs(), lowest.offset(), lowest.previousMaxMs(), lowest.fromOffset());
         if (items.put(key(partition, version, highest), replacement.encode(), List.of(highest.unchangedCondition()))
                 instanceof ConditionalWriteResult.ConditionFailed) {
-            // Another process has changed the highest entry, so the combined entry was not stored. Do not delete the
-            // other entries: time lookups still need them.
+            // The combined entry was not stored, because another process has changed the entry that it should replace.
+            // So keep the other entries: time lookups still need them.
             return;
         }
         for (TimeIndexEntry entry : entries.subList(0, entries.size() - 1)) {
@@ -51,11 +51,10 @@ final class TimeIndexEntryMerger {
     }
 
     /**
-     * Finds the entries of the time index that can be combined after pages were merged into a segment. The time index
-     * maps timestamps to offsets.
+     * Returns the time index entries that point into the merged pages, lowest timestamp first.
      *
-     * <p>Returns the entries whose offsets are in the merged pages, lowest timestamp first. The list may be incomplete.
-     * That is harmless: a missed entry stays in the index and is still valid.
+     * <p>To save reads, searches backward and stops at the first entry that points before these pages. This can miss
+     * entries. That is harmless: a missed entry stays in the index and is still valid.
      */
     private List<TimeIndexEntry> entries(PartitionId partition, PartitionHead head, List<BatchReferencePage> merged) {
         long version = head.timeIndex().indexVersion();

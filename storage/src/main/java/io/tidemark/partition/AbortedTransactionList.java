@@ -19,10 +19,10 @@ import java.util.stream.Collectors;
  * <p>A reader must load the partition head first, then this list, then the segments and pages. In another order, it
  * could return aborted records as committed.
  *
- * <p>The reason: each aborted transaction has its own item, which maintenance can delete during a read. This list then
- * lacks that transaction, so the read must fail and be retried. Maintenance first deletes the segment or page with the
- * abort marker, and then the transaction's item. So the reader fails when it tries to load that segment or page. If the
- * marker is in the tail, {@link #checkTail} makes the read fail.
+ * <p>The reason: this list is loaded from {@link AbortedTransaction} items, which maintenance can delete during a read.
+ * Maintenance deletes such an item only after the segment or page with its abort marker. So if this list misses a
+ * transaction, loading that segment or page afterwards fails, and the read is retried. For a marker in the tail,
+ * {@link #checkTail} makes the read fail.
  *
  * @param transactions the aborted transactions that end at or above the reader's offset and begin below {@code end}, in
  *     the order of their markers
@@ -44,8 +44,8 @@ public record AbortedTransactionList(List<AbortedTransaction> transactions, long
             stored.nextPage().forEach(entry -> found.add(AbortedTransaction.decode(entry.key(), entry.item())));
             if (stored.hasNextPage() && !found.isEmpty()) {
                 AbortedTransaction last = found.get(found.size() - 1);
-                // The aborted transactions that are not loaded yet have no records below last.stableOffset(). So a
-                // reader below that offset needs no further query, but must stop at that offset.
+                // Stop loading early if possible. Transactions that aborted after `last` have no records below
+                // last.stableOffset(). So the list is already complete for a reader that stops at that offset.
                 if (last.stableOffset() > offset) {
                     checkTail(head, found, offset, last.markerOffset());
                     return new AbortedTransactionList(found, Math.min(lastStable, last.stableOffset()));
@@ -57,9 +57,11 @@ public record AbortedTransactionList(List<AbortedTransaction> transactions, long
     }
 
     /**
-     * Checks that {@code found} has a transaction for each abort marker in the tail, from {@code from} to {@code to}.
-     * Maintenance may have deleted a transaction's item after the head was read. Without this check, a READ_COMMITTED
-     * reader would then return aborted records.
+     * Checks that each abort marker in the tail has its transaction in {@code found}. Checks only the offsets
+     * {@code from} to {@code to}, inclusive.
+     *
+     * <p>Maintenance may have deleted an {@link AbortedTransaction} item after the head was read. A READ_COMMITTED
+     * reader would then not know about that abort, and would return the aborted records.
      *
      * <p>An abort that is still in progress may have no item yet. This is safe, because the reader stops before the
      * records of that transaction.

@@ -78,7 +78,8 @@ public final class BatchLoader {
      */
     public List<StoredBatch> load(List<BatchByteRange> ranges, ByteBuffer target) {
         List<List<BatchByteRange>> groups = adjacent(ranges);
-        // Local objects are read one by one, straight into the buffer. Others are first downloaded in parallel.
+        // Objects on this machine are read one by one, straight into the buffer. Objects in S3 or DynamoDB are first
+        // downloaded in parallel.
         Optional<Iterator<Optional<Bytes>>> downloads =
                 objects.isLocal() ? Optional.empty() : Optional.of(download(groups));
         List<StoredBatch> batches = new ArrayList<>();

@@ -31,9 +31,10 @@ import java.util.concurrent.Executor;
  * <p>The producer's next append reads the state from that item. That state can become stale before the append commits:
  * another process may append for the same producer, and offload it again.
  *
- * <p>To detect this, offloading raises {@link PartitionHead.Fencing#offloadedBelow} above the producer's last batch.
- * Example: an append sees high watermark 50, and then reads the item. If {@code offloadedBelow} later exceeds 50, some
- * producer has appended and was offloaded since then. The append must then read the item again before it commits.
+ * <p>To detect this, the head stores an offset, {@link PartitionHead.Fencing#offloadedBelow}. All offloaded producers
+ * wrote their last batch below that offset. Example: an append reads the item when the log ends at offset 49. Another
+ * process appends offset 50 and offloads the producer, so {@code offloadedBelow} becomes 51. The first append sees that
+ * 51 is above its high watermark of 50, and reads the item again.
  */
 public final class IdleProducerStore {
     /** If the head holds more producers than this, the state of idle producers moves to separate items. */
@@ -153,10 +154,11 @@ public final class IdleProducerStore {
     }
 
     /**
-     * Returns a producer's idle time in minutes. The producer with the highest value leaves the head first.
+     * Returns a producer's rank: the producer with the highest rank leaves the head first. Normally the rank is the
+     * idle time in minutes.
      *
      * <p>A request with an {@code Idempotency-Key} has its own producer, which never appends a second batch. Such a
-     * producer need not stay in the head, so it gets the highest possible value.
+     * producer need not stay in the head, so it gets the highest possible rank.
      */
     private static int rank(long producerId, ProducerState state, Instant now) {
         return IdempotencyKey.isProducerId(producerId) ? Integer.MAX_VALUE : state.idleMinutes(now);

@@ -38,10 +38,10 @@ public final class LogIterator<T extends SegmentOrPage> implements Iterator<T> {
     private final Iterator<BatchReferenceWithOffset> tail;
     private Iterator<ItemQueryResult.ItemWithKey> entries = Collections.emptyIterator();
 
-    /** Offset from which {@link #entries} has no items, so that a new query is needed. */
+    /** End offset (exclusive) of the range that {@link #entries} covers. At this offset, a new query is needed. */
     private long entriesEnd;
 
-    /** The limit of the current query, minus the items already taken from it. At 0, a new query is needed. */
+    /** How many more items to take from {@link #entries}. At 0, a new query is needed. */
     private int entriesLeft;
 
     private long next;
@@ -140,9 +140,9 @@ public final class LogIterator<T extends SegmentOrPage> implements Iterator<T> {
     }
 
     private ItemRangeQuery pages() {
-        // The start offset may be in the middle of a page. So the first query normally loads only the page that
-        // contains it. Exception: the start offset is the end of the segments, where a page always begins. Then the
-        // first query loads many pages, if the caller has called expecting().
+        // A query for many pages must begin exactly at a page, but the start offset may be inside one. So the first
+        // query loads only the page that contains the start offset. This extra query is skipped if the caller expects
+        // more data (see expecting()) and starts where the pages begin.
         boolean isPageBegin = next == bounds.merged();
         if (isFirst() && !(expectedBytes > 0 && isPageBegin)) {
             return BatchReferencePage.atOrBelow(partition, next);

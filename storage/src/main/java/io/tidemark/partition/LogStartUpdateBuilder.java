@@ -15,9 +15,9 @@ public final class LogStartUpdateBuilder {
      * Builds a head update that deletes records by raising the log start offset. The update fails if the log start was
      * changed concurrently.
      *
-     * <p>The head stores the maximum timestamp of all pages and segments. If the update deletes all of them, it resets
-     * that maximum. The reason: a new page is indexed for time lookups only if it exceeds the maximum. Without the
-     * reset, a deleted record from the year 2100 would keep all new pages out of the index.
+     * <p>A new page enters the time index only if it raises the maximum timestamp that the head stores. So if the
+     * update deletes all pages and segments, it also resets that maximum. Otherwise a deleted record from the year 2100
+     * would keep all new pages out of the index.
      *
      * @param head the head as it was last read
      * @param low the new log start offset: above the current log start, and at most the high watermark

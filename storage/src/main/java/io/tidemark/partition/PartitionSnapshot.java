@@ -77,7 +77,7 @@ public final class PartitionSnapshot {
      * to offset 10. It would report no match, although the log had one at all times.
      *
      * @param bound the end of the log as the lookup sees it; 10 in the example
-     * @throws StalePartitionHeadException if compaction may have got past {@code bound}
+     * @throws StalePartitionHeadException if compaction may have read records at or above {@code bound}
      */
     public void requireNoneCompactedAbove(long bound) {
         PartitionHead now = heads.read(partition)

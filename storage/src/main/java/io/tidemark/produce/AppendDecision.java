@@ -170,7 +170,8 @@ sealed interface AppendDecision {
      * Checks whether a batch reuses a sequence number of an earlier transaction, as KafkaJS does after a lost response.
      * Such a batch looks like a duplicate, but may have new records; see {@link #USED_SEQUENCE}.
      *
-     * @return the verdict to use if the batch turns out to be new; empty if the batch reuses no such number
+     * @return the verdict for appending the batch, which applies only if the client sends the batch again; empty if the
+     *     batch reuses no such number
      */
     private static Optional<SequenceRules.Verdict.Next> reuse(
             ProducerState known, PendingBatch batch, PartitionHead head) {

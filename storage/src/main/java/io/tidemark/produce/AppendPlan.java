@@ -37,7 +37,8 @@ final class AppendPlan {
     private boolean needsExactOffsets;
 
     /**
-     * One producer's newest batch in the planned head update. The producer's next batch is checked against this entry.
+     * One producer's newest batch in the planned head update. The producer's next batch is checked against the state
+     * that this batch leaves.
      *
      * @param count how many batches the producer has in the update
      * @param change how this batch changes the producer's state
@@ -137,14 +138,14 @@ final class AppendPlan {
                 .setFrom(PartitionHead.producerOffset(id), PartitionHead.HIGH, newest.offsetsBefore()));
         long high = seen.head().offsets().high();
         if (mayBeOffloaded) {
-            // Prevent a duplicate from a producer that is not in the head. Meanwhile, another process could append the
-            // same batch, and then move the producer out of the head. The producer would be absent again, so our
-            // condition "still absent" would pass. Such a move raises OFFLOADED_BELOW above `high`, so check that too.
+            // A producer of this update is not in the head. The condition "still not in the head" can miss a
+            // duplicate. Another process could append the same batch, and then move the producer out of the head. That
+            // move raises OFFLOADED_BELOW above the cached high watermark, so this extra condition detects it.
             update.when(ItemCondition.atMost(PartitionHead.OFFLOADED_BELOW, high));
         }
         if (needsExactOffsets) {
             // This update appends several batches of one producer, and stores their offsets in the producer's state.
-            // The offsets were computed from `high`. So the update must fail if another append comes first.
+            // The offsets come from the cached high watermark. So the update must fail if another append comes first.
             update.when(ItemCondition.atMost(PartitionHead.HIGH, high));
         }
         // Only one server, the leader, may append to a partition of an internal topic. Make the update fail if the

@@ -67,8 +67,8 @@ final class BatchAppendPipeline {
     private final RuntimeEnvironment environment;
 
     /**
-     * The batches that were rejected with {@link AppendDecision#USED_SEQUENCE}. If the client sends such a batch again,
-     * it is accepted.
+     * The batches that were rejected with {@link AppendDecision#USED_SEQUENCE}. If the client retries such a batch, it
+     * is new and not a delayed duplicate, so it is accepted.
      */
     private final LruCache<UsedSequence, Boolean> usedSequences = new LruCache<>(MAX_USED_SEQUENCES);
 
@@ -233,9 +233,9 @@ final class BatchAppendPipeline {
     }
 
     /**
-     * Saves head updates by appending the batches of several requests together, right after their shared upload. Makes
-     * one attempt, and only for the partition of the first batch. Afterwards, each request appends its own batches that
-     * still have no result.
+     * Saves head updates by appending the batches of several requests together, right after their shared upload. This
+     * is only a shortcut: it makes one attempt, and handles only the partition of the first batch. Each request later
+     * appends its own remaining batches.
      */
     private void appendTogether(List<PendingBatch> stored) {
         PartitionId partition = stored.get(0).partition();
@@ -249,8 +249,8 @@ final class BatchAppendPipeline {
     }
 
     /**
-     * Handles the outcome of one batch of a group, and leaves any retry to the caller. Does not throw, so that the
-     * other batches of the group still get their results.
+     * Finishes one batch after a group commit, unless the batch needs a retry. The caller does any retry. Does not
+     * throw, so that the other batches of the group are still finished.
      */
     private void handleWithoutRetry(PendingBatch batch, Supplier<Outcome> outcome) {
         try {
@@ -268,9 +268,9 @@ final class BatchAppendPipeline {
     }
 
     /**
-     * Appends uploaded batches to one partition, until each has a result. First tries them together, to save head
-     * updates. A batch that gets no result this way may need extra steps, such as a new upload. So the first such batch
-     * is finished alone, and then the rest are tried together again.
+     * Appends uploaded batches to one partition, in rounds, until each has a result. A round first tries all remaining
+     * batches together, to save head updates. Then it finishes the first remaining batch alone, because that batch may
+     * need extra work, such as a new upload.
      */
     private void commit(List<PendingBatch> batches) {
         for (PendingBatch batch : batches) {
@@ -334,8 +334,8 @@ final class BatchAppendPipeline {
         }
         TopicName topic = batch.name().topic();
         if (isLate(batch)) {
-            // The deadline has passed, so skip the sealing. Do not skip scheduling maintenance: only the first append
-            // to an empty tail schedules it, so later appends would not.
+            // The deadline has passed, so skip the sealing. But still schedule maintenance. Only an append to an empty
+            // tail schedules it, so the next append would not do so.
             tails.scheduleIfTailWasEmpty(topic, batch.partition(), appended.head(), appended.added());
         } else {
             tails.appended(topic, batch.partition(), appended.head(), appended.added());

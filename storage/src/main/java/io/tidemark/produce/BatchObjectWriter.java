@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 final class BatchObjectWriter {
     /**
      * Maximum number of concurrent object uploads to AWS. Further produce requests wait, and their batches are then
-     * uploaded as one object. With local storage the limit is 1 instead, which saves fsyncs.
+     * uploaded as one object. With local storage the limit is 1, so that more requests share one object and its fsync.
      */
     private static final int MAX_PARALLEL = 3;
 

@@ -16,12 +16,12 @@ final class FullTailBackoff {
     /** At first, an append seals with a chance of 1 in 10, because another append will probably do the work. */
     private static final int ONE_SEALS_IN = 10;
 
-    /** After this many tries, the chance to seal rises to 100%, because no other append has freed the tail. */
+    /** After an append has found the tail full this many times, its chance to seal rises to 100%. */
     private static final int TRIES_BEFORE_ALL_SEAL = 2;
 
     /**
-     * After this many tries, the chance to seal drops to 50%. The seals so far have probably failed because too many
-     * processes tried at once.
+     * After an append has found the tail full this many times, its chance to seal drops from 100% to 50%. Its seals
+     * have probably failed because too many processes tried at once.
      */
     private static final int TRIES_BEFORE_50_PERCENT_CHANCE = 6;
 

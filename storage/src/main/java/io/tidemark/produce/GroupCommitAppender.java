@@ -123,7 +123,8 @@ final class GroupCommitAppender {
      * Makes one attempt to append batches of one partition, with a single head update. Unlike {@link #append}, it
      * starts at once, and does not combine the batches with those of other callers.
      *
-     * @return the outcome of each batch. A batch that is missing from the map was not appended.
+     * @return the outcome of each batch. A batch without an entry was not appended, for example because the tail was
+     *     full.
      */
     Map<PendingBatch, Supplier<Outcome>> tryOnce(List<PendingBatch> batches) {
         return new Group(batches.get(0).partition(), batches).run(1);
@@ -181,8 +182,8 @@ final class GroupCommitAppender {
 
         private void appendNext() {
             Optional<CachedHead> head = heads.cachedOrRead(partition);
-            // Check the deadlines after the read. During a slow read, a client can give up and begin a new transaction.
-            // Its old batch must not become part of that transaction.
+            // Check the deadlines after reading the head, not before. During a slow read, a client can give up and
+            // begin a new transaction. Its old batch must not become part of that transaction.
             left.stream()
                     .filter(batch -> batch.deadline().hasPassed(environment.clock()))
                     .forEach(batch -> end(batch, Outcome.NotConfirmed.TOO_LATE));
@@ -260,8 +261,8 @@ final class GroupCommitAppender {
         }
 
         /**
-         * Sets the produce result of each appended batch. Call this before the next head update. That update can
-         * include a producer's next batch only if the previous batch has its result.
+         * Sets the produce result of each appended batch. Call this before the next head update, because a producer's
+         * next batch waits until the previous one has a result.
          */
         private void appended(List<PendingBatch> batches, long baseOffset, PartitionHead head) {
             long offset = baseOffset;

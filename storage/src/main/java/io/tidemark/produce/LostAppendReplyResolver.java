@@ -26,8 +26,8 @@ import java.util.Optional;
  */
 final class LostAppendReplyResolver {
     /**
-     * Maximum number of attempts to increment the fencing counter while the store is unavailable. If all of them fail,
-     * the result is {@link Result.Unclear}.
+     * Maximum number of attempts to cancel the append while the store is unavailable. If all of them fail, the result
+     * is {@link Result.Unclear}.
      */
     static final int MAX_TRIES = 4;
 

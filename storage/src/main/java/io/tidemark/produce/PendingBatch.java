@@ -59,29 +59,32 @@ final class PendingBatch {
      * Cached state of a producer that was moved from the head into a separate item ("offloaded"). With this cache,
      * later append attempts need not read that item again.
      *
-     * @param validUpTo the high watermark just before the item was read. If a producer writes at or above this offset
-     *     and is then offloaded, the cache counts as stale. Any producer counts, because the head does not say which
-     *     one was offloaded.
+     * <p>The item changes if the producer writes again and is offloaded again. The head does not say which producer was
+     * offloaded. So the cache is stale once any offloaded producer has written at or above {@code validUpTo}.
+     *
+     * @param validUpTo the high watermark just before the item was read
      */
     private record OffloadedState(long validUpTo, Optional<ProducerState> state) {}
 
     /**
-     * A transaction that the coordinator has confirmed as open. It can still end before the batch is appended. To
-     * detect that, {@link #mayHaveEnded} compares the current head with two values from before the confirmation.
+     * A transaction that the coordinator has confirmed as open. It can still end before the batch is appended; see
+     * {@link #mayHaveEnded}.
      *
-     * @param fencingCounter the head's counter that is incremented to cancel all appends in flight
-     * @param highWatermark the head's high watermark
+     * @param fencingCounter the head's fencing counter before the confirmation. Incrementing this counter cancels all
+     *     appends in flight.
+     * @param highWatermark the head's high watermark before the confirmation
      */
     private record ConfirmedTransaction(
             ProducerAndTransactionNumber transaction, long fencingCounter, long highWatermark) {
         /**
-         * Returns whether the transaction may have ended since the coordinator confirmed that it is open. A transaction
-         * can end in two ways, and each has its own check:
+         * Returns whether the transaction may have ended since the coordinator confirmed that it is open. The end of a
+         * transaction changes the head in one of two ways:
          *
          * <ul>
-         *   <li>The producer keeps its epoch. Then the fencing counter has changed.
-         *   <li>The producer gets a new epoch. The sequence check sees that epoch, unless the producer's state has left
-         *       the head. So this method returns true if any producer has written and then left the head.
+         *   <li>If the producer keeps its epoch, the fencing counter is incremented.
+         *   <li>Otherwise the head gets the producer's new epoch, and the epoch check rejects the batch. But that
+         *       check can miss the new epoch if the producer's state is then moved out of the head. So this method also
+         *       returns true if any producer has written since then and was moved out.
          * </ul>
          */
         boolean mayHaveEnded(PartitionHead now) {
@@ -102,7 +105,7 @@ final class PendingBatch {
                     batch.content().producer().orElseThrow());
         }
 
-        /** Returns a key for grouping. Batches with the same key share one call to the transaction coordinator. */
+        /** Returns a value that is equal for all batches that one call to the transaction coordinator can confirm. */
         List<Object> key() {
             return List.of(producer(), batch.transactionalId(), batch.addsPartitions());
         }
@@ -145,11 +148,11 @@ final class PendingBatch {
     }
 
     /**
-     * Returns the logical time that a cached head must be newer than, to count as fresh for this batch. An older head
-     * may lack the producer's latest writes. Never use such a head to reject the batch or to report a duplicate.
+     * Returns the moment when this batch arrived, or when the coordinator confirmed its transaction. The value comes
+     * from the counter {@code PartitionHeadStore.nextLogicalTime}, not from a clock.
      *
-     * <p>This is the time when the batch arrived, or when the coordinator confirmed its transaction. It comes from the
-     * counter {@code PartitionHeadStore.nextLogicalTime}, not from a clock.
+     * <p>A head that was requested before this moment may lack the producer's latest writes. Never use such a head to
+     * reject the batch or to report a duplicate.
      */
     long staleUntil() {
         return staleUntil;
@@ -179,8 +182,8 @@ final class PendingBatch {
     }
 
     /**
-     * Returns whether {@link #offloadedState} is up to date. If not, the caller must read the state from the producer's
-     * {@code IdleProducerItem}. Call this only if the head has no state for the producer.
+     * Returns whether the cached {@link OffloadedState} of this batch's producer is still valid. If not, the caller
+     * must read the producer's {@code IdleProducerItem}. Call this only if the head has no state for the producer.
      */
     boolean knowsOffloadedState(PartitionHead head) {
         return head.fencing().offloadedBelow() <= offloaded.validUpTo();
@@ -193,8 +196,8 @@ final class PendingBatch {
     /**
      * Caches the producer's state that was read from its separate item; see {@link OffloadedState}.
      *
-     * @param before a head that was read before the item. A later head could hide that the producer has written again
-     *     in between.
+     * @param before a head that was read before the item. With a newer head, the cache could count as valid although
+     *     the item has changed between the two reads.
      * @param state empty if the producer has no such item
      */
     void setOffloadedState(PartitionHead before, Optional<ProducerState> state) {
@@ -213,11 +216,11 @@ final class PendingBatch {
      * Returns whether this batch may become part of the given transaction.
      *
      * <p>A delayed batch must not join its producer's next transaction. The epoch cannot prevent that, because clients
-     * before Kafka 4.0 keep one epoch for many transactions. So this method remembers the first transaction that it
-     * gets, and returns false for all others.
+     * before Kafka 4.0 keep one epoch for many transactions. So the first call ties this batch to {@code transaction}.
+     * Later calls return false for any other transaction.
      *
-     * @param isCurrent false if {@code transaction} comes from a head that may be stale. Such a transaction is not
-     *     remembered, because it may have ended before the batch arrived.
+     * @param isCurrent false if {@code transaction} comes from a head that may be stale. Then this call does not tie
+     *     the batch to the transaction, which may have ended before the batch arrived.
      */
     boolean mayJoin(ProducerAndTransactionNumber transaction, boolean isCurrent) {
         if (firstSeenTransaction.isEmpty() && isCurrent) {

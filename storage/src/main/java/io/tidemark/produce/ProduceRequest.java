@@ -29,8 +29,8 @@ public record ProduceRequest(
      * Extra request fields for a Tidemark server that appends to an internal topic, such as {@code __consumer_offsets}.
      * Only one server, the leader, may append to each partition of such a topic.
      *
-     * <p>The leader's transactional batches come from Kafka's group coordinator, which always uses sequence number 0.
-     * So Tidemark numbers these batches itself when it appends them.
+     * <p>In a request with these fields, Tidemark replaces the sequence numbers of transactional batches. Kafka's group
+     * coordinator gives all of them the number 0, so they would look like duplicates.
      *
      * @param leaderToken fencing token; the append fails if another server now leads the partition
      * @param transaction the batch's transaction; the append fails if it has ended
@@ -46,7 +46,7 @@ public record ProduceRequest(
         this(transactionalId, batches, addsPartitions, deadline, Optional.empty());
     }
 
-    /** Creates a client request that needs no earlier AddPartitionsToTxn, as in Kafka 4.0. */
+    /** Creates a client request that itself adds its partitions to the transaction, as in Kafka 4.0. */
     public ProduceRequest(Optional<String> transactionalId, List<PartitionBatch> batches, RequestDeadline deadline) {
         this(transactionalId, batches, true, deadline);
     }

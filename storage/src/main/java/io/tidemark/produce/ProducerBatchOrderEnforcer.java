@@ -57,8 +57,8 @@ final class ProducerBatchOrderEnforcer {
     /**
      * The progress of one batch. The same producer's next batch for the partition waits for these futures.
      *
-     * @param ready completes when the batch is uploaded and ready for its head update, or when it has its result
-     * @param end completes when the batch has its result. Holds an error if the next batch must fail too.
+     * @param ready completes when the batch is ready for its head update, or has ended. The value has no meaning.
+     * @param end completes when the batch is appended or has failed. Holds an error if the next batch must fail too.
      */
     private record BatchFutures(CompletableFuture<Boolean> ready, CompletableFuture<Optional<KafkaErrorDetails>> end) {}
 
@@ -83,7 +83,7 @@ final class ProducerBatchOrderEnforcer {
          *
          * <ul>
          *   <li>If the previous batch is in progress, it must be in the same update.
-         *   <li>If the previous batch has failed, {@link #errorForNextBatch} has decided whether this batch may follow.
+         *   <li>If the previous batch has failed, this batch may have to fail too; see {@link #errorForNextBatch}.
          * </ul>
          *
          * @param batches the batches that are already in the head update
@@ -135,11 +135,11 @@ final class ProducerBatchOrderEnforcer {
          * Returns the error for the producer's next batch after this batch has failed. Returns empty if the next batch
          * may be appended.
          *
-         * <p>To keep the order, the next batch must fail too in these cases:
+         * <p>The next batch must fail too if it could overtake another batch of the producer:
          *
          * <ul>
-         *   <li>The client may retry this batch or an earlier one.
-         *   <li>An earlier batch is still in progress.
+         *   <li>The client may retry this batch, or a batch before this one.
+         *   <li>A batch before this one is still in progress.
          * </ul>
          */
         private Optional<KafkaErrorDetails> errorForNextBatch(KafkaErrorDetails failure) {

@@ -175,8 +175,8 @@ public final class RecordProduceService {
 
     private ResultOrError<ValidatedBatch> prepare(ProduceRecordsRequest request, Topic topic, PartitionRecords group) {
         ResultOrError<ValidatedBatch> prepared = write(request, topic, group);
-        // Build the batch again without the rejected records. Repeat this until all remaining records are valid,
-        // because one error lists only a limited number of invalid records.
+        // Build the batch again without its invalid records. One error lists only a limited number of them, so repeat
+        // until none is left. Skip this for an idempotent request: its batch must succeed or fail as a whole.
         while (prepared instanceof ResultOrError.Failure<ValidatedBatch> refused
                 && idAndSequence(request, topic).isEmpty()
                 && group.rejectInvalid(refused.details())) {

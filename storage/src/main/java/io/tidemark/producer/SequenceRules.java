@@ -76,13 +76,15 @@ public final class SequenceRules {
     }
 
     /**
-     * Accepts a new batch that reuses a sequence number from an earlier transaction. This is a workaround for KafkaJS,
-     * which does not advance its sequence number after a lost response.
+     * Returns the verdict to append a batch although an earlier transaction has used its sequence number. The caller
+     * must make sure that the batch is not a duplicate before it appends the batch.
+     *
+     * <p>This is a workaround for KafkaJS, which does not advance its sequence number after a lost response.
      *
      * @param transactionStart the first offset of the open transaction; {@link Long#MAX_VALUE} if none is open. Batches
      *     below this offset belong to earlier transactions.
-     * @return the verdict to append the batch; empty if {@code known} has no batch of an earlier transaction with the
-     *     same epoch and first sequence number
+     * @return empty if {@code known} has no batch of an earlier transaction with the same epoch and first sequence
+     *     number
      */
     public static Optional<Verdict.Next> reuse(
             ProducerState known, ProducerIdAndSequence idAndSequence, int recordCount, long transactionStart) {

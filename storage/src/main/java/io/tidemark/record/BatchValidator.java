@@ -24,8 +24,9 @@ public final class BatchValidator {
     /**
      * Highest configurable limit for the decompressed size of a new batch.
      *
-     * <p>A stored batch can grow: compaction and recompression encode its timestamps and offsets again. That can make
-     * tiny records three times as large. A quarter of the limit for reading leaves enough room for that.
+     * <p>A stored batch must stay below {@link StoredBatch#MAX_READ_INFLATED_BYTES}, even if it grows. Compaction and
+     * recompression encode its timestamps and offsets again, which can make tiny records three times as large. So a new
+     * batch may have only a quarter of that size.
      */
     public static final int HIGHEST_LIMIT_BYTES = StoredBatch.MAX_READ_INFLATED_BYTES / 4;
 

@@ -6,8 +6,8 @@ import java.time.Instant;
 import java.util.function.BooleanSupplier;
 
 /**
- * The latest time at which a request may start a store write that makes its change visible (a commit). Set the deadline
- * well before the request's timeout, so that this write has time to finish.
+ * The latest time at which a request may start its commit, such as the head update of an append. Set the deadline well
+ * before the request's timeout, so that the commit has time to finish.
  *
  * @param isWanted returns false once the client has stopped waiting. The deadline then expires at once.
  */

@@ -263,7 +263,7 @@ public final class StoredBatch {
 
     /**
      * Returns the record with the largest timestamp, among the records at or above {@code fromOffset}. If several
-     * records have this timestamp, returns the first one. Ignores timestamps below -1.
+     * records have this timestamp, returns the first one. Ignores timestamps below -1, the value for "no timestamp".
      *
      * @throws CorruptBatchException for the same reasons as {@link #records}
      */

@@ -48,7 +48,8 @@ public final class ItemSize {
             if (unit >= 0x800 && !Character.isSurrogate(unit)) {
                 bytes += 2;
             } else if (unit >= 0x80) {
-                // 2 bytes, of which 1 is already counted. A surrogate pair is two such chars, so it gets 4 bytes.
+                // This char needs 2 bytes, and text.length() has counted only 1. Each half of a surrogate pair also
+                // comes here, so a pair counts as 4 bytes.
                 bytes++;
             }
         }

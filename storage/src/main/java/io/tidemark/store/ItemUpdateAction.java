@@ -27,7 +27,7 @@ public sealed interface ItemUpdateAction {
 
     record Set(AttributePath path, ItemValue value) implements ItemUpdateAction {}
 
-    /** Reads the number at {@code source} in the same item, adds a constant, and stores the sum at {@code path}. */
+    /** Sets the value at {@code path} to the number at {@code source} in the same item, plus {@code added}. */
     record SetFrom(AttributePath path, AttributePath source, long added) implements ItemUpdateAction {}
 
     /** Removes the value at the path from the item. Does nothing if there is no value. */

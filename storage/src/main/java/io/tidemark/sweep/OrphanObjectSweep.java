@@ -35,17 +35,16 @@ public final class OrphanObjectSweep {
     public static final Duration MIN_GRACE = Duration.ofHours(1);
 
     /**
-     * The sweep keeps an unreferenced segment this much longer than other unreferenced objects. A slow merge may still
-     * add a reference to the segment. Appends need no such extra time: the partition rejects an append whose object is
-     * too old.
+     * Extra time that the sweep keeps an unreferenced segment, because a slow merge may still add a reference to it.
+     * Other objects need no extra time, because the partition rejects an append whose object is too old.
      */
     public static final Duration SEGMENT_GRACE = Duration.ofHours(24);
 
     /**
      * Minimum age at which an unreferenced object is deleted, if no other process shares the stores.
      *
-     * <p>An append first uploads its object, and then adds a reference to it. If more than this time passes in between,
-     * the sweep may delete the object. The append must then upload the object again.
+     * <p>After uploading an object, an append has this long to add a reference to it. If the append takes longer, the
+     * sweep may delete the object. The append must then upload it again.
      */
     static final Duration GRACE_OF_ONLY_PROCESS = Duration.ofSeconds(10);
 
@@ -182,8 +181,8 @@ public final class OrphanObjectSweep {
         /**
          * Returns the callback to run after the sweep has read a partition. The callback counts the partitions.
          *
-         * <p>At the beginning of a sweep, missing entries are also added to the maintenance queue. This method adds
-         * those of transactional ids. The callback adds the entry of each partition.
+         * <p>A new sweep also restores missing entries of the maintenance queue. This method restores the entries for
+         * transactional ids at once. The callback restores the entry for each partition.
          */
         private Consumer<ReferencedObjectFinder.CheckedPartition> onChecked(OrphanSweepCursor cursor) {
             if (!cursor.isAtBeginning()) {

@@ -58,8 +58,9 @@ final class ReferencedObjectFinder {
     /**
      * Collects the ids of all objects that are in use, so that the sweep keeps them.
      *
-     * <p>Before it scans a partition, this method writes {@code objectCutoffMs} into the partition's head. Otherwise a
-     * slow append could add a reference to an old object after the scan. The sweep would then delete an object in use.
+     * <p>A slow append could add a reference to an old object after its partition was scanned. The sweep would then
+     * delete an object in use. To prevent this, {@code objectCutoffMs} is written into each head before the partition
+     * is scanned.
      *
      * @param objectCutoffMs from now on, an append fails if its object was uploaded before this time
      * @param referenced receives the ids

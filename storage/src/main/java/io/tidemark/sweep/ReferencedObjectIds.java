@@ -78,8 +78,8 @@ public final class ReferencedObjectIds {
     /**
      * Returns whether this set can tell if the object is in use. If it cannot, the sweep must keep the object.
      *
-     * <p>Objects are spread over 256 numbered key prefixes. To limit its memory, this set stores ids only for a range
-     * of prefixes, such as 0 to 127.
+     * <p>Object keys have 256 prefixes, {@code data/00} to {@code data/ff}. To limit its memory, this set stores ids
+     * only for a range of these prefixes.
      */
     public synchronized boolean covers(ObjectId id) {
         return id.prefixNumber() >= fromPrefix && id.prefixNumber() < toPrefix;
@@ -144,8 +144,8 @@ public final class ReferencedObjectIds {
     }
 
     /**
-     * Shortens an object id to its last 8 bytes, to save memory. The last byte is the number of the object's key
-     * prefix. It must be kept, because {@link #makeRoom} drops ids by key prefix.
+     * Shortens an object id to its last 8 bytes, to save memory. They include {@link ObjectId#prefixNumber}, which
+     * {@link #makeRoom} needs to choose the ids to drop.
      */
     private static long shortId(ObjectId id) {
         return id.bytes().asByteBuffer().getLong(ObjectId.SIZE_BYTES - Long.BYTES);

@@ -47,9 +47,9 @@ enum TopicPurgePlan {
         boolean settled = !now.isBefore(entry.writtenAt().plus(SETTLE_TIME));
         Optional<Topic> same = topic.filter(found -> found.id().equals(entry.topic()));
         if (same.isPresent() && !same.get().deleting()) {
-            // The topic is still in use, but DeleteTopics may be running. It first stores a purge request, and then
-            // deletes the topic. If we removed the request between these steps, the topic's items would stay forever.
-            // So remove only an old request.
+            // The topic is still in use. But DeleteTopics may have stored this request and be about to delete the
+            // topic. Without the request, the topic's items would then stay forever. So remove the request only after
+            // SETTLE_TIME.
             return settled ? DELETE_REQUEST : WAIT;
         }
         return switch (entry.cause()) {

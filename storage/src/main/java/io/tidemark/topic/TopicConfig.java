@@ -176,8 +176,8 @@ public final class TopicConfig {
     }
 
     /**
-     * Returns {@code segment.ms}, which only compacted topics use. It limits how long batches wait to be merged into a
-     * segment. Their records can be compacted only after that merge.
+     * Returns {@code segment.ms}: the maximum time that batches of a compacted topic wait to be merged into a segment.
+     * Compaction works only on segments. Other topics ignore this config.
      */
     public Duration segmentTime() {
         return Duration.ofMillis(number(TopicConfigKeys.SEGMENT_MS));

@@ -93,8 +93,9 @@ public final class TransactionCoordinator {
 
     private ResultOrError<ProducerEpoch> nextEpoch(TransactionalId id, InitProducerIdParameters request) {
         Instant now = environment.clock().instant();
-        // Do not use the cached state. A write conflict can mean that a newer producer has just started. With cached
-        // state, the updater would treat the conflict as a stale cache and retry. That could fence the newer producer.
+        // Drop the cached state, so that updater.apply() reads the store. If it starts from cached state, it assumes
+        // that a write conflict only means a stale cache, and retries. But the conflict can also mean that a newer
+        // producer has just started. The retry would raise the epoch again, and fence that producer.
         store.removeCached(id);
         ResultOrError<TransactionItem> updated = updater.apply(
                 id,
@@ -109,7 +110,7 @@ public final class TransactionCoordinator {
         });
     }
 
-    /** Adds partitions to the producer's transaction, without a deadline. */
+    /** Like {@link #addPartitions(String, ProducerEpoch, List, boolean, RequestDeadline)}, but without a deadline. */
     public ResultOrError<ProducerAndTransactionNumber> addPartitions(
             String transactionalId, ProducerEpoch producer, List<ResolvedPartition> partitions, boolean adds) {
         return addPartitions(transactionalId, producer, partitions, adds, RequestDeadline.NONE);

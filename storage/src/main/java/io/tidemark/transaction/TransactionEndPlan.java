@@ -57,8 +57,8 @@ record TransactionEndPlan(ProducerAndTransactionNumber transaction, BatchReferen
         record CloseAborted(AbortedTransaction aborted, ItemUpdate close) implements Step {}
 
         /**
-         * The transaction is not open in the partition, so write no marker. Only increment the fencing counter in the
-         * head. Appends in flight expect the old counter value, so they fail.
+         * The transaction is not open in the partition, so write no marker. But its first batch may still be in flight.
+         * To reject that batch, increment the head's fencing counter, which makes all appends in flight fail.
          */
         record IncrementFencingCounter(ItemUpdate update) implements Step {}
 
@@ -142,8 +142,8 @@ record TransactionEndPlan(ProducerAndTransactionNumber transaction, BatchReferen
                         + ": its abort marker is at offset " + markerOffset.get());
             }
             // An earlier attempt wrote the abort marker, but did not finish the abort. Finish it now.
-            // AbortedTransaction needs the last stable offset at the time of the marker. Pass 0, which means "unknown".
-            // The current last stable offset may be too high: readers could then miss an aborted transaction.
+            // Pass 0 ("unknown") as the last stable offset at the time of the marker. Readers use that offset to stop
+            // loading aborted transactions. With the current, maybe higher offset, they could stop too early.
             return closeAborted(head, markerOffset.get(), 0);
         }
         if (head.transactions().firstOffset(transaction).isEmpty()) {

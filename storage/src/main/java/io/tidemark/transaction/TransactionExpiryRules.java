@@ -24,8 +24,8 @@ final class TransactionExpiryRules {
     static final Duration EXPIRATION = Duration.ofDays(7);
 
     /**
-     * The time of a transactional id's expiry check moves in steps of this size. Each transaction postpones the expiry
-     * of its id. With exact times, each transaction would add a new check to the maintenance queue.
+     * The time of a transactional id's expiry check is rounded up to this interval. Each transaction postpones the
+     * expiry of its id. Without rounding, each transaction would need a new entry in the maintenance queue.
      */
     private static final Duration EXPIRY_STEP = Duration.ofDays(1);
 

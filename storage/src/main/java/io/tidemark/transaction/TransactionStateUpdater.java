@@ -95,9 +95,8 @@ final class TransactionStateUpdater {
                 }
                 Optional<TransactionItem> current =
                         ((ConditionalWriteResult.ConditionFailed<TransactionItem>) outcome).current();
-                // The state has changed, so retry with the current state. Do not retry if the producer may now be in a
-                // later transaction, which this request must not change. There are two such cases:
-                // 1. The transaction ended or the epoch changed during this request. A stale cache does not count.
+                // The stored state has changed. Retry, unless the retry could change a later transaction:
+                // 1. The transaction ended or the epoch changed after this request read the store (not the cache).
                 // 2. The producer has begun a newer transaction with the same epoch.
                 if (hasMovedOn(item, current) && (isFresh || hasNewerTransactionInSameEpoch(item, current))) {
                     return concurrent(id);
@@ -170,8 +169,8 @@ final class TransactionStateUpdater {
             timeouts.scheduleNow(item.id());
             return item;
         }
-        // Build the result from this request's own item. tryToFinish() returns the latest stored item, which a newer
-        // producer may already have changed. This client must not get the epoch of that producer.
+        // Do not return the item from tryToFinish(). That is the latest stored item, so it may already contain the
+        // epoch of a newer producer. This client must not get that epoch.
         return item.with(item.next(), prepare.complete());
     }
 

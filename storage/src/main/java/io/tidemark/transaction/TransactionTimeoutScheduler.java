@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
  */
 final class TransactionTimeoutScheduler {
     /**
-     * Minimum time until a timeout check is due, for a new transaction to reuse that check. Reuse saves a write. But a
-     * check that is due sooner could run before the new transaction is stored, and miss it.
+     * A new transaction reuses only a timeout check that is more than this far in the future. Reuse saves a write. But
+     * an earlier check could run before the transaction is stored, and miss it.
      */
     static final Duration MIN_AHEAD = Duration.ofSeconds(30);
 
@@ -62,13 +62,13 @@ final class TransactionTimeoutScheduler {
     }
 
     /**
-     * Makes sure that a transaction still has a timeout check. Call this after storing the transaction.
+     * Schedules another timeout check if the first one may already have run. Call this after storing a transaction.
      *
-     * <p>A check is scheduled before the transaction is stored. If storing is slow, maintenance can run that check too
-     * early and find no transaction. So this method adds a new check if the first one may already have run.
+     * <p>The first check is scheduled before the transaction is stored. If storing is slow, that check can run too
+     * early and find no transaction.
      *
-     * <p>The new check is due later than any running check, so it has a different key in the queue. Otherwise
-     * maintenance would delete the new check when it deletes the finished one.
+     * <p>Maintenance deletes a finished check by its key, which contains the due time. The new check gets a later due
+     * time, so that it is not deleted too.
      */
     void rescheduleIfDue(TransactionalId id) {
         Instant latestHandled = environment.clock().instant().plus(MAX_CLOCK_SKEW);

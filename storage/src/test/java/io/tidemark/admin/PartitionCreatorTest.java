@@ -75,7 +75,7 @@ final class PartitionCreatorTest {
                 assertThat(error(again)).as(description).isEqualTo(KafkaError.INVALID_PARTITIONS);
             } else {
                 // A head rejects objects created before objectCutoffMs, because the sweep may have deleted them. The
-                // crash may have left heads whose cutoff is a day old, so the retry must raise it.
+                // sweep does not raise this cutoff in heads that the crash has left behind. So the retry must.
                 long objectCutoffMs = crashed.now().minusSeconds(300).toEpochMilli();
                 assertThat(crashed.head(given(again).partition(2)).objectCutoffMs())
                         .as(description)

@@ -34,8 +34,8 @@ final class StoreCallScheduler {
     }
 
     /**
-     * Returns an interceptor for one of the test's concurrent operations, such as creating a topic. The interceptor
-     * makes each store call wait for its turn, and can inject a crash. All store calls of the operation must use it.
+     * Returns the interceptor for one concurrent operation, such as creating a topic. The operation must make all its
+     * store calls through this interceptor. Each call then waits for its turn, and may get a simulated crash.
      */
     StoreInterceptor newOperation() {
         FaultInjector faults = new FaultInjector().beforeEach((call, number) -> scheduler.awaitTurn(0));

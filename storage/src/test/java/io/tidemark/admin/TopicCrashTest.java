@@ -101,7 +101,7 @@ final class TopicCrashTest {
 
     @ParameterizedTest
     @EnumSource(Stop.class)
-    void crashedDeletionEitherKeepsTheTopicOrAllowsRecreatingIt(Stop stop) {
+    void crashedDeletionFreesTheNameOnlyIfTheTopicWasMarkedAsDeleting(Stop stop) {
         for (int call = 1; call <= DELETE_CALLS; call++) {
             TopicAdminEnvironment env = new TopicAdminEnvironment(call);
             Topic old = given(env.topics().create(REQUEST));
@@ -146,8 +146,8 @@ final class TopicCrashTest {
     }
 
     /**
-     * Returns the number of the last store call at which a crash leaves no topic. The topic item is written by the
-     * next-to-last call.
+     * Returns the number of the last store call at which a crash leaves no topic. The next-to-last call writes the
+     * topic item. So a crash before that call leaves no topic, but a crash after it leaves one.
      */
     private static int commitOfCreate(Stop stop) {
         int commit = CREATE_CALLS - 1;

@@ -58,7 +58,7 @@ final class TopicCreatorTest {
     }
 
     @Test
-    void createTopicDoesNotCancelTheCleanupOfAConcurrentDeletion() {
+    void topicDeletedBeforeCreateReturnsStaysScheduledForPurge() {
         FaultInjector store = new FaultInjector().afterEach(call -> {
             if (call.isFor(TopicItem.key(ORDERS)) && env.stored("orders").isPresent()) {
                 given(env.topics().delete(ORDERS));

@@ -169,14 +169,14 @@ final class AuditTest extends AuditTestLog {
     }
 
     @Test
-    void auditFindsNoProblemInAValidTransactionMaintenanceTask() {
+    void auditAcceptsAMaintenanceQueueEntryForATransactionalId() {
         TransactionMaintenanceTask due = new TransactionMaintenanceTask(new TransactionalId("payments"), Instant.EPOCH);
         items.put(due.key(), due.encode(), List.of());
         assertThat(env.audit(QUICK).findings()).isEmpty();
     }
 
     @Test
-    void unusedObjectsAreErrorsOnlyIfTheyAreOld() {
+    void auditReportsOldUnusedObjectsButOnlyCountsYoungOnes() {
         env.garbage(Duration.ofDays(2));
         env.segmentGarbage(partition, Duration.ofDays(3));
         AuditReport young = env.audit(QUICK);

@@ -96,7 +96,7 @@ final class TransactionAuditTest {
 
     @ParameterizedTest
     @EnumSource
-    void auditReportsAbortOfATransactionThatMustHaveEndedEarlier(Stage stage) {
+    void auditReportsAbortedTransactionThatBeginsBelowAnEarlierLastStableOffset(Stage stage) {
         moveTo(stage);
         put(new AbortedTransaction(3, 1, 1, 7));
         put(new AbortedTransaction(7, 4, 6, 0));

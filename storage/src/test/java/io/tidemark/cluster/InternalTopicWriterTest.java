@@ -62,7 +62,7 @@ class InternalTopicWriterTest {
     }
 
     @Test
-    void internalTopicAcceptsTransactionalBatchesWithoutSequenceNumbers() {
+    void internalTopicStoresTransactionalBatchesThatRepeatASequenceNumber() {
         Tidemark process = env.process();
         value(process.internalTopicWriter().becomeLeader(OFFSETS, Optional.empty(), "leader"));
         for (long transaction = 0; transaction < 2; transaction++) {

@@ -69,7 +69,7 @@ final class CompactionStartPointTest {
     }
 
     @Test
-    void compactionMayReadKeysForHalfOfItsTimeOrThreeQuartersIfResumed() {
+    void keyScanGetsHalfOfTheTimeInANewCompactionAndThreeQuartersInAResumedOne() {
         Instant end = NOW.plusMillis(400);
 
         assertThat(new CompactionStartPoint(1, 0, Set.of(), false).scanDeadline(NOW, end))

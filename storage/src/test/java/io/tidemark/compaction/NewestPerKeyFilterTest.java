@@ -14,10 +14,11 @@ final class NewestPerKeyFilterTest {
 
     @ParameterizedTest(name = "offset {0} of key {1}, {2}: {3}")
     @CsvSource({
-        // Columns: offset of a record; its key (empty: no key); kind of record and batch; expected decision.
-        // Compaction has scanned offsets 0 to 99. The newest record of the key "known" is at offset 50. The scan did
-        // not find the key "other".
-        // "Fully scanned": the whole batch is below offset 100. "Horizon": the time when its tombstones expire.
+        // Setup: compaction has scanned offsets 0 to 99. It found the newest record of the key "known" at offset 50. It
+        // did not find the key "other".
+        // Columns: offset of a record; its key (empty: no key); description; expected decision.
+        // A batch is "fully scanned" if all its offsets are below 100.
+        // The "horizon" of a batch is the time when its tombstones expire.
         "49, known, value in a fully scanned batch, DROP",
         "50, known, value in a fully scanned batch, KEEP",
         "51, known, value in a fully scanned batch, KEEP",

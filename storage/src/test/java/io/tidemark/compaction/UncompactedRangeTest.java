@@ -30,6 +30,7 @@ final class UncompactedRangeTest {
         // Input columns: first offset that is not compacted; offset limit (exclusive).
         // Expected columns: offset at which compaction stops; bytes already compacted; bytes to compact.
         // If the limit is inside a segment, compaction stops before that segment.
+        // If the first offset is inside a segment (15), that segment counts in both byte columns.
         "0, 30, 30, 0, 600",
         "10, 30, 30, 100, 500",
         "15, 30, 30, 300, 500",
@@ -103,7 +104,7 @@ final class UncompactedRangeTest {
     }
 
     @Test
-    void nextCompactionCheckIsWhenMinOrMaxLagEndsWhicheverIsFirst() {
+    void nextCompactionCheckIsAtTheEarlierOfTheMinLagAndMaxLagDeadlines() {
         TopicConfig config = config("max.compaction.lag.ms", "5000");
         UncompactedRange range = new UncompactedRange(10, 20, 1_000, 1, Optional.of(Instant.ofEpochMilli(7_000)));
         assertThat(range.nextCheck(config, Optional.of(1_000L))).contains(Instant.ofEpochMilli(6_001));

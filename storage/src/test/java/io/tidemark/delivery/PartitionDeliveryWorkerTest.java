@@ -116,12 +116,12 @@ final class PartitionDeliveryWorkerTest {
     }
 
     @Test
-    void checkForCrashedDeliveriesDoesNotDelayRetryOfSlowFunction() {
+    void slowFailingFunctionIsRetriedWithoutWaitingForTheLeaseToExpire() {
         env.subscribe();
         env.answer(values -> {
             env.log.passes(Duration.ofMinutes(3));
-            // The function is slow, and then fails. While it runs, do the periodic check for crashed deliveries. That
-            // check must not delay the retry of this call.
+            // While the slow function runs, the check for crashed deliveries sets a timer for the end of the lease.
+            // Then the function fails. Its retry must not wait for that late timer.
             env.process.subscriptions().wakeDue(lost -> {});
             return failed();
         });
@@ -244,7 +244,7 @@ final class PartitionDeliveryWorkerTest {
     }
 
     @Test
-    void oversizedRecordDoesNotBlockDeliveryEvenAfterTenDeadLettersInARow() {
+    void oversizedRecordDoesNotBlockDeliveryEvenIfDeadLetterLimitIsReached() {
         env.subscribe();
         env.answer(values -> DeliveryEnvironment.failed());
         env.append(0, "1", "2", "3", "4", "5", "6", "7", "8", "9", "10");

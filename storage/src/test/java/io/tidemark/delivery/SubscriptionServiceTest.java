@@ -191,7 +191,7 @@ final class SubscriptionServiceTest {
     }
 
     @Test
-    void failedPartitionCreationDuringAPauseLeavesNoPartitionPausedAfterResume() {
+    void newPartitionIsDeliveredEvenIfAddingItFirstFailedDuringAPause() {
         env.subscribe();
         value(subscriptions.pause(TOPIC, NAME));
         FaultInjector crash = new FaultInjector()

@@ -47,7 +47,7 @@ final class CompactionCursorTest {
     }
 
     @Test
-    void deletingTheCursorFailsIfItBelongsToAnotherCompaction() {
+    void compactionCannotDeleteTheCursorOfAnotherCompaction() {
         ItemStore items = EmbeddedStore.inMemory().items();
         items.put(GOLDEN.key(), GOLDEN.item(), List.of());
         CompactionCursor earlier = new CompactionCursor(1_039, 2_081, 523, Set.of());

@@ -29,7 +29,7 @@ final class OpenTransactionsTest {
     }
 
     @Test
-    void offsetsAreFoundForOpenTransactionsButNotForUnknownOnes() {
+    void firstOffsetAndAbortMarkerAreReturnedOnlyIfTheTransactionHasThem() {
         assertThat(BOTH.firstOffset(OPEN)).contains(39L);
         assertThat(BOTH.firstOffset(transaction(900, 0, 2))).isEmpty();
         assertThat(BOTH.abortMarker(ABORTING)).contains(1_044L);

@@ -77,7 +77,7 @@ final class ProducerStateCodecTest {
     }
 
     @Test
-    void producerIdIsDecodedFromItsAttributeName() {
+    void producerIdEncodedAsMapKeyIsDecodedUnchanged() {
         for (long id : List.of(0L, 1L, 255L, 256L, 900L, 1L << 62, Long.MAX_VALUE)) {
             assertThat(ProducerStateCodec.parse(ProducerStateCodec.name(id))).isEqualTo(id);
         }

@@ -43,7 +43,7 @@ record StoredItemExample(ItemKey key, Item item) {
         return new StoredItemExample(new ItemKey(lines.get(0), lines.get(1)), new Item(attributes));
     }
 
-    /** Returns a copy of this example in which one attribute has another value. */
+    /** Returns a copy of the item with {@code attribute} set to {@code value}. */
     Item with(String attribute, ItemValue value) {
         Map<String, ItemValue> attributes = new HashMap<>(item.attributes());
         attributes.put(attribute, value);

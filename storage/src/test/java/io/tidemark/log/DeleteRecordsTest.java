@@ -94,7 +94,7 @@ final class DeleteRecordsTest {
     }
 
     @Test
-    void deletingPartOfAPageDoesNotChangeTheStoredMaxTimestamp() {
+    void deletingPartOfAPageKeepsTheMaxTimestampInTheHead() {
         append(16);
 
         delete(process, 15);

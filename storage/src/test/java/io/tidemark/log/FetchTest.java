@@ -93,7 +93,7 @@ final class FetchTest {
         }
         int twoPages = 32 * fetched(0, 1).sizeBytes();
 
-        // Compared with a fetch of 1 byte, this fetch reads 2 more pages for its data. It also reads 4 spare pages
+        // A fetch of 32 batches reads 6 more pages than a fetch of 1 byte. It needs 2 for the batches. It reads 4 extra
         // (LogIterator.SPARE_PAGES), because it can only estimate how many pages it needs.
         assertThat(itemReads(1, twoPages).returned() - itemReads(1, 1).returned())
                 .isEqualTo(2 + 4);
@@ -101,7 +101,7 @@ final class FetchTest {
     }
 
     @Test
-    void fetchNeedsFewQueriesWhenPageSizesVary() {
+    void fetchNeedsOnlyThreeQueriesEvenIfOnePageHasAVeryLargeBatch() {
         append(10_000);
         for (int i = 0; i < 600; i++) {
             append(1);

@@ -158,7 +158,7 @@ final class ListOffsetsTest {
     }
 
     @Test
-    void lookupReportsInvalidTimestampEvenIfPartitionIsUnknown() {
+    void lookupChecksTimestampFirstThenPartitionThenLeaderEpoch() {
         TopicPartition unknown = new TopicPartition(new TopicName("unknown"), 0);
 
         List<ResultOrError<OffsetLookupResult>> answers = process.listOffsets(request(

@@ -48,7 +48,7 @@ final class MultiPartitionFetcherTest {
     }
 
     @Test
-    void onlyTheFirstPartitionWithRecordsMayExceedTheSizeLimits() {
+    void onlyTheFirstBatchOfAResponseMayExceedThePartitionOrTotalSizeLimit() {
         assertThat(batchCounts(1, PLENTY)).containsExactly(1, 0, 0, 0, 0);
         assertThat(batchCounts(PLENTY, 1)).containsExactly(1, 0, 0, 0, 0);
         assertThat(batchCounts(0, 0)).containsExactly(1, 0, 0, 0, 0);

@@ -98,7 +98,8 @@ final class ReadCommittedDuringMaintenanceTest {
      * the second run merges a page with an aborted record into a segment.
      *
      * <p>The first run must keep the item that marks the record as aborted, or consumers would see the record. The
-     * risk: during the merge, the first run finds the record in neither place, and deletes that item.
+     * first run could miss the record while the record moves from the page to the segment. That run would then delete
+     * that item as unneeded.
      */
     @Test
     void abortedRecordStaysHiddenIfMergeRunsWhileOldItemsAreDeleted() {

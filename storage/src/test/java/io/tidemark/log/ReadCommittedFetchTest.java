@@ -95,7 +95,7 @@ final class ReadCommittedFetchTest {
     }
 
     @Test
-    void fetchListsALongAbortedTransactionThatSpansManyShortOnes() {
+    void fetchListsAnAbortedTransactionEvenIf250OthersAbortedWhileItWasOpen() {
         value(process.write(0, ONE, 0)); // offset 0
         for (int i = 0; i < 250; i++) {
             value(process.write(0, transaction(2, i), 0));
@@ -111,7 +111,7 @@ final class ReadCommittedFetchTest {
     }
 
     @Test
-    void logWith250AbortedTransactionsIsFetchedInPartsOfAtMost100() {
+    void logWith250AbortedTransactionsIsReadWithAtMost100AbortsPerFetch() {
         for (int i = 0; i < 250; i++) {
             value(process.write(0, transaction(2, i), 0));
             process.abort(0, transaction(2, i));
@@ -182,7 +182,7 @@ final class ReadCommittedFetchTest {
     }
 
     @Test
-    void repeatedFetchInTheSameProcessNeedsAtMostTwoItemReads() {
+    void secondFetchOfAnAbortedTransactionReadsTheItemStoreOnlyTwice() {
         value(process.write(0, THREE, 0));
         process.abort(0, THREE);
         FaultInjector counted = new FaultInjector();

@@ -233,7 +233,7 @@ class TimestampLookupTest {
     }
 
     @Test
-    void lookupOfMaxTimestampReturnsFirstRecordIfNoneHasATimestamp() {
+    void maxTimestampLookupReturnsFirstRecordIfNoRecordHasATimestamp() {
         log.append(-1, -1);
         log.append(-1);
         assertThat(log.at(0)).isEmpty();

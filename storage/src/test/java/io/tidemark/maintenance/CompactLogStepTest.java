@@ -237,7 +237,7 @@ final class CompactLogStepTest {
     }
 
     @Test
-    void duplicateBatchIsDetectedAfterCompactionRemovedTheOriginal() {
+    void producerRetryIsNotAppendedAgainAfterCompactionRemovedTheOriginalBatch() {
         CompactedTopicEnvironment compacted = new CompactedTopicEnvironment(11);
         List<Bytes> batches = new ArrayList<>();
         for (int i = 0; i < 5; i++) {
@@ -261,7 +261,7 @@ final class CompactLogStepTest {
     }
 
     @Test
-    void retentionDeletesNothingIfCompactionShrankTheLogBelowRetentionBytes() {
+    void retentionBytesLimitAppliesToTheLogSizeAfterCompaction() {
         CompactedTopicEnvironment compacted = new CompactedTopicEnvironment(12, "retention.bytes", "1000");
         for (int i = 0; i < 30; i++) {
             compacted.append("k" + i % 2 + "=" + i + "@" + (100 + i));

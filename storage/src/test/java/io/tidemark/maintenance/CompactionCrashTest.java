@@ -116,7 +116,8 @@ final class CompactionCrashTest {
 
     /**
      * While a lookup by timestamp is running, another process appends records and runs maintenance. The result of the
-     * lookup must be correct for the log before or after these changes.
+     * lookup must be correct for the log before or after these changes. The special timestamp -3 asks for the record
+     * with the largest timestamp.
      */
     @Test
     void timestampLookupStaysCorrectDuringMaintenance() {

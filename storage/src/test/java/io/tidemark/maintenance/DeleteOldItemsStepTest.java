@@ -30,7 +30,8 @@ final class DeleteOldItemsStepTest {
         StoreUsage cost = log.costOf(new DeleteOldItemsStep(log.items()));
 
         // The step reads about 3 items for each deleted segment, however long the log is. It deletes each segment and
-        // its time-index entry. It also deletes the entry for the new log start, which lets a search skip nothing.
+        // its time-index entry. It also deletes the entry that points to the new log start: a search starts there
+        // anyway.
         assertThat(cost.itemReads().returned()).isLessThanOrEqualTo(3L * removed + 4);
         assertThat(cost.itemWrites().deletes()).isEqualTo(2L * removed + 1);
         assertThat(offsets(log)).isEqualTo(LogWithStoreCallCounter.begins(removed + 1, PARTS));
@@ -54,8 +55,8 @@ final class DeleteOldItemsStepTest {
 
         StoreUsage cost = log.costOf(new DeleteOldItemsStep(log.items()));
 
-        // The step may read 2 merged pages, 3 time-index entries, and the first page that it keeps. It reads one entry
-        // for each deleted page, and one more to see that it can stop.
+        // Allowed reads: the 2 pages that the step deletes, 3 time-index entries, and the first page that it keeps. The
+        // index query asks for one entry per deleted page, plus one.
         assertThat(cost.itemReads().returned()).isLessThanOrEqualTo(2 + 3 + 1);
         assertThat(offsets(log)).isEqualTo(LogWithStoreCallCounter.begins(1, PARTS));
     }
@@ -81,7 +82,7 @@ final class DeleteOldItemsStepTest {
     }
 
     @Test
-    void indexEntryWrittenAfterItsPageWasDeletedIsRemovedByALaterDeletion() {
+    void staleIndexEntryWrittenLateIsRemovedWhenTheNextPageIsDeleted() {
         LogWithStoreCallCounter log = new LogWithStoreCallCounter(0, 5);
         log.set(LogStartUpdateBuilder.move(log.head(), LogWithStoreCallCounter.begin(5)));
         log.env.run(new DeleteOldItemsStep(log.items()), log.head());

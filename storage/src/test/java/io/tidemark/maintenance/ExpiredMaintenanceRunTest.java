@@ -32,9 +32,9 @@ final class ExpiredMaintenanceRunTest {
     void maintenanceStopsWritingToPartitionsAfterItsTimeLimit(MaintenanceStepConflict conflict) {
         Paused whole = new Paused(conflict, Integer.MAX_VALUE);
         assertThat(whole.run().done()).containsEntry(conflict.step, ConcurrentChangeEnvironment.PARTITIONS);
-        // Each iteration freezes a new maintenance run at a different clock read. Skip the first clock read, which only
-        // sets the start time. All partitions are handled alike, so test only the clock reads for the first partition,
-        // plus a margin of 4.
+        // Each iteration freezes a new maintenance run at a different clock read. Read 1 only sets the start time, so
+        // begin with read 2. All partitions are handled alike, so the reads for the first partition are enough. Their
+        // number is an estimate, so test 4 more.
         int last = whole.readings / ConcurrentChangeEnvironment.PARTITIONS + 4;
         int tooLate = 0;
         for (int at = 2; at <= last; at++) {

@@ -80,7 +80,7 @@ final class ListOffsetsDuringCompactionTest {
     }
 
     @Test
-    void readCommittedLookupHidesTimestampsOfUncommittedRecords() {
+    void readCommittedLatestOffsetHasNoTimestampOfAbortedOrOpenTransaction() {
         CompactedTopicEnvironment compacted = new CompactedTopicEnvironment(5, "min.cleanable.dirty.ratio", "0");
         compacted.append("k=a@100");
         compacted.appendIn(FIRST, "k=undone@102");
@@ -95,7 +95,7 @@ final class ListOffsetsDuringCompactionTest {
     }
 
     @Test
-    void readCommittedLookupOfEarliestOffsetOmitsTimestampOfUncommittedRecord() {
+    void readCommittedEarliestOffsetHasNoTimestampUntilFirstRecordIsCommitted() {
         CompactedTopicEnvironment compacted = new CompactedTopicEnvironment(6);
         compacted.appendIn(FIRST, "k=undecided@102");
 

@@ -52,8 +52,8 @@ final class LogWithPendingMaintenance {
     /**
      * Appends batches with unordered timestamps, from about {@code daysAgo} days ago.
      *
-     * <p>One record in the log's sixth batch gets the largest timestamp of all. The constructor deletes that record, so
-     * tests can check that lookups ignore it.
+     * <p>One record in the log's sixth batch gets the largest timestamp of all. The constructor later moves the log
+     * start past that record, so tests can check that lookups ignore deleted records.
      */
     private void append(int count, int daysAgo) {
         long fromMs = SweepEnvironment.START.minus(Duration.ofDays(daysAgo)).toEpochMilli();

@@ -54,8 +54,8 @@ final class MaintenanceStepConflictTest {
                 assertThat(skipped.topic()).isEqualTo("orders");
                 assertThat(skipped.partition()).isEqualTo(ConcurrentChangeEnvironment.CONTESTED);
             });
-            // The concurrent change can also make maintenance skip steps that run before the step under test. So check
-            // only the last skipped step.
+            // The step under test is the last one that maintenance skips. The same conflict may also make it skip
+            // earlier steps.
             assertThat(report.skipped())
                     .as(where)
                     .last()
@@ -149,8 +149,8 @@ final class MaintenanceStepConflictTest {
     }
 
     /**
-     * Returns the fields of the head that a skipped maintenance step must not change. Omits {@code objectCutoffMs},
-     * because the sweep may change that field in the same maintenance run.
+     * Returns the fields of the head that a skipped maintenance step must not change. Omits {@code objectCutoffMs}
+     * (appends of older objects fail), because the sweep may raise that time in the same maintenance run.
      */
     private static List<Object> withoutObjectCutoff(PartitionHead head) {
         return List.of(head.offsets(), head.timeIndex(), head.tail(), head.producers(), head.sizeBytes());

@@ -229,9 +229,9 @@ final class MoveIdleProducersOutOfHeadStepTest {
      */
     @Test
     void delayedAppendIsRejectedAfterItsTransactionHasEnded() {
-        // Make every append time out, and hold it back to apply it later. After each timeout, Tidemark sends another
-        // head update that cancels the append, and then retries. Those updates must succeed, so hold back only the 1st,
-        // 3rd, 5th, ... update.
+        // Tidemark alternates between two head updates here: an attempt to append, and an update that cancels the
+        // attempt after its timeout. Delay only the attempts (updates 1, 3, 5, ...). They reach the store at the end of
+        // this test.
         AtomicInteger updates = new AtomicInteger();
         FaultInjector faults = new FaultInjector()
                 .loseIf(call -> call.isHeadUpdate() && updates.getAndIncrement() % 2 == 0

@@ -83,7 +83,7 @@ final class PartitionWithWorkStaysQueuedTest {
     }
 
     @Test
-    void dailySweepRequeuesPartitionThatStillNeedsCleanup() {
+    void dailySweepRequeuesPartitionThatStillStoresDeletedRecords() {
         Topic topic = merged();
         deleteBefore(topic, 20);
         deleteDueEntries(env, topic.partition(0));

@@ -114,7 +114,7 @@ final class PurgeAndSweepRunnerTest {
 
     /**
      * A new topic gets a record after the sweep has listed the objects in use. The sweep must not delete the record's
-     * object. The parameters say how many hours the clocks of the sweep and the writer are ahead.
+     * object. The parameters say by how many hours the sweep's clock and the writer's clock are wrong.
      */
     @ParameterizedTest
     @CsvSource({"24, 0", "-24, 0", "0, 24", "0, -24", "24, -24"})
@@ -162,7 +162,7 @@ final class PurgeAndSweepRunnerTest {
     }
 
     @Test
-    void cleanupKeepsATopicBeingCreatedDespiteClockSkew() {
+    void purgeDoesNotDeleteAHalfCreatedTopicEvenIfItsClockIsAhead() {
         TopicName name = new TopicName("new");
         MaintenanceRunner ahead = new MaintenanceRunner(env.objects(), env.items(), withClockAhead(24));
         FaultInjector creation = new FaultInjector()

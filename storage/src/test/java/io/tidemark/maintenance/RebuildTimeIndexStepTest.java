@@ -59,8 +59,8 @@ final class RebuildTimeIndexStepTest {
     private static MaintenanceStepResult runWithTimeFor(LogWithStoreCallCounter log, int parts) {
         Instant end = log.env.now().plusSeconds(1);
         int[] readings = {0};
-        // The rebuild reads the clock once at its start, and once before each page. This clock stands still for the
-        // start and the given number of pages. After that, it returns the deadline.
+        // The rebuild reads the clock once at its start, and once before each page. So this clock returns the current
+        // time for the first parts + 1 reads, and then returns the deadline.
         Clock clock = clock(() -> readings[0]++ > parts ? end : log.env.now());
         MaintenanceStepInput job =
                 new MaintenanceStepInput(log.env.topic, log.env.partition, log.head(), log.env.now(), end);
@@ -124,8 +124,8 @@ final class RebuildTimeIndexStepTest {
      * Deleting the record with the largest timestamp triggers a rebuild of the time index. During that rebuild, this
      * test also deletes the record with the next largest timestamp. That requires a second rebuild.
      *
-     * <p>Maintenance detects this by reading the deleted record's page. So the second rebuild must start before that
-     * page is removed from the store.
+     * <p>Maintenance notices the second deletion only while that record's page is still stored. So the second rebuild
+     * must start before the REMOVE step deletes the page.
      */
     @Test
     void timeIndexIsRebuiltAgainIfRecordsAreDeletedDuringRebuild() {
@@ -153,9 +153,8 @@ final class RebuildTimeIndexStepTest {
     }
 
     /**
-     * Deleting the record with the largest timestamp normally triggers a rebuild of the time index. Deleting all
-     * records needs no rebuild. That deletion resets the largest timestamp in the head, so new pages get index entries
-     * again.
+     * Deleting the record with the largest timestamp normally triggers a rebuild, because later pages have no index
+     * entries. After all records are deleted, no such pages remain, so no rebuild is needed.
      */
     @Test
     void deletingAllRecordsCausesNoTimeIndexRebuild() {
@@ -224,8 +223,8 @@ final class RebuildTimeIndexStepTest {
         LogWithStoreCallCounter log = logWithLargestTimestampFirst();
         log.moveLogStart(1);
         int runs = 0;
-        // Each attempt times out after three pages. The next attempt resumes at the last index entry, which points to
-        // the third page. So it reads only two new pages.
+        // Each attempt times out after reading three pages. The next attempt begins by reading the last of them again,
+        // so it advances by only two pages.
         while (runWithTimeFor(log, 3) instanceof MaintenanceStepResult.Unfinished) {
             runs++;
             assertThat(runs).isLessThan(PARTS);
@@ -284,8 +283,7 @@ final class RebuildTimeIndexStepTest {
 
     /**
      * A rebuild is interrupted, and then all records are deleted. The next rebuild must ignore the entries that the
-     * first one wrote. The index lists only pages with a new largest timestamp, so these entries could keep new pages
-     * out.
+     * first one wrote. Otherwise it would index only new pages whose timestamps exceed those of the deleted records.
      */
     @Test
     void interruptedTimeIndexRebuildRestartsIfAllRecordsWereDeleted() {

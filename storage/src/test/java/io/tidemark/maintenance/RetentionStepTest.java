@@ -99,7 +99,7 @@ final class RetentionStepTest {
     }
 
     @Test
-    void wrongLogSizeIsCorrectedOnlyOnceByTwoConcurrentRetentionRuns() {
+    void twoConcurrentRetentionRunsDoNotCorrectTheStoredLogSizeTwice() {
         append(KEPT);
         increaseSizeInHead(10_000);
         MaintenanceStepInput seen = job();

@@ -104,7 +104,7 @@ final class TimeIndexEntryMergerTest {
     }
 
     @Test
-    void mergingKeepsOldTimeIndexEntriesAfterAWriteConflict() {
+    void timeIndexEntriesAreNotMergedIfTheLastOneChangesConcurrently() {
         TimeIndexEntry changed = new TimeIndexEntry(
                 LogWithStoreCallCounter.timestampMs(LAST),
                 LogWithStoreCallCounter.begin(1),
@@ -125,8 +125,8 @@ final class TimeIndexEntryMergerTest {
     }
 
     /**
-     * The log has 300 pages with rising timestamps. Three more pages are merged, and the first of them has a very old
-     * timestamp. So their time range covers almost all index entries. The merge must still read only a few entries.
+     * Merges three pages at the end of a long log. One has a very old timestamp, and two have the newest timestamps.
+     * Almost all 300 index entries lie between these timestamps, but the merge must read only a few entries.
      */
     @Test
     void mergingPagesDoesNotScanTheWholeTimeIndex() {

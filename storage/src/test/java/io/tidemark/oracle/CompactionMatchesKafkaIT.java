@@ -143,8 +143,8 @@ class CompactionMatchesKafkaIT {
         pair.compactNothing();
         assertThat(pair.left()).hasSize(5);
 
-        // After the commit, Kafka's log cleaner may start at once, before compactBefore() appends the filler. The same
-        // records remain whether it starts early or not.
+        // The commit unblocks Kafka's compaction, which may start before compactBefore() is called. This race does not
+        // change which records remain.
         open.end(pair.topic(), true);
         pair.compactBefore(filler);
 

@@ -132,8 +132,8 @@ final class ComparedCompactedTopic {
     }
 
     /**
-     * Asserts that ListOffsets in Tidemark finds the right record for each timestamp. The Kafka broker may return that
-     * record or none. It picks one segment by its largest timestamp, and never continues in the next segment.
+     * Asserts that ListOffsets in Tidemark finds the right record for each timestamp. The Kafka broker may find the
+     * same record or miss it, because the broker searches only one segment.
      */
     void assertFound(long... timestamps) {
         List<StoredRecord> left = batches(both.compared()).stream()

@@ -83,7 +83,7 @@ class DamagedBatchesMatchKafkaIT {
 
     @Tag("D92")
     @Test
-    void lookupSucceedsIfAnEarlierBatchHasDamagedLength_differsFromKafka() {
+    void lookupCanSkipABatchWithDamagedLengthField_differsFromKafka() {
         String topic = threeBatches(RawBatch.of(300, 200), RawBatch.LENGTH + 3, 5);
         for (long timestamp : new long[] {150, 301}) {
             assertThat(both.broker().listOffset(topic, timestamp))

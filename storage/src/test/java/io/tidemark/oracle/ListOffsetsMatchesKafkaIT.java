@@ -57,7 +57,7 @@ class ListOffsetsMatchesKafkaIT {
 
     @Tag("D02")
     @Test
-    void earliestPendingUploadLookupInEmptyLogReturnsOffsetZero_differsFromKafka() {
+    void firstOffsetNotInTieredStorageIsZeroForEmptyLog_differsFromKafka() {
         String topic = both.topic();
         assertThat(both.broker().listOffset(topic, EARLIEST_PENDING_UPLOAD)).isEqualTo(ListOffsetsOutcome.NO_MATCH);
         assertThat(both.tidemark().listOffset(topic, EARLIEST_PENDING_UPLOAD)).isEqualTo(ListOffsetsOutcome.of(0, -1));
@@ -84,7 +84,7 @@ class ListOffsetsMatchesKafkaIT {
 
     @Tag("D07")
     @Test
-    void partitionListedTwiceInARequestGetsOneErrorPerEntry_differsFromKafka() {
+    void requestWithSamePartitionTwiceGetsTwoErrors_differsFromKafka() {
         String topic = both.topic();
         ListOffsetsOutcome invalid = ListOffsetsOutcome.refused(Errors.INVALID_REQUEST);
         ListOffsetsOutcome unknown = ListOffsetsOutcome.refused(Errors.UNKNOWN_TOPIC_OR_PARTITION);
@@ -99,7 +99,7 @@ class ListOffsetsMatchesKafkaIT {
 
     @Tag("D08")
     @Test
-    void invalidTimestampErrorHasPriorityOverUnknownTopicError() {
+    void lookupChecksTheTimestampBeforeItChecksThatTheTopicExists() {
         assertThat(both.listOffset("nowhere", LATEST))
                 .isEqualTo(ListOffsetsOutcome.refused(Errors.UNKNOWN_TOPIC_OR_PARTITION));
         assertThat(both.listOffset("nowhere", -9)).isEqualTo(ListOffsetsOutcome.refused(Errors.UNSUPPORTED_VERSION));
@@ -147,7 +147,7 @@ class ListOffsetsMatchesKafkaIT {
 
     @Tag("D15")
     @Test
-    void batchMaxTimestampIsCorrectedIfTooLarge() {
+    void produceCorrectsTooLargeMaxTimestampInBatchHeader() {
         String topic = both.topic();
         both.produce(topic, RawBatch.of(100, 200).forged(header -> header.putLong(RawBatch.MAX_TIMESTAMP, 999)));
         assertThat(both.listOffset(topic, 201)).isEqualTo(ListOffsetsOutcome.NO_MATCH);
@@ -158,7 +158,7 @@ class ListOffsetsMatchesKafkaIT {
 
     @Tag("D16")
     @Test
-    void batchMaxTimestampIsCorrectedIfTooSmall() {
+    void produceCorrectsTooSmallMaxTimestampInBatchHeader() {
         String topic = both.topic();
         both.produce(topic, RawBatch.of(500, 600).forged(header -> header.putLong(RawBatch.MAX_TIMESTAMP, 1)));
         assertThat(both.listOffset(topic, 550)).isEqualTo(ListOffsetsOutcome.of(1, 600));

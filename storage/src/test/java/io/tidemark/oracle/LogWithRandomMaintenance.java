@@ -24,9 +24,10 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * Tidemark log that runs random maintenance between requests, to test that maintenance changes no response.
  *
- * <p>The exception is ListOffsets for tiered storage (timestamps -4 to -6, KIP-405). Tidemark reports merged records as
- * tiered, so a merge changes these offsets. This class checks that the local records begin where the tiered records
- * end. Then it returns the response of a log without tiered records.
+ * <p>A merge does change the ListOffsets responses for Kafka's tiered storage (timestamps -4 to -6, KIP-405). Tidemark
+ * reports merged records as "tiered", and all others as "local". For these requests, this class checks that the local
+ * records begin where the tiered records end. It then hides the change from the test: it answers as if nothing was
+ * merged.
  */
 final class LogWithRandomMaintenance implements ComparedLog {
     /** The maintenance steps to choose from at random. The sweep runs separately. */
@@ -45,8 +46,8 @@ final class LogWithRandomMaintenance implements ComparedLog {
     private long objectsSwept;
 
     /**
-     * Creates a Tidemark log on these stores. The clock of maintenance runs ahead, so that new data looks old enough to
-     * be merged or swept.
+     * Creates a Tidemark log on these stores. Maintenance gets clocks that show a future time, so that new data looks
+     * old enough to be merged or swept.
      */
     static LogWithRandomMaintenance over(TestStores stores, ManualClock clock, long seed) {
         MaintenanceRunner late = maintenance(stores, Clock.offset(clock, Duration.ofDays(2)), seed);

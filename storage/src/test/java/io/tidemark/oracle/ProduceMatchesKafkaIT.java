@@ -59,7 +59,7 @@ class ProduceMatchesKafkaIT {
 
     @Tag("D42")
     @Test
-    void batchWithWrongLeaderEpochOrTrailingBytesIsAccepted() {
+    void produceIgnoresLeaderEpochOfBatchAndAFewExtraBytesAfterIt() {
         String topic = both.topic();
         Bytes sent = RawBatch.of(1).damaged(batch -> batch.putInt(RawBatch.LEADER_EPOCH, 77));
         accepts(topic, sent, 0);
@@ -71,7 +71,7 @@ class ProduceMatchesKafkaIT {
     }
 
     @Test
-    void batchFollowedByASecondBatchOfOnlyZerosIsRejectedAsCorrupt() {
+    void batchFollowedByEightyZeroBytesIsRejectedAsCorrupt() {
         Bytes sent = Bytes.concat(List.of(RawBatch.of(2).bytes(), Bytes.wrap(new byte[80])));
         rejects(both.topic(), sent, Errors.CORRUPT_MESSAGE);
     }
@@ -138,7 +138,7 @@ class ProduceMatchesKafkaIT {
 
     @Tag("D22")
     @Test
-    void batchWithLogAppendTimeBitIsRejectedOnLogAppendTimeTopic() {
+    void batchMarkedAsLogAppendTimeByClientIsRejectedEvenOnLogAppendTimeTopic() {
         String topic = both.topic("message.timestamp.type", "LogAppendTime");
         Bytes sent = withAttributes(RawBatch.of(1, 2), RawBatch.LOG_APPEND_TIME_BIT);
         assertThat(both.produce(topic, sent))
@@ -278,7 +278,7 @@ class ProduceMatchesKafkaIT {
     }
 
     @Test
-    void negativeTimestampIsRejectedIfBatchMustBeRecompressed_differsFromKafka() {
+    void recompressingNegativeTimestampGivesInvalidTimestampError_differsFromKafka() {
         String topic = both.topic("compression.type", "gzip");
         Bytes sent = RawBatch.of(-5).bytes();
         assertThat(both.broker().produce(topic, sent).error()).isEqualTo(Errors.UNKNOWN_SERVER_ERROR);

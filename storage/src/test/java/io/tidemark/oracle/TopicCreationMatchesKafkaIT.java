@@ -113,7 +113,7 @@ class TopicCreationMatchesKafkaIT {
 
     @Tag("D93")
     @Test
-    void partitionCountMustBePositiveOrMinusOne() {
+    void partitionCountMustBePositiveOrMinusOneForTheDefault() {
         assertThat(both.createTopic("no-partitions", 0, Map.of())).isEqualTo(Errors.INVALID_PARTITIONS);
         assertThat(both.createTopic("no-partitions", -2, Map.of())).isEqualTo(Errors.INVALID_PARTITIONS);
         assertThat(both.createTopic("default-partitions", -1, Map.of())).isEqualTo(Errors.NONE);

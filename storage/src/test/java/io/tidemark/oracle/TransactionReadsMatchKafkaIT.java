@@ -69,7 +69,7 @@ class TransactionReadsMatchKafkaIT {
 
     @Tag("D35")
     @Test
-    void readCommittedListOffsetsFindsAbortedRecordsAndMarkers() {
+    void readCommittedTimeLookupDoesNotSkipAbortedRecordsOrMarkers() {
         String topic = openTransactionBetweenPlainBatches();
         long markerMs = both.end(topic, false);
         assertThat(both.listCommitted(topic, 150)).isEqualTo(ListOffsetsOutcome.of(1, 200));
@@ -108,7 +108,7 @@ class TransactionReadsMatchKafkaIT {
     }
 
     @Test
-    void deletingPartOfAnOpenTransactionAdvancesLastStableOffset_differsFromKafka() {
+    void deletingPartOfOpenTransactionMovesStableOffsetToLogStart_differsFromKafka() {
         String topic = both.topic();
         both.begin();
         both.append(topic, RawBatch.of(100));

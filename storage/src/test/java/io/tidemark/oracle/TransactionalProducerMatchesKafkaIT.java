@@ -50,7 +50,7 @@ class TransactionalProducerMatchesKafkaIT {
 
     @Tag("D68")
     @Test
-    void initProducerIdReturnsANewIdOrRejectsInvalidParameters() {
+    void initProducerIdReturnsANewIdOnlyIfItsParametersAreValid() {
         answers("new id, epoch 0", side -> side.describe(init(side, Optional.empty(), 0, NONE, NONE)));
         answers("new id, epoch 0", side -> side.describe(init(side, Optional.empty(), TIMEOUT_MS, NONE, NONE)));
         answers("INVALID_TRANSACTION_TIMEOUT", side -> side.describe(init(side, Optional.of(id), 0, NONE, NONE)));
@@ -80,7 +80,7 @@ class TransactionalProducerMatchesKafkaIT {
     }
 
     @Test
-    void initProducerIdWithPreviousEpochAfterCommitReturnsTheCurrentEpoch() {
+    void initProducerIdWithEpochOfCommittedTransactionDoesNotRaiseTheEpochAgain() {
         begins("new id, epoch 0");
         sends(Errors.NONE, 0, 0);
         ends("same id, epoch 1", 0, true);
@@ -112,8 +112,8 @@ class TransactionalProducerMatchesKafkaIT {
         sends(Errors.NONE, 0, 0);
         ends("same id, epoch 1", 0, true);
         // The broker rejects the old epoch 0 only after it has finished the commit in the background. The next line
-        // waits for that: sends() retries while the response is CONCURRENT_TRANSACTIONS. Its batch has a wrong sequence
-        // number, so it is not stored.
+        // only waits for that, because sends() retries while the response is CONCURRENT_TRANSACTIONS. The line uses a
+        // wrong sequence number, so that nothing is stored.
         sends(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, 1, 2);
         sends(Errors.INVALID_PRODUCER_EPOCH, 0, 2);
         sends(Errors.NONE, 1, 0);
@@ -155,7 +155,7 @@ class TransactionalProducerMatchesKafkaIT {
     }
 
     @Test
-    void firstBatchWithWrongEpochAndSequenceGetsSequenceError_differsFromKafka() {
+    void sequenceIsCheckedBeforeEpochInFirstBatchOfTransaction_differsFromKafka() {
         begins("new id, epoch 0");
         differ(
                 "INVALID_PRODUCER_EPOCH",

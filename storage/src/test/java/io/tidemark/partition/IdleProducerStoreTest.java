@@ -90,8 +90,9 @@ final class IdleProducerStoreTest {
     }
 
     /**
-     * Appends use the head's {@code offloadedBelow} to detect stale producer state, so this offset must never decrease.
-     * Here another process raises it to 100 during a slow move of producer state. It must stay at 100.
+     * The head field {@code offloadedBelow} tells appends that a producer's state has moved (see
+     * {@link IdleProducerStore}), so it must never decrease. Here another process raises it to 100 during a slow move
+     * of producer state. It must stay at 100.
      */
     @Test
     void slowMoveOfProducerStateDoesNotDecreaseTheOffloadedBelowField() {

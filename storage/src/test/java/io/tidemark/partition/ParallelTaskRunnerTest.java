@@ -48,8 +48,8 @@ final class ParallelTaskRunnerTest {
     }
 
     /**
-     * The 7 calls run in groups of 3, one group after the other. The calling thread runs one call of each group itself.
-     * So the executor has received 2 tasks during the first group, and 4 from the second group on.
+     * The 7 calls run in groups of 3, 3 and 1, one group after the other. The calling thread keeps one call of each
+     * group, so the executor gets 2, 2 and 0 tasks. Each call records how many tasks the executor has got so far.
      */
     @Test
     void callsAboveTheConcurrencyLimitWaitForEarlierCalls() {

@@ -144,7 +144,7 @@ final class TailSealerTest {
     }
 
     @Test
-    void sealReusesPageOfACrashedSealEvenIfItHasMoreBatchesThanExpected() {
+    void sealReusesPageOfACrashedSealEvenIfThePageHasNewerBatches() {
         append(300);
         PartitionHead shorter = env.head(0);
         append(100);
@@ -221,7 +221,7 @@ final class TailSealerTest {
     }
 
     @Test
-    void headKeepsItsMaxTimestampIfOnlyPartOfAPageIsDeleted() {
+    void deletingOnlyPartOfAPageDoesNotResetTheMaxTimestampInTheHead() {
         append(900);
         append(500);
         PartitionHead seen = env.head(0);

@@ -94,7 +94,7 @@ final class AppendDecisionTest {
     }
 
     @Test
-    void newProducerNeedsNoExtraReadIfNoProducerWasMovedOutOfTheHead() {
+    void newProducerIsAcceptedWithoutStoreReadIfNoProducerWasMovedOutOfTheHead() {
         assertThat(change(decide(head(Map.of()), batch(0, 40))).before()).isEmpty();
     }
 
@@ -114,8 +114,7 @@ final class AppendDecisionTest {
         PartitionHead head = head(Map.of());
         PendingBatch batch = transactional(0, 0);
         batch.transactionConfirmed(TRANSACTION, head, ARRIVED);
-        // Simulate that the transaction may have ended after the confirmation. The sign for that is a changed fencing
-        // counter in the head: here 1 instead of 0.
+        // Ending a transaction can increment the head's fencing counter. Simulate that: the counter is now 1, not 0.
         PartitionHead fenced = new PartitionHead(
                 head.offsets(),
                 head.tail(),
@@ -165,7 +164,7 @@ final class AppendDecisionTest {
     }
 
     @Test
-    void newProducerMustWaitForRoomIfTheHeadHasReachedItsProducerLimit() {
+    void newProducerRequiresMovingIdleProducersOutOfAFullHead() {
         Map<Long, ProducerState> producers = new HashMap<>();
         for (long id = 1_000; id < 1_000 + AppendDecision.MAX_PRODUCERS; id++) {
             producers.put(id, KNOWN);

@@ -216,7 +216,7 @@ final class AppendRecordsTest {
     }
 
     @Test
-    void requestWithTimestampBelowMinusOneOrTransactionalIdButNoProducerIsInvalid() {
+    void timestampBelowMinusOneThrowsAndTransactionalIdWithoutProducerThrows() {
         assertThatIllegalArgumentException().isThrownBy(() -> to(0, "before the epoch", -2));
         assertThat(to(0, "no time", -1).record().timestampMs()).isEqualTo(-1);
         assertThatIllegalArgumentException()

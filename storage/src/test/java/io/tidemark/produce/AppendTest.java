@@ -124,7 +124,7 @@ final class AppendTest {
     }
 
     @Test
-    void appendFailsIfItsObjectKeyIsAlreadyTaken() {
+    void appendFailsIfAnotherObjectAlreadyHasTheKeyOfItsUpload() {
         StoreInterceptor gate = new FaultInjector().beforeEach((call, number) -> {
             if (call.kind() == CallType.PUT_OBJECT) {
                 assertThat(env.objects().putIfAbsent(call.key(), Bytes.utf8("another's")))

@@ -209,7 +209,7 @@ final class GroupCommitAppenderTest {
     }
 
     @Test
-    void transactionInAGroupCommitStartsAtTheOffsetOfItsFirstBatch() throws InterruptedException {
+    void groupCommitStoresTheCorrectFirstOffsetOfATransaction() throws InterruptedException {
         ProducerEpoch producer =
                 value(process.initProducer(InitProducerIdParameters.begin(Optional.of("t"), Duration.ofMinutes(1))));
         Bytes first = transactional(idAndSequence(producer.producerId(), producer.epoch(), 0), "c", 5);

@@ -121,7 +121,7 @@ final class LostAppendReplyResolverTest {
     }
 
     @Test
-    void batchCountsAsNotAppendedIfTopicIsDeleted() {
+    void resolverReportsNotAppendedIfTheTopicWasDeleted() {
         value(env.process().topics().delete(TopicEnvironment.TOPIC));
 
         assertThat(find(0)).isEqualTo(new Result.NotAppended());
@@ -164,7 +164,7 @@ final class LostAppendReplyResolverTest {
         }
     }
 
-    /** Stores a page with one batch that has one record. */
+    /** Stores a page with one batch that has one record. The "+ 2" makes its object id differ from {@link #own}. */
     private void putPage(long baseOffset) {
         BatchReferencePage page = new BatchReferencePage(baseOffset, List.of(reference(baseOffset + 2)));
         env.items().put(BatchReferencePage.key(partition, baseOffset), page.encode(), List.of());

@@ -62,8 +62,8 @@ final class LostReplyTest {
 
     @Test
     void timedOutAppendIsCancelledBeforeItIsRetried() {
-        // An append that timed out could still take effect later. So Tidemark cancels it with another head update,
-        // called "fence" below. The fence increments a counter that the append requires to be unchanged.
+        // Each assertion counts the head updates of one append. An append that timed out could still take effect later.
+        // So Tidemark first sends a "fence": a head update that makes all appends in flight fail.
         for (Bytes batch : List.of(PLAIN, IDEMPOTENT)) {
             assertThat(updates(batch, Loss.NO_EFFECT)).as("append, retry").isEqualTo(2);
             assertThat(updates(batch, Loss.LOST_REPLY))

@@ -23,7 +23,7 @@ final class ProducerBatchOrderEnforcerTest {
     }
 
     @Test
-    void batchCanBeAppendedIfItsProducersPreviousBatchFailsWithoutRetry() {
+    void nextBatchCanBeAppendedAfterANonRetriableError() {
         failWithoutRetry(first);
 
         assertThat(canBeAppended(second)).isTrue();

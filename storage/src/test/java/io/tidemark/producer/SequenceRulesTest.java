@@ -36,7 +36,7 @@ final class SequenceRulesTest {
     }
 
     @Test
-    void appendKeepsAllEarlierBatchesInProducerStateIfThereAreFewerThanFive() {
+    void producerStateWithFewerThanFiveBatchesKeepsAllOfThemOnAppend() {
         ProducerState two = new ProducerState((short) 4, 22, 1, FIVE.batches().subList(0, 2));
 
         assertThat(decide(two, 4, 22, 1)).isEqualTo(new Verdict.Next(two.batches(), 23));

@@ -42,7 +42,7 @@ final class TransactionalBatchRulesTest {
         "true,  4/0, true,  3, CONCURRENT_TRANSACTIONS",
         "true,  4/0, false, 3, INVALID_TXN_STATE",
     })
-    void epochSequenceAndOpenTransactionDecideWhetherABatchIsAccepted(
+    void batchIsAcceptedOnlyIfItFitsTheEpochSequenceAndOpenTransaction(
             boolean isKnown, String sent, boolean transactional, String open, String outcome) {
         Optional<ProducerState> known = isKnown
                 ? Optional.of(new ProducerState((short) 3, 10, 5, List.of(new Batch(2, 40))))

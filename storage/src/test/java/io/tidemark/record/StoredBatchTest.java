@@ -105,7 +105,7 @@ class StoredBatchTest {
     }
 
     @Test
-    void onlyExplicitVerificationDetectsAWrongChecksum() {
+    void wrongChecksumIsDetectedByVerifyingButNotByParsing() {
         StoredBatch damaged = StoredBatch.at(
                 0,
                 HandmadeBatchBuilder.of(HandmadeBatchBuilder.at(RAW, 100).build())

@@ -19,7 +19,7 @@ final class FaultInjectorTest {
     private int applied;
 
     @Test
-    void someWritesAreAppliedAlthoughTheInjectorReportsAFailure() {
+    void injectedWriteFailureWithUnknownEffectStillAppliesTheWrite() {
         Map<Effect, Integer> lost = call(WRITE, CALLS);
 
         int notSent = lost.getOrDefault(Effect.NONE, 0);
@@ -31,7 +31,7 @@ final class FaultInjectorTest {
     }
 
     @Test
-    void injectedReadFailureAlwaysReportsThatNoDataWasChanged() {
+    void injectedReadFailureIsAlwaysReportedAsSafeToRetry() {
         assertThat(call(READ, CALLS)).containsOnlyKeys(Effect.NONE);
     }
 

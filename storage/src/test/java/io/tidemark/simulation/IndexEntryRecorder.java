@@ -29,8 +29,10 @@ public final class IndexEntryRecorder extends ForwardingItemStore {
     }
 
     /**
-     * Checks each time-index entry that was ever written for the partition, and returns their number. An entry states a
-     * maximum timestamp for a range of offsets. No batch in that range may exceed it.
+     * Checks all time-index entries that were ever written for the partition. Each entry states a maximum timestamp for
+     * a range of offsets. No batch in that range may have a larger timestamp.
+     *
+     * @return the number of checked entries
      */
     public int assertAllTrue(PartitionId partition) {
         StoredPartition log = StoredPartition.read(items, partition);

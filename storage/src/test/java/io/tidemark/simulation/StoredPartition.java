@@ -18,7 +18,9 @@ import java.util.Optional;
 
 /**
  * Snapshot of a partition, for assertions. Contains the head, all batch references, and the index for lookups by
- * timestamp. {@link #read} fails if a page is missing, so call it before maintenance deletes old pages.
+ * timestamp.
+ *
+ * <p>{@link #read} needs all pages from offset 0 on. So call it before maintenance deletes any page.
  */
 public record StoredPartition(
         PartitionHead head, List<BatchReferenceWithOffset> batches, List<TimeIndexEntry> entries) {

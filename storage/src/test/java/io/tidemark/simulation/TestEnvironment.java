@@ -196,7 +196,10 @@ public class TestEnvironment {
         return result;
     }
 
-    /** Fetches through a new simulated process. Its caches are empty, so the response shows what is really stored. */
+    /**
+     * Fetches batches with READ_UNCOMMITTED. Uses a new Tidemark instance with empty caches, so the response shows what
+     * is really stored.
+     */
     public final FetchedBatches fetch(TopicPartition partition, long offset, int sizeBytes) {
         return (FetchedBatches) fetch(process(), partition, offset, sizeBytes, IsolationLevel.READ_UNCOMMITTED);
     }

@@ -124,7 +124,7 @@ interface ItemConditionContract extends ItemStoreTestMethods {
     }
 
     @Test
-    default void updateWithFalseConditionReturnsConditionFailedEvenIfAnActionIsInvalid() {
+    default void falseConditionIsReportedEvenIfTheUpdateAddsANumberToAList() {
         given(key("i"), SAMPLE);
         ItemUpdate misfit = ItemUpdate.builder()
                 .when(absent(AttributePath.of("n")))

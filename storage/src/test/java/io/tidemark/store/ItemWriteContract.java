@@ -48,7 +48,7 @@ interface ItemWriteContract extends ItemStoreTestMethods {
     }
 
     @Test
-    default void differentKeysWithTheSameConcatenatedTextStoreSeparateItems() {
+    default void keysThatDifferOnlyInWhereTheSortKeyBeginsStoreSeparateItems() {
         ItemKey left = new ItemKey(partition() + "a", "b");
         ItemKey right = new ItemKey(partition(), "ab");
         given(left, item(Map.of("n", ItemValue.of(1))));

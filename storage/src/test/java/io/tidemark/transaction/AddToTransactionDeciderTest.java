@@ -75,7 +75,7 @@ final class AddToTransactionDeciderTest {
         "Ongoing,        7, 4, 0, INVALID_PRODUCER_EPOCH",
         "Ongoing,        8, 5, 0, INVALID_PRODUCER_ID_MAPPING",
     })
-    void olderClientMayWriteOnlyToPartitionsThatItAddedToItsTransaction(
+    void olderClientCanWriteOnlyToPartitionsOfItsOpenTransaction(
             String state, long id, int epoch, int partition, String decision) {
         assertThat(summary(AddToTransactionDecider.verify(
                         ID,

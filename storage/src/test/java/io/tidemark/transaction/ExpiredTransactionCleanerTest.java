@@ -202,7 +202,7 @@ final class ExpiredTransactionCleanerTest {
     }
 
     @Test
-    void timedOutTransactionIsAbortedEvenIfItsCheckWasScheduledTooLate() {
+    void sweepReschedulesATimeoutCheckThatIsDueLongAfterTheTimeout() {
         TestTransactionalProducer dead = TestTransactionalProducer.started(process);
         value(dead.send(0, "a"));
         queued().forEach(entry -> env.items().delete(entry.key(), List.of()));

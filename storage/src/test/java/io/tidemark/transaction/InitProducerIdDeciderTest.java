@@ -102,7 +102,7 @@ final class InitProducerIdDeciderTest {
     }
 
     @Test
-    void previousEpochIsStoredOnlyIfTheInitProducerIdRequestContainsIt() {
+    void initProducerIdRemembersTheOldEpochOnlyIfTheProducerSendsIt() {
         TransactionItem started = written(InitProducerIdDecider.decide(
                 ID, newProducer(), Optional.of(item(TransactionItemSamples.empty())), NO_NEW_PRODUCER_ID, NOW));
         TransactionItem continued = written(InitProducerIdDecider.decide(

@@ -72,7 +72,8 @@ final class OlderClientTest {
         FaultInjector slow = new FaultInjector();
         OlderTransactionalProducer onSlowServer = client.on(env.process(slow));
         onSlowServer.sendIn(0, "a");
-        // The client gives up and continues on another server. The slow server does not notice this.
+        // While the server handles the commit, the client gives up waiting. It commits on another server, and begins
+        // its next transaction there. Only then does the first server try to store its commit.
         slow.beforeFirst(StoreCall::isWrite, () -> {
             value(client.end(true));
             client.sendIn(1, "b");

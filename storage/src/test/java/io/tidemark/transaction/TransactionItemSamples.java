@@ -67,8 +67,9 @@ final class TransactionItemSamples {
     }
 
     /**
-     * Returns the transaction state with this name. All names are Kafka's, except {@code Empty+}. That is {@code Empty}
-     * with the producer's previous epoch, which is kept to recognize a retry of InitProducerId.
+     * Returns the transaction state with this Kafka name. The extra name {@code Empty+} means an {@code Empty} state
+     * that also stores the producer's previous epoch. The coordinator needs that epoch to recognize a retry of
+     * InitProducerId.
      */
     static TransactionState named(String name) {
         return switch (name) {

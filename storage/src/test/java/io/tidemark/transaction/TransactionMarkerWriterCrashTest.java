@@ -33,10 +33,10 @@ final class TransactionMarkerWriterCrashTest {
     private static final ProducerEpoch OPEN = transaction(8, 0);
 
     /**
-     * Returns each combination of store failure and result (commit or abort), for a tail of 3 batches.
+     * Returns the test cases: each kind of store failure, with commit and with abort, for a tail of 3 batches.
      *
-     * <p>LOST_REPLY and LATE also run with a full tail, which has no room for the marker. The other failures do not,
-     * because filling the tail is slow.
+     * <p>A full tail, which has no room for the marker, is slow to set up. So it is tested only with two kinds of
+     * failure: a lost response and a late request.
      */
     static Stream<Arguments> ways() {
         return Stream.of(Loss.values())

@@ -130,7 +130,7 @@ final class TransactionMarkerWriterTest {
     }
 
     @Test
-    void transactionThatEndsDuringItsFirstAppendMakesTheAppendFail() {
+    void firstAppendOfATransactionFailsIfTheTransactionEndsMeanwhile() {
         for (boolean committed : List.of(true, false)) {
             TopicEnvironment fresh = TopicEnvironment.inMemory(1);
             AtomicBoolean ended = new AtomicBoolean();
@@ -152,7 +152,7 @@ final class TransactionMarkerWriterTest {
     }
 
     @Test
-    void transactionThatCommitsDuringItsSecondAppendMakesTheAppendFail() {
+    void appendToAnOpenTransactionFailsIfTheTransactionCommitsMeanwhile() {
         value(process.write(0, FIRST, 0));
         FaultInjector faults = new FaultInjector().beforeFirst(StoreCall::isHeadUpdate, () -> end(env, true));
         TransactionWritingProcess overtaken = new TransactionWritingProcess(env, faults);
@@ -163,7 +163,7 @@ final class TransactionMarkerWriterTest {
     }
 
     @Test
-    void abortedTransactionIsStoredWithTheLastStableOffsetAfterItsAbort() {
+    void abortStoresTheNewLastStableOffsetWithTheAbortedTransaction() {
         ProducerEpoch third = transaction(9, 0);
         value(process.write(0, FIRST, 0)); // offset 0
         value(process.write(0, OTHER, 0)); // offset 1
@@ -196,7 +196,7 @@ final class TransactionMarkerWriterTest {
     }
 
     @Test
-    void tailIsSealedIfAMarkerBecomesItsSixteenthEntry() {
+    void tailIsSealedIfACommitMarkerMakesItReachTheSealingThreshold() {
         for (int i = 0; i < 15; i++) {
             value(process.write(0, FIRST, i));
         }

@@ -20,7 +20,7 @@ import java.util.function.Consumer;
  * Lambda handler that starts sending a partition's new records to subscribers.
  *
  * <p>DynamoDB Streams invokes this handler when the item with a partition's state (the head) changes. A schedule also
- * invokes it every minute. These runs restart deliveries that crashed or never started, and retry failed ones.
+ * invokes it every minute. A scheduled run restarts deliveries that crashed, failed or never started.
  */
 @Named(DeliveryTriggerHandler.NAME)
 public final class DeliveryTriggerHandler implements RequestHandler<Map<String, Object>, Map<String, Object>> {

@@ -6,7 +6,8 @@ import java.util.List;
  * Settings for subscriptions on AWS. A subscription sends the records of a topic to a user's Lambda function.
  *
  * @param allowed the ARNs of the functions that subscriptions may call, without a version or an alias
- * @param maxPartitions limit on the sum of the partition counts of all subscriptions
+ * @param maxPartitions limit on the total number of subscribed partitions. For example, two subscriptions to a topic
+ *     with 3 partitions count as 6.
  * @param deliverFunction the name and alias of Tidemark's own Lambda function that sends the records; empty if the
  *     deployment has none
  * @param clusterId the id of the cluster; the user's function gets it in the event field {@code bootstrapServers}

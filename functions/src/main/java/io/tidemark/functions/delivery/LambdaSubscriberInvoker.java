@@ -51,8 +51,8 @@ public final class LambdaSubscriberInvoker implements SubscriberInvoker, AutoClo
     /**
      * Returns a config that allows the subscriber functions in {@code settings}, and invokes them on AWS Lambda.
      *
-     * @param needsLambdaClient whether this process invokes other Lambda functions. If false, the config only checks
-     *     whether subscriptions are allowed, and invokes nothing.
+     * @param needsLambdaClient whether this process invokes other Lambda functions. If false, the config invokes
+     *     nothing; it is only used to validate subscriptions.
      */
     public static SubscriberInvocationConfig access(DeliverySettings settings, boolean needsLambdaClient) {
         Function<String, Optional<String>> refusal = SubscriberInvocationConfig.onlyListed(settings.allowed());
@@ -86,8 +86,8 @@ public final class LambdaSubscriberInvoker implements SubscriberInvoker, AutoClo
             }
             return LambdaKafkaEventCodec.answer(body, records);
         } catch (LambdaException e) {
-            // After status 500 from Lambda, the subscriber function may be running. Any other error status means that
-            // the function did not start, for example because it is throttled or missing.
+            // Status 500 is an internal error of Lambda, so the subscriber function may have started. Any other error
+            // status means that the function did not start, for example because it is throttled or missing.
             return new Answer.Unavailable(String.valueOf(e.getMessage()), e.statusCode() == 500);
         } catch (SdkClientException e) {
             return isReadTimeout(e)

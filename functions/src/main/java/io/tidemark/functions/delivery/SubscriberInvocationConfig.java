@@ -14,7 +14,8 @@ import java.util.function.Function;
  * receives the records of a topic.
  *
  * @param refusal validates a function's ARN or URL, and returns an error message if the function is not allowed
- * @param maxPartitions limit on the sum of the partition counts of all subscriptions
+ * @param maxPartitions limit on the total number of subscribed partitions. For example, two subscriptions to a topic
+ *     with 3 partitions count as 6.
  * @param start starts sending the records of one partition to a subscriber function, and does not wait for the result
  */
 public record SubscriberInvocationConfig(
@@ -22,7 +23,10 @@ public record SubscriberInvocationConfig(
         int maxPartitions,
         SubscriberInvoker invoker,
         Consumer<SubscriptionAndPartition> start) {
-    /** Config for a process that invokes no subscriber functions. Users can still create subscriptions for any ARN. */
+    /**
+     * Config for a process that invokes no subscriber functions. It accepts subscriptions for any ARN, but never
+     * delivers records to them.
+     */
     public static final SubscriberInvocationConfig NONE = new SubscriberInvocationConfig(
             function -> function.startsWith("arn:")
                     ? Optional.empty()

@@ -65,10 +65,10 @@ final class ApiRequestReader {
     }
 
     /**
-     * Returns the percent-decoded segments of the path.
+     * Splits the path at its slashes, and returns the percent-decoded parts.
      *
-     * <p>If API Gateway matched a route, the path is already decoded. Do not decode it again. Otherwise it could match
-     * another route, for which the caller has no permission.
+     * <p>If API Gateway matched a route, it has already decoded the path. A second decoding could change the path to
+     * that of another route, for which the caller has no permission.
      */
     private static List<String> segments(APIGatewayV2HTTPEvent event) {
         String path = Optional.ofNullable(event.getRawPath()).orElse("");

@@ -64,8 +64,8 @@ public final class JsonLogFormatter extends ExtFormatter {
     }
 
     /**
-     * Adds the request id and the function to a log line. If the operation, topic and partition are known, adds them
-     * too.
+     * Adds the request id, the handler name and the cold start flag to a log line. Also adds the operation, topic and
+     * partition, if they are known.
      */
     static void putSubject(ObjectNode line, FunctionInvocation invocation) {
         line.put("request_id", invocation.requestId());

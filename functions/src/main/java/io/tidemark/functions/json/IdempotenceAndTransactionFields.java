@@ -115,8 +115,8 @@ public record IdempotenceAndTransactionFields(
     /**
      * Reads a number from the request body or from a header. Returns empty if it is in neither.
      *
-     * @param min the smallest allowed value, such as {@code Short.MIN_VALUE}. The largest allowed value is the matching
-     *     {@code MAX_VALUE}, which equals {@code ~min}.
+     * @param min the smallest allowed value. It also sets the largest one: for example, {@code Short.MIN_VALUE} allows
+     *     values up to {@code Short.MAX_VALUE}.
      */
     private static Optional<Long> number(
             ApiRequest request, JsonFieldReader body, String field, String header, long min) {

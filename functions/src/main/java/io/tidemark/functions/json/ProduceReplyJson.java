@@ -22,8 +22,8 @@ public final class ProduceReplyJson {
     }
 
     /**
-     * Returns the response to a request with a stream of records. Each line is a JSON object with the result of one
-     * record.
+     * Returns the response to a request whose records are concatenated JSON objects. The response has one line of JSON
+     * for each record, with the result of that record.
      */
     public Bytes stream(List<NewRecordJson> records, List<ResultOrError<RecordAppendResult>> answers) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -42,8 +42,8 @@ public final class ProduceReplyJson {
     }
 
     /**
-     * Returns the response to a request with a list of records. It has two lists: the stored records and the failed
-     * records.
+     * Returns the response to a request of the form {@code {"entries": [...]}}. The response has two lists: the stored
+     * records and the failed records.
      */
     public ObjectNode batch(ProduceRequestJson body, List<ResultOrError<RecordAppendResult>> answers) {
         ObjectNode reports = StrictJsonMapper.object();

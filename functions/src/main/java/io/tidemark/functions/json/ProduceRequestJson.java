@@ -14,10 +14,14 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The JSON body of a produce request. It is either a stream of concatenated JSON records, or one object of the form
- * {@code {"entries": [...]}}.
+ * The JSON body of a produce request. It has one of two forms:
  *
- * @param ids the client's id for each element of {@code entries}; empty for a stream
+ * <ul>
+ *   <li>A "stream": one JSON object for each record, one after the other, such as {@code {...}{...}}.
+ *   <li>A list: {@code {"entries": [...]}}. Each entry is a record with an id that the client chose.
+ * </ul>
+ *
+ * @param ids the ids of the entries; empty for a stream, whose records have no ids
  */
 public record ProduceRequestJson(
         List<NewRecordJson> records, List<String> ids, IdempotenceAndTransactionFields producer) {

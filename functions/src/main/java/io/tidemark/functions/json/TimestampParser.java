@@ -17,8 +17,8 @@ public final class TimestampParser {
     private static final Pattern RFC_3339 = Pattern.compile("(\\d{4}-\\d{2}-\\d{2})[Tt ](\\d{2}:\\d{2}:\\d{2})"
             + "(?:(\\.\\d{1,9})\\d{0,21})?([Zz]|[+-]\\d{2}:\\d{2})");
     /**
-     * Start of the range of rejected timestamps, which ends at {@link #END_OF_SECONDS}. A number in this range is
-     * probably in epoch seconds by mistake. In milliseconds, it would mean a date between 1970 and 1973.
+     * Timestamps from this value up to {@link #END_OF_SECONDS} are rejected, because the client probably sent epoch
+     * seconds by mistake. In milliseconds, they would mean a date between 1970 and 1973.
      */
     private static final long FIRST_SECONDS = 1_000_000_000L;
 

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 class BackgroundHandlersTest {
     private static final TopicName ORDERS = new TopicName("orders");
 
-    /** An event of DynamoDB Streams with the view type NEW_IMAGE. The handler needs only the keys. */
+    /** A DynamoDB Streams event that says that partition 0 has changed. The handler reads only the field "Keys". */
     private static final String STREAM_EVENT = """
         {"Records": [{
           "eventID": "c4ca4238a0b923820dcc509a6f75849b", "eventName": "MODIFY", "eventVersion": "1.1",
@@ -134,7 +134,7 @@ class BackgroundHandlersTest {
     }
 
     @Test
-    void eventIsRejectedIfItsRecordsAreNotFromDynamoDbStreams() {
+    void deliveryTriggerRejectsAnEventFromS3InsteadOfDynamoDbStreams() {
         Map<String, Object> event = Map.of("Records", List.of(Map.of("s3", Map.of())));
         assertThatThrownBy(() -> wake.handleRequest(event, left(60)))
                 .isInstanceOf(IllegalArgumentException.class)

@@ -86,7 +86,7 @@ class HttpSubscriberInvokerIT {
     }
 
     @Test
-    void functionTimeoutIsReportedAsFailure() {
+    void subscriberThatNeverRespondsIsReportedAsFailed() {
         server.createContext("/", exchange -> {
             awaitStop();
             exchange.close();
@@ -96,7 +96,7 @@ class HttpSubscriberInvokerIT {
 
     @Test
     @Timeout(20)
-    void stalledResponseIsReportedAsFailure() {
+    void subscriberThatStopsInTheMiddleOfItsResponseIsReportedAsFailed() {
         server.createContext("/", exchange -> {
             exchange.sendResponseHeaders(200, 2);
             exchange.getResponseBody().write('{');

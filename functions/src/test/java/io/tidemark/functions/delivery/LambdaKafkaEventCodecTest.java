@@ -106,7 +106,7 @@ class LambdaKafkaEventCodecTest {
     }
 
     @Test
-    void firstFailedRecordIsTheLowestOffsetThatTheSubscriberListsAsFailed() {
+    void responseWithSeveralFailedRecordsReportsTheOneWithTheLowestOffset() {
         assertThat(answer("{\"batchItemFailures\":["
                         + "{\"itemIdentifier\":{\"partition\":\"orders-0\",\"offset\":18}},"
                         + "{\"itemIdentifier\":{\"partition\":\"orders-0\",\"offset\":16}}]}"))
@@ -142,7 +142,7 @@ class LambdaKafkaEventCodecTest {
     }
 
     @Test
-    void eventJsonIsNeverLargerThanItsEstimatedSize() {
+    void eventJsonFitsIntoTheEstimatedMaximumSizeOfItsRecord() {
         byte[] all = new byte[256];
         for (int i = 0; i < all.length; i++) {
             all[i] = (byte) i;

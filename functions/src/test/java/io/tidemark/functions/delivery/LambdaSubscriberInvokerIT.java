@@ -76,7 +76,7 @@ class LambdaSubscriberInvokerIT {
     }
 
     @Test
-    void successfulInvocationIsReportedAsHandled() {
+    void successfulInvocationReportsThatTheRecordsWereHandled() {
         answer(200, Map.of(), "null");
         assertThat(call()).isEqualTo(new Answer.Handled());
         assertThat(requests).singleElement().asString().contains("/2015-03-31/functions/billing/invocations");

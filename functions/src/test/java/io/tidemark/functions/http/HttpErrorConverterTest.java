@@ -24,7 +24,7 @@ class HttpErrorConverterTest {
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
-    void everyKafkaErrorMapsToAnEquivalentHttpError(KafkaError error) {
+    void httpErrorNamesTheKafkaErrorAndHasStatus503OnlyIfARetryCanHelp(KafkaError error) {
         HttpError problem = HttpErrorConverter.problem(new KafkaErrorDetails(error, "why"));
 
         boolean later = error.retriable() && !RETRIABLE_ONLY_IN_KAFKA.contains(error);
@@ -67,7 +67,7 @@ class HttpErrorConverterTest {
     }
 
     @Test
-    void gettingTheValueOfAFailedResultThrowsHttpError() {
+    void valueOfReturnsTheValueOnSuccessAndThrowsHttpErrorOnFailure() {
         assertThat(HttpErrorConverter.valueOf(ResultOrError.of(7))).isEqualTo(7);
         assertThatThrownBy(() -> HttpErrorConverter.valueOf(ResultOrError.failure(KafkaError.INVALID_RECORD, "bad")))
                 .isInstanceOf(HttpErrorException.class)

@@ -77,7 +77,7 @@ class InvocationLoggerTest {
     }
 
     @Test
-    void builtInFieldNamesOfTheMetricLogLineAreReserved() {
+    void builtInFieldNamesOfTheMetricLogLineAreNotAllowedAsDimensionNames() {
         run(call -> {
             call.setSubject(new FunctionInvocation.Subject("fetchRecords", Optional.of("orders"), Optional.of("0")));
             call.addError("INVALID_RECORD");

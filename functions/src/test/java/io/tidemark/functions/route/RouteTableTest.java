@@ -66,7 +66,7 @@ class RouteTableTest {
 
     @ParameterizedTest
     @CsvSource({"/t/a:end,a", "/t/a%3Aend,a", "/t/a:end:end,a:end", "/t/%2F:end,/"})
-    void suffixAfterAPathVariableIsNotPartOfItsValue(String path, String value) {
+    void pathVariableDoesNotIncludeAnActionSuffixSuchAsColonEnd(String path, String value) {
         PathTemplate template = new PathTemplate("/t/{id}:end");
         assertThat(PathTemplate.segmentsOf(path).flatMap(template::match)).contains(Map.of("id", value));
         assertThat(template.deployed()).isEqualTo("/t/{id}");
@@ -80,7 +80,7 @@ class RouteTableTest {
     }
 
     @Test
-    void pathWithAMillionSlashesIsSplitIntoFewerThan20Segments() {
+    void splittingAPathWithAMillionSlashesStopsEarly() {
         assertThat(PathTemplate.segmentsOf("/".repeat(1_000_000)).orElseThrow()).hasSizeLessThan(20);
     }
 }

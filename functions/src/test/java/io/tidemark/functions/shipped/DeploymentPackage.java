@@ -14,11 +14,13 @@ import java.util.zip.ZipFile;
 import java.util.zip.ZipInputStream;
 
 /**
- * The unpacked Lambda deployment package, and the AWS runtime interface client that runs it.
+ * The unpacked Lambda deployment package, and the AWS runtime interface client. That client is the program that starts
+ * a Java handler on Lambda and passes events to it.
  *
  * @param root the directory of the unpacked package
- * @param clientJars the class path of the runtime interface client
- * @param clientLibrary the client's native library, unpacked in advance so that processes do not race to unpack it
+ * @param clientJars the class path of the client
+ * @param clientLibrary the client's native library. It is unpacked in advance, so that several processes do not write
+ *     the same file at once.
  */
 record DeploymentPackage(Path root, String clientJars, Path clientLibrary) {
 

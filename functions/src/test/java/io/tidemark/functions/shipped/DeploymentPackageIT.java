@@ -212,7 +212,7 @@ class DeploymentPackageIT {
     }
 
     @Test
-    void snapStartFunctionWarmsUpWithoutErrorsAndIsRestoredOnce() throws InterruptedException {
+    void functionStartsFromSnapStartSnapshotAndLogsThatWarmupSucceeded() throws InterruptedException {
         PackagedFunction function = function(FROM_SNAPSHOT);
         assertThat(function.restores()).isOne();
         String message = "\"all warm-up calls before the snapshot succeeded\"";

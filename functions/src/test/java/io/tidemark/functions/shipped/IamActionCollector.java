@@ -63,7 +63,7 @@ final class IamActionCollector {
 
     /**
      * Number of appends per topic. After 16 appends, the produce function moves a partition's list of newest batches
-     * into a separate item. This number is higher, so the IAM actions of that move are recorded too.
+     * into a separate item. The value must be above 16, so that the IAM actions of that move are recorded too.
      */
     private static final int APPENDS = 35;
 
@@ -141,8 +141,9 @@ final class IamActionCollector {
     }
 
     private void records() {
-        // Maintenance rebuilds the index for time lookups if the record with the largest timestamp is deleted. Write
-        // such a record, to see the IAM actions of a rebuild. The next call of records() deletes the record.
+        // Maintenance rebuilds the index for time lookups after the record with the largest timestamp is deleted.
+        // To cause a rebuild, give this record the largest timestamp (2000). When this method runs again, its last
+        // request deletes this record.
         long start = call("POST", TOPICS + "/kept/records", recordJson(2000, LARGE_VALUE))
                 .path("offset")
                 .asLong();
@@ -216,8 +217,8 @@ final class IamActionCollector {
     }
 
     /**
-     * Calls the subscription routes and delivers records. First deletes the dead-letter topic, which holds the records
-     * that the subscriber rejected. Tidemark must create it again, so those IAM actions are recorded too.
+     * Calls the subscription routes and delivers records. Rejected records go to a dead-letter topic. This method
+     * deletes that topic first, to record the IAM actions that Tidemark needs to create it again.
      */
     private void deliver() {
         call("DELETE", TOPICS + "/kept.roles.dead", "");

@@ -83,8 +83,8 @@ public final class IamActionInterceptor implements ExecutionInterceptor {
     }
 
     /**
-     * Records that a 404 response needs {@code s3:ListBucket}. Without this IAM permission, S3 returns 403 for a
-     * missing object.
+     * Records {@code s3:ListBucket} as needed if S3 reports a missing object (404). Without this IAM permission, S3
+     * would return 403 instead.
      */
     @Override
     public void onExecutionFailure(Context.FailedExecution context, ExecutionAttributes attributes) {

@@ -18,7 +18,7 @@ class IamRolePolicyTest {
         """));
 
     @Test
-    void noDifferenceIsReportedIfAwsCallsMatchIamPermissions() {
+    void nothingIsDeniedOrUnusedIfAwsCallsMatchIamPermissions() {
         assertThat(policy.denied(Set.of(GET_ITEM, GET_OBJECT))).isEmpty();
         assertThat(policy.unused(Set.of(GET_ITEM, GET_OBJECT))).isEmpty();
     }

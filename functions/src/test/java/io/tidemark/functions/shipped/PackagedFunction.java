@@ -85,7 +85,7 @@ final class PackagedFunction implements AutoCloseable {
         return new PackagedFunction(api, builder.start());
     }
 
-    /** Waits until the function has started. If it cannot start, returns the error. */
+    /** Waits until the function has started or has failed to start. After a failure, the result contains the error. */
     FunctionResponse started() {
         return await(api.ready());
     }

@@ -56,7 +56,7 @@ final class ConsumerGroupStateReader {
                 .partitionsToOffsetAndMetadata()
                 .get());
         committed.values().removeIf(offset -> offset == null);
-        // The offsets of a deleted topic can still exist for some time. They are left out.
+        // Skip the offsets of deleted topics. The coordinator can still have them for some time.
         Set<String> topics = admin.listTopics(new ListTopicsOptions().listInternal(true))
                 .names()
                 .get();

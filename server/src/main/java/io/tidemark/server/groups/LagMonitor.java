@@ -37,8 +37,9 @@ public final class LagMonitor implements Runnable {
     private record Position(String groupId, TopicPartition partition) {}
 
     /**
-     * A group's committed offset in one partition, and since when the group has made no progress.
+     * A group's committed offset in one partition.
      *
+     * @param since when the monitor last saw this offset change, or saw the group without lag
      * @param isReported whether a warning about this partition is already logged
      */
     private record CommitProgress(long committed, Instant since, boolean isReported) {}

@@ -160,8 +160,8 @@ public final class HttpRequestDispatcher implements AutoCloseable {
     }
 
     /**
-     * Handles a request whose response can be large. {@link #largeCalls} limits how many run at once. The request
-     * counts until its response is sent, because the response stays in memory until then.
+     * Handles a request whose response can be large. {@link #largeCalls} limits how many such requests run at once. A
+     * request counts toward this limit until its response is sent and no longer needs memory.
      */
     private void handleLarge(HttpRequest request, HttpExchange exchange, boolean mayWait) {
         Optional<BooleanSupplier> isAbandoned =

@@ -23,7 +23,8 @@ public final class LargeRequestConcurrencyLimiter {
      * permit of a semaphore.
      *
      * <p>Only a long poll gives its permit back while it sleeps. An append that sleeps before a retry must keep its
-     * permit. Otherwise other appends could take all permits and then wait for the sleeping one: a deadlock.
+     * permit, because later appends to the same partition wait for it. If they took all permits, the sleeping append
+     * could never continue: a deadlock.
      *
      * @param isAbandoned checks whether the client has disconnected; present only for a long poll
      */
@@ -41,8 +42,8 @@ public final class LargeRequestConcurrencyLimiter {
     }
 
     /**
-     * Wraps a {@link Sleeper} so that a sleeping long poll does not count toward the limit. Request handlers must use
-     * the result. After each sleep, the long poll is interrupted if its client has disconnected.
+     * Wraps a {@link Sleeper} so that a sleeping long poll does not count toward the limit. Request handlers must sleep
+     * with the returned sleeper. After each sleep, it interrupts a long poll whose client has disconnected.
      */
     public Sleeper releasingPermitDuringSleep(Sleeper sleeper) {
         return duration -> {
@@ -55,7 +56,7 @@ public final class LargeRequestConcurrencyLimiter {
             try {
                 sleeper.sleep(duration);
             } finally {
-                // Take a permit again. This cannot deadlock: requests that hold a permit never wait for a long poll.
+                // Take a permit again. One will become free, because no running request waits for this long poll.
                 free.acquireUninterruptibly();
             }
             if (isAbandoned.get().getAsBoolean()) {

@@ -11,10 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/**
- * Answers the requests that need no Lambda function: the web page with its files, health checks, and metrics.
- * Thread-safe.
- */
+/** Serves the web page with its files, {@code /healthz} and {@code /metrics}. Thread-safe. */
 final class UiAndMonitoringEndpoints {
     private static final String START = "/ui/index.html";
 

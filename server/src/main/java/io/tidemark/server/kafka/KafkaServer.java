@@ -41,8 +41,8 @@ public final class KafkaServer implements AutoCloseable {
     private static final int BROKER_ID = 1;
 
     /**
-     * Maximum number of threads for requests that access stored data. Produce requests can be slow, so they have their
-     * own {@link #MAX_APPENDS} threads.
+     * Maximum number of threads for requests that access stored data, except Produce. Produce requests can be slow, so
+     * they have a separate pool of up to {@link #MAX_APPENDS} threads.
      */
     private static final int MAX_WORKERS = 64;
 

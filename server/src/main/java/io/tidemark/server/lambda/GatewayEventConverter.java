@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 /**
  * Converts HTTP requests to API Gateway events (payload format 2.0).
  *
- * <p>The events imitate the {@code $default} route, where API Gateway leaves the path percent-encoded. A transactional
- * id can therefore contain {@code %2F}.
+ * <p>The path stays percent-encoded, as on the {@code $default} route of API Gateway. This matters for a transactional
+ * id with a slash: in {@code /transactions/a%2Fb}, the id must remain one part of the path.
  */
 final class GatewayEventConverter {
     private static final String NO_ROUTE = "$default";

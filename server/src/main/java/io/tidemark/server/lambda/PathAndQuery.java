@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The path and query of a request, exactly as the client sent them. Text such as {@code %2F}, {@code ..} and double
- * slashes is not changed, because it can be a part of a transactional id.
+ * The path and query of a request, exactly as the client sent them. The path is not decoded or normalized, because it
+ * can contain a transactional id. Such an id may contain {@code %2F}, {@code ..} or double slashes.
  *
  * @param rawPath percent-encoded, starts with a slash
  * @param rawQuery percent-encoded, without the question mark; may be empty

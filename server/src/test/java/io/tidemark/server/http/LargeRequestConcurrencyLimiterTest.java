@@ -30,8 +30,8 @@ final class LargeRequestConcurrencyLimiterTest {
     }
 
     /**
-     * An append that sleeps before a retry must still count toward the limit. Otherwise other appends could fill the
-     * limit and then wait for the sleeping one: a deadlock.
+     * An append that sleeps before a retry must still count toward the limit. Later appends to the same partition wait
+     * for it. If they could fill the limit, the sleeping append could never continue: a deadlock.
      */
     @Test
     void sleepingRequestCountsTowardsTheConcurrencyLimitUnlessLongPolling() throws InterruptedException {

@@ -79,7 +79,8 @@ final class AdminRequestsIT {
                 RawClient client = new RawClient(failing.port())) {
             client.send(MetadataRequest.Builder.allTopics().build());
 
-            // This response type has no field for the error. Clients would read its empty list as "no topic exists".
+            // A Metadata response has no field for a store failure. Clients would read its empty list as "no topic
+            // exists". So the server must close the connection instead.
             assertThat(client.isClosedByServer()).isTrue();
         }
     }

@@ -31,8 +31,8 @@ final class AdvertisedAddressIT {
                 MetadataResponse metadata = (MetadataResponse) client.call(request);
 
                 assertThat(metadata.brokers()).extracting(Node::host).containsExactly("log.example.com");
-                // A standalone server does not use the registry of servers. Otherwise, after a crash, it could mistake
-                // its earlier process for a live server until that entry expires.
+                // A standalone server must ignore the registry of servers. After a crash, the registry could still list
+                // the old process, and clients would get a dead address.
                 assertThat(registry.all()).containsExactly(crashed);
             }
         }

@@ -82,7 +82,7 @@ final class BadInputIT {
         return new MetadataRequest(new MetadataRequestData().setTopics(List.of()), (short) 9);
     }
 
-    /** Returns a request that names one topic many times. Each entry has two fields. */
+    /** Returns a request that names one topic many times. Each name counts as two fields for the server's limits. */
     private static AbstractRequest metadata(String topic, int times) {
         MetadataRequestData data = new MetadataRequestData();
         for (int i = 0; i < times; i++) {
@@ -210,8 +210,8 @@ final class BadInputIT {
                 RawClient client = new RawClient(patient.port())) {
             stalled.send(ByteBuffer.allocate(4).putInt(1 << 20).array());
 
-            // The unfinished 1 MiB request takes all memory for large requests. Send two small requests, because the
-            // server may answer the first one before it notices the large request.
+            // The unfinished 1 MiB request takes all memory for large requests. The first small request may be served
+            // before that happens. So only the second one is sure to find that memory full.
             assertServed(client);
             assertServed(client);
         }
@@ -226,9 +226,10 @@ final class BadInputIT {
     }
 
     @Test
-    void manyLargeRequestsAreAcceptedIfSentOneAfterAnother() throws IOException {
+    void answeredRequestsNoLongerCountTowardTheLimitOnFields() throws IOException {
         try (RawClient client = client()) {
-            // Together, these requests exceed the server's limit on fields. So answered requests must no longer count.
+            // Together, these requests have more fields than the server's limit for all unanswered requests. They
+            // succeed only if the server stops counting a request once it is answered.
             for (int i = 0; i < 40; i++) {
                 assertThat(client.call(metadata("a", 40_000))).isNotNull();
             }

@@ -67,7 +67,8 @@ final class ClosedConnectionIT {
 
     @Test
     void delayedCommitOfDisconnectedClientDoesNotCommitItsNextTransaction() throws IOException {
-        // This request puts the transaction into the server's cache. So the commit below goes straight to its PUT.
+        // This request puts the transaction into the server's cache. So the commit below reads nothing from the store,
+        // and the test can block its write (PUT).
         assertThat(call(requests.addPartition(3, 1))).containsOnlyKeys(Errors.NONE);
         sendAndDisconnectDuring(StoreCall.CallType.PUT, requests.commit(4));
         value(otherProcess.endTransaction(
@@ -135,7 +136,7 @@ final class ClosedConnectionIT {
         long highWatermarkBefore = highWatermark();
 
         storeMayAnswer.countDown();
-        // A restart waits until all requests have ended.
+        // Restart only to wait for the blocked request: the server lets running requests end before it stops.
         server.restart();
 
         assertThat(value(otherProcess.describeTransaction(NAME))).isEqualTo(before);

@@ -104,8 +104,8 @@ final class ConsumerGroupsIT {
 
             server.restart();
             try (Admin admin = server.admin()) {
-                // This call waits until the restarted coordinator has loaded the group. The coordinator then also has
-                // offset 20 in memory, hidden because its transaction is open. The abort must remove that offset.
+                // This call waits until the restarted coordinator has loaded the group. It loads both the committed
+                // offset 10 and the uncommitted offset 20. The abort below must remove offset 20.
                 ListConsumerGroupOffsetsResult loaded = admin.listConsumerGroupOffsets("copiers");
                 assertThat(loaded.partitionsToOffsetAndMetadata().get())
                         .containsEntry(INPUT, new OffsetAndMetadata(10));
@@ -198,7 +198,7 @@ final class ConsumerGroupsIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"classic", "consumer"})
-    void unchangedCommitByAdminClientIsRejectedOnceTheGroupHasMembers(String protocol) throws Exception {
+    void repeatedOffsetCommitByAdminClientIsRejectedOnceTheGroupHasMembers(String protocol) throws Exception {
         produce("orders", 0, 1);
         Map<TopicPartition, OffsetAndMetadata> start =
                 Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(0));

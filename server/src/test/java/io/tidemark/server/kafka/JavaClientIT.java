@@ -201,8 +201,8 @@ final class JavaClientIT {
             assertThat(offset(admin, partition, OffsetSpec.maxTimestamp())).isEqualTo(1);
             assertThat(offset(admin, partition, OffsetSpec.earliest())).isZero();
             assertThat(offset(admin, partition, OffsetSpec.latest())).isEqualTo(3);
-            // The next three lookups are for Kafka's tiered storage (KIP-405). Tidemark reports the records in segments
-            // as tiered. This partition has no segment yet, so all its records count as local.
+            // The next three lookups are for Kafka's tiered storage (KIP-405). Records count as tiered once maintenance
+            // has merged them into a segment. That has not happened here, so all records count as local.
             assertThat(offset(admin, partition, OffsetSpec.earliestLocal())).isZero();
             assertThat(offset(admin, partition, OffsetSpec.latestTiered())).isEqualTo(-1);
             assertThat(offset(admin, partition, OffsetSpec.earliestPendingUpload()))

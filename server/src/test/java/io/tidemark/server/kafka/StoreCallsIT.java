@@ -164,7 +164,7 @@ final class StoreCallsIT {
 
     @ParameterizedTest
     @CsvSource({"1, 128, false, true", "1, 129, false, false", "2, 1, false, false", "1, 1, true, false"})
-    void fetchRunsOnTheNetworkThreadOnlyIfSmallPredictedAndForOnePartition(
+    void onlyAPredictedFetchOfFewBatchesFromOnePartitionRunsOnTheNetworkThread(
             int partitions, int batches, boolean hasOtherConsumer, boolean usesNetworkThread) throws Exception {
         CallCounter calls = new CallCounter();
         calls.isLocal = true;
@@ -229,8 +229,8 @@ final class StoreCallsIT {
 
             assertThat(consumer.poll(Duration.ofSeconds(idleSeconds))).isEmpty();
         }
-        // Each poll reads all partitions with one GET_ALL call. The server polls 4 times per second in the first 10
-        // idle seconds, then once per second. Counting began after 2 seconds, so 8 seconds of fast polling were left.
+        // Each poll reads all partitions with one GET_ALL call. The server polls once per second, plus 3 more times per
+        // second in the first 10 idle seconds. Counting began after 2 seconds, so 8 of these 10 seconds were left.
         int expected = idleSeconds + 3 * Math.min(idleSeconds, 8);
         assertThat(calls.count(CallType.GET_ALL)).isBetween(expected / 4 + 1, expected + 4);
         assertThat(calls.count(CallType.GET)).isLessThan(10);

@@ -120,8 +120,8 @@ final class S3PutIfAbsentOperation {
         if (reply == Reply.CREATED) {
             return true;
         }
-        // The object already exists. If we sent the request only once, another writer created the object. If we sent it
-        // again, our earlier attempt may have created it.
+        // The object already exists. If the SDK has retried, our own earlier attempt may have created it. The random id
+        // in the object's metadata shows whether it did.
         return transmissions.count() > 1 && isOwnObject();
     }
 

@@ -11,14 +11,15 @@ import java.util.List;
 import org.h2.store.fs.FileBaseDefault;
 
 /**
- * Database file for H2's MVStore. Each fsync ({@link #force}) is atomic: it stores all buffered changes or none. Other
- * threads may read at any time, and do not wait for an fsync. They must not write during an fsync.
+ * Database file for H2's MVStore, with an atomic fsync: {@link #force} stores all buffered changes or none.
  *
- * <p>With a plain file, a power failure could store the start and the end of a commit, but not its middle. MVStore
- * would treat that damaged commit as complete.
+ * <p>With a plain file, a power failure could lose only the middle of an MVStore commit. MVStore would treat that
+ * damaged commit as complete.
  *
  * <p>So this class writes all changes to a {@link Journal} first, and then to the file. After a crash, it replays the
  * journal. If an fsync fails on a full disk, the changes stay in memory, and the next fsync tries again.
+ *
+ * <p>During an fsync, other threads can read without waiting, but must not write.
  */
 final class CrashSafeFile extends FileBaseDefault {
     private final UninterruptibleFile file;

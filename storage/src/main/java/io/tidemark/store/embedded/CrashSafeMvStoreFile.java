@@ -9,8 +9,8 @@ import org.h2.mvstore.SingleFileStore;
 /**
  * The file of an H2 MVStore database. It uses a {@link CrashSafeFile}, so a crash cannot leave half-written changes.
  *
- * <p>When MVStore writes to this file, the changes are only buffered in memory. So a full or broken disk cannot make
- * MVStore's writes fail. {@link #flush} writes the buffered changes to disk atomically, and throws if that fails.
+ * <p>MVStore's writes go only to a buffer in memory. Only {@link #flush} writes them to disk, atomically. So if the
+ * disk is full or broken, {@code flush} throws, and MVStore itself sees no write error.
  */
 final class CrashSafeMvStoreFile extends SingleFileStore {
 

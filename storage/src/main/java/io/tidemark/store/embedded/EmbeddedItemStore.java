@@ -242,8 +242,8 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
     }
 
     /**
-     * Adds the write to {@code changes} if its conditions hold. Store {@code changes} before giving the result to the
-     * writer, because the result acknowledges the write.
+     * Adds the write to the {@code changes} of the current group commit, if its conditions hold. The returned result
+     * acknowledges the write, so pass it on only after the changes are stored.
      */
     private static Supplier<ConditionalWriteResult<Item>> evaluate(PendingItemWrite write, PendingItemChanges changes) {
         ConditionalWriteResult<Item> outcome;

@@ -51,7 +51,7 @@ final class Journal implements Closeable {
 
     /**
      * True if {@link #clear} failed and must be retried before the next write. The failed call may have erased the
-     * first entry. Without a retry, new entries would go after this gap, where crash recovery cannot find them.
+     * first entry. Crash recovery stops at an erased entry, so it would not find the entries written after it.
      */
     private boolean mustClear;
 

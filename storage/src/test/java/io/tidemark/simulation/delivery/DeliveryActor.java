@@ -42,7 +42,7 @@ record DeliveryActor(
                 log.subscriptions().deliver(partition, function.calledBy(process), RequestDeadline.NONE);
                 return true;
             } catch (StoreUnavailableException e) {
-                // Do not retry here. The simulation expects Tidemark's periodic check of subscriptions to restart the
+                // Do not retry here. The simulation tests that Tidemark's periodic check of subscriptions restarts a
                 // failed delivery.
                 return false;
             }

@@ -87,8 +87,8 @@ public final class ActorScheduler {
     }
 
     /**
-     * Simulates a store call that arrives late: runs {@code request} after this number of scheduler steps. Only the
-     * simulated client that is running may call this method.
+     * Simulates a store call that arrives late: runs {@code request} after {@code steps} scheduler steps. Not
+     * thread-safe: only the simulated client that has the turn may call this method.
      */
     void later(int steps, Supplier<?> request) {
         late.add(new DelayedRequest(step + steps, request));

@@ -37,8 +37,8 @@ record LookupClientActor(
     }
 
     /**
-     * Saves the result of an offset lookup, to check it at the end of the simulation. A full scan of the log, at some
-     * moment during the lookup, must give the same result.
+     * Saves the result of an offset lookup, to check it at the end of the simulation. The log can change during a
+     * lookup. So the result must be correct for at least one state that the log had during the lookup.
      *
      * @param mark the value that {@link PartitionSimulationModel#mark} returned just before the lookup
      */

@@ -27,9 +27,8 @@ import java.util.Set;
 /**
  * Simulated client that randomly deletes records or runs maintenance.
  *
- * <p>It also provokes a race, in which no acknowledged record may be lost. An append uploads its object, and the sweep
- * deletes the object before the append commits. The sweep deletes only old objects, so this client first advances the
- * clock.
+ * <p>Before each sweep, it advances the clock by two hours. The sweep may then delete an object that an append has
+ * uploaded but not committed yet. Even then, no acknowledged record may be lost.
  */
 record MaintenanceActor(
         SimulatedProcess process,
@@ -80,9 +79,9 @@ record MaintenanceActor(
     }
 
     /**
-     * Moves the state of producers, such as their sequence numbers, from the head into separate items. Tidemark does
-     * this to keep the head small, usually only for idle producers. The simulation also moves the state of active
-     * producers, so that moves race with appends.
+     * Moves the state of all producers, such as their sequence numbers, from the head into separate items. Tidemark
+     * usually moves only idle producers, to keep the head small. Moving active producers too tests that appends stay
+     * correct during a move.
      */
     private boolean offload(ItemStore items) {
         try {

@@ -87,9 +87,10 @@ public final class SimulatedProcess {
     }
 
     /**
-     * Runs maintenance as if the time were later by {@code ahead}. So steps that wait until data is old, such as
-     * merging, run now. Steps that ask the store for the time, such as the sweep, still get the true time. Returns an
-     * empty result if the process crashed.
+     * Runs maintenance with a clock that is set forward by {@code ahead}. So maintenance can merge data that would
+     * otherwise be too young. The sweep takes its time from the store, so {@code ahead} does not affect it.
+     *
+     * @return empty if the process crashed
      */
     public <T> Optional<T> maintainAhead(Duration ahead, Function<MaintenanceRunner, T> steps) {
         return run(running -> {
@@ -119,7 +120,7 @@ public final class SimulatedProcess {
 
     /**
      * Returns an executor that simulates a busy thread pool. It runs about half of the tasks immediately, and never
-     * starts the others. Tidemark must then run those tasks on the thread that submitted them.
+     * starts the others. This tests that Tidemark runs a task on the calling thread if the pool does not start it.
      */
     Executor executor() {
         return host.executor();

@@ -22,8 +22,9 @@ import java.util.Set;
  */
 final class CoordinatorItemCheck {
     /**
-     * Maintenance need not abort a transaction that was first stored less than this time ago. If storing is slow, a
-     * transaction can time out before it is stored. Tidemark then schedules its abort about one second later.
+     * Extra time that maintenance gets to abort a transaction, counted from when the transaction is first stored. A
+     * transaction can time out while it is being stored. Tidemark then schedules the abort about one second later. The
+     * other seconds are a safety margin.
      */
     private static final Duration ABORT_GRACE_PERIOD = Duration.ofSeconds(4);
 

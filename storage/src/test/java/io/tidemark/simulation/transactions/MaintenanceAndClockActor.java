@@ -67,7 +67,9 @@ final class MaintenanceAndClockActor implements Runnable {
         }
     }
 
-    /** Runs the scheduled maintenance, and checks that it ends all transactions that had timed out. */
+    /**
+     * Runs the scheduled maintenance. Checks that the run ends each transaction that timed out before the run began.
+     */
     private void maintainDuePartitions() {
         Set<ProducerAndTransactionNumber> overdue = time.jumps().isEmpty() ? model.overdue(process.now()) : Set.of();
         Optional<MaintenanceReport> report =

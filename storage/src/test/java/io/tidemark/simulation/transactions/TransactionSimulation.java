@@ -36,8 +36,8 @@ final class TransactionSimulation {
     private static final int[] FAULTS_ONE_IN = {0, 80, 40, 15};
 
     /**
-     * Maximum error of a process's clock, in units of {@link #stepMs} (at most 60 ms). Two clocks then differ by at
-     * most 2 * 8 * 60 = 960 ms. Tidemark's checks for transaction timeouts need a difference of at most one second.
+     * Limits the error of a process's clock, because transaction timeouts need clocks that differ by at most one
+     * second. The unit is {@link #stepMs}, which is at most 60 ms. Each clock is then at most 480 ms ahead or behind.
      */
     private static final int MAX_SKEW_STEPS = 8;
 
@@ -124,8 +124,8 @@ final class TransactionSimulation {
                     name, "id-" + i % ids, List.of(process(), process()), model, batches(name)));
         }
         actors.add(new NonTransactionalProducer(process(), model, batches("p"), false));
-        // Add an idempotent producer only if the simulated clock never jumps forward. After a jump of a day, a
-        // partition forgets its idle producers. It would then store a retried batch twice.
+        // Test an idempotent producer only in simulations without clock jumps. A jump of a day makes the partition
+        // forget the producer's sequence numbers. The partition would then store a retried batch twice.
         if (jumps.isEmpty()) {
             actors.add(new NonTransactionalProducer(process(), model, batches("i"), true));
         }
@@ -177,13 +177,13 @@ final class TransactionSimulation {
         env.clock().advance(Duration.ofMinutes(16));
         maintain(process);
         if (!jumps.isEmpty() && faults.oneIn() > 0) {
-            // After a clock jump, a transaction's timeout check can run before the transaction is stored. A store
-            // failure can then prevent a new check. Wait for the daily sweep, which schedules missing checks.
+            // With clock jumps and store failures, an open transaction can lose its entry in the maintenance queue.
+            // Maintenance then does not abort it. Wait for the daily sweep, which restores missing entries.
             passDays(process, 1);
         }
         assertNothingIsOpen();
         passDays(process, 5);
-        // Some objects may have become unused after the last daily sweep. Run one more sweep to delete them.
+        // Maintenance sweeps only once a day, so some unused objects may be left. Force a sweep to delete them.
         MaintenanceRequest sweep = new MaintenanceRequest(MINUTE, Set.of(MaintenanceStepName.SWEEP), Set.of());
         assertThat(process.maintain(sweep).failed()).isEmpty();
         assertNothingIsOpen();

@@ -71,8 +71,10 @@ final class ExpressionLimitsTest {
     }
 
     /**
-     * Item store that measures the DynamoDB expressions of each update. It makes head updates slow, so that many
-     * batches have to wait. Tidemark then appends the waiting batches together, in one large update.
+     * Item store that measures the DynamoDB expressions of each update.
+     *
+     * <p>To provoke large expressions, it delays each head update. More batches arrive meanwhile, and Tidemark appends
+     * them together in one update.
      */
     private final class CheckedItemStore extends ForwardingItemStore {
         CheckedItemStore() {

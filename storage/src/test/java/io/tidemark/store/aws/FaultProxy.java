@@ -96,8 +96,8 @@ public final class FaultProxy implements AutoCloseable {
     }
 
     /**
-     * Waits until the proxy has accepted all pending connections. To detect this, opens one more connection and sends
-     * nothing. The proxy accepts connections in order, and closes the empty one at once.
+     * Waits until the proxy has accepted all pending connections. Opens one more connection, and waits until the proxy
+     * closes it. The proxy accepts connections in order, so it has then accepted all earlier ones.
      */
     private void awaitAccepted() {
         try (Socket last = new Socket(server.getInetAddress(), server.getLocalPort())) {

@@ -43,8 +43,8 @@ final class LogWithLostRequests {
 
     LogWithLostRequests(String topic, AwsStores reliable, AwsStores lossy, long seed) {
         this.partition = new TopicPartition(new TopicName(topic), 0);
-        // Tests share one table, and may use the same seed. Mix in the topic name, so that their topics get different
-        // random ids.
+        // Tests share one table, so their topics need different random topic ids. Two tests may use the same seed, so
+        // mix the topic name into the seed.
         this.reliable = tidemark(reliable, 31L * topic.hashCode() - seed);
         this.lossy = tidemark(lossy, 31L * topic.hashCode() + seed);
         Map<String, String> keepAll = Map.of("retention.ms", "-1");

@@ -94,7 +94,7 @@ class LostAwsRepliesIT {
      *
      * <ol>
      *   <li>The first update.
-     *   <li>If its outcome is unknown: a second update. After it, the first update can no longer be applied.
+     *   <li>If its outcome is unknown: an update that cancels the first one, in case the first one arrives late.
      *   <li>If the first update was not applied: a retry.
      * </ol>
      */

@@ -60,8 +60,8 @@ class S3FaultsIT {
         assertThat(WIRE.stores(fault).objects().putIfAbsent("put/" + fault, CONTENT))
                 .isTrue();
         PROXY.releaseLate();
-        // Expect 1 request without a fault, and 2 with a fault: the first attempt and its retry. If the fault is a
-        // delay, the client has a short timeout. Then the retry may time out too, which causes a third request.
+        // Expected requests: 1 without a fault, and 2 with a fault (the attempt and its retry). Tests of delays use a
+        // short timeout, so the retry may also time out. That makes 3 requests.
         assertThat(PROXY.sent("PutObject")).isBetween(fault == AwsConnectionFault.NONE ? 1 : 2, fault.isLate() ? 3 : 2);
         assertThat(objects.get("put/" + fault, 0, 99)).contains(CONTENT);
     }
@@ -86,7 +86,7 @@ class S3FaultsIT {
     }
 
     @Test
-    void failedReadReportsThatNoDataWasChanged() {
+    void failedReadIsReportedAsSafeToRetry() {
         PROXY.inject(operation -> AwsConnectionFault.ERROR_503);
         assertUnavailable(() -> objects.get("o", 0, 9), Effect.NONE, Kind.OUTAGE);
         assertUnavailable(() -> objects.list("o", "", 9), Effect.NONE, Kind.OUTAGE);

@@ -30,7 +30,7 @@ class UnusableAwsStoresIT {
         "MISSING, MISSING",
         "OTHER_REGION, MISSING",
     })
-    void appendAndLookupFailWithTheReasonWhileAwsRejectsAllRequests(AwsConnectionFault fault, Kind kind) {
+    void appendAndLookupErrorsSayWhyAwsRejectsTheRequests(AwsConnectionFault fault, Kind kind) {
         PROXY.reset();
         LogWithLostRequests log = new LogWithLostRequests("unusable-" + fault, WIRE.direct(), WIRE.stores(), 1);
         assertThat(log.produce("first", 10, Optional.empty())).isInstanceOf(ResultOrError.Success.class);

@@ -31,7 +31,7 @@ class ItemUpdateEvaluatorTest {
             ItemValue.Dictionary.EMPTY));
 
     @Test
-    void conditionalAppendSentTwiceIsAppliedOnce() {
+    void repeatedUpdateIsRejectedIfItsFirstRunMadeItsConditionsFalse() {
         ItemUpdate append = ItemUpdate.builder()
                 .when(ItemCondition.equal(AttributePath.of("high"), ItemValue.of(100)))
                 .when(ItemCondition.listShorterThan(AttributePath.of("tail"), 2))

@@ -221,8 +221,8 @@ final class CoordinatorLeaderElection {
         long pauseMs = FIRST_RETRY.toMillis() << Math.min(before, MAX_RETRY_DOUBLINGS);
         LOG.warn("cannot load consumer groups, partition={} retryMs={}", partition.number(), pauseMs, reason);
         try {
-            // This server stays the leader until the retry. If it resigned, the next election would choose it again,
-            // and two loads would start.
+            // Stay the leader until the retry. If this server resigned, the next election would choose it again and
+            // start a load. The retry would then start a second load.
             ScheduledFuture<?> unused = timer.schedule(() -> retry(partition.number()), pauseMs, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
             LOG.debug("will not retry loading consumer groups: the server is shutting down", e);

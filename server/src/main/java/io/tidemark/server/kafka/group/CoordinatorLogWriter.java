@@ -101,8 +101,8 @@ final class CoordinatorLogWriter implements PartitionWriter {
             return refused(partition, refused.details(), count);
         }
         if (isFirst) {
-            // No transaction was open before this batch, so TransactionEndNotifier needs no earlier marker. Let its
-            // next search for markers start at this batch.
+            // No transaction was open before this batch, so the coordinator has seen all earlier commit and abort
+            // markers that it needs. TransactionEndNotifier can start its next search for markers at this batch.
             partition.markersReadTo(((ResultOrError.Success<BatchAppendResult>) appended)
                     .value()
                     .baseOffset());

@@ -56,9 +56,9 @@ final class CoordinatorMetadataUpdater {
     /**
      * Reloads the group coordinator's list of topics if this topic's id is not in the list.
      *
-     * <p>Call this before reading or committing offsets, so that a recreated topic does not inherit old offsets.
-     * Offsets that were committed in a transaction identify their topic only by name. The reload deletes the offsets of
-     * the deleted topic.
+     * <p>Call this before reading or committing offsets. Offsets that were committed in a transaction have only a topic
+     * name, no topic id. So a new topic could inherit them from a deleted topic with the same name. The reload prevents
+     * this: it deletes the offsets of deleted topics.
      */
     void add(Topic topic) {
         if (!known.containsKey(topic.id())) {

@@ -11,8 +11,8 @@ import org.apache.kafka.coordinator.common.runtime.PartitionWriter.Listener;
  * What this server knows about one partition of {@code __consumer_offsets}. Thread-safe.
  *
  * <p>Kafka's group coordinator expects to be the only writer: each append must start where its last one ended. But any
- * Tidemark process can append a transaction marker in between. So the coordinator does not get the real offsets of its
- * appends. It gets a separate count, which starts where the load ended and advances only when the coordinator writes.
+ * Tidemark process can append a transaction marker in between. So this class gives the coordinator simulated offsets,
+ * not the real ones. They continue after the loaded records, and advance only when the coordinator writes.
  */
 final class CoordinatorPartitionState {
     static final TopicName TOPIC = new TopicName("__consumer_offsets");
@@ -138,7 +138,7 @@ final class CoordinatorPartitionState {
      * Tells the group coordinator that its records are stored, by advancing its high watermark.
      *
      * @param records the number of appended records
-     * @return the new high watermark in the coordinator's own count, which can differ from the offset in the log
+     * @return the new high watermark. It is a simulated offset; the class comment explains why.
      */
     long written(int records) {
         long next = coordinatorOffset + records;

@@ -42,8 +42,8 @@ final class UnchangedOffsetCommitFilter {
     /**
      * Remembers that this group member uses the new consumer protocol (KIP-848). Called for each of its heartbeats.
      *
-     * <p>{@link #isMember} checks membership with a Heartbeat request of the classic protocol, which fails for such
-     * members. So it accepts them unchecked. The coordinator checks them when {@link #committed} reads their offsets.
+     * <p>{@link #isMember} skips such members, because its check works only with the classic protocol. This is safe:
+     * the coordinator checks their membership when {@link #committed} reads their offsets.
      */
     void heartbeat(String memberId) {
         modernMembers.put(memberId, true);
@@ -80,7 +80,7 @@ final class UnchangedOffsetCommitFilter {
 
     /**
      * Returns whether the group has no members. Always returns false for a group with the new consumer protocol,
-     * because {@code describeGroups} knows only classic groups.
+     * because {@code describeGroups} knows only classic groups. This is safe: the coordinator then handles the commit.
      */
     private static CompletableFuture<Boolean> isEmptyGroup(
             GroupCoordinator coordinator, RequestContext context, String groupId) {

@@ -6,7 +6,8 @@ import org.apache.kafka.common.errors.NotCoordinatorException;
 import org.apache.kafka.common.requests.RequestContext;
 
 /**
- * The client that has sent a request. The two suppliers can change their answers at any time.
+ * The client that has sent a request. The results of {@code isOpen} and {@code isHeartbeatOverdue} can change while the
+ * request runs.
  *
  * @param context the header of the request, and what is known about the connection
  * @param isOpen whether the client still waits for the response
@@ -30,8 +31,8 @@ public record ClientRequestContext(RequestContext context, BooleanSupplier isOpe
     }
 
     /**
-     * Returns a deadline to check before each write. It does not depend on time: it counts as expired whenever
-     * {@link #mayChangeTransaction} is false.
+     * Returns a check that stops the writes of this request while {@link #mayChangeTransaction} is false. The check has
+     * the type of a deadline, but it has no time limit.
      */
     public RequestDeadline transactionDeadline() {
         return RequestDeadline.whileWanted(this::mayChangeTransaction);

@@ -25,7 +25,10 @@ final class ConnectionRequestQueue {
      */
     static final int MAX_UNANSWERED = 32;
 
-    /** Transferring this many bytes, or a whole message, restarts the timeout {@link NetworkLimits#maxStall}. */
+    /**
+     * A busy connection must transfer this many bytes, or a whole message, within {@link NetworkLimits#maxStall}.
+     * Otherwise it counts as stalled.
+     */
     static final int MIN_PROGRESS_BYTES = 64 << 10;
 
     private final RequestHandlerRegistry served;
@@ -143,7 +146,10 @@ final class ConnectionRequestQueue {
 
     /**
      * Runs the remaining requests of a closed connection in order. Releases the memory of each request when it has
-     * finished. The requests must still run, because a consumer disconnects right after it sends LeaveGroup.
+     * finished.
+     *
+     * <p>A consumer disconnects right after it sends LeaveGroup. If that request were dropped, the consumer would stay
+     * in its group until its session times out.
      */
     void closed() {
         started.forEach(PendingRequest::release);

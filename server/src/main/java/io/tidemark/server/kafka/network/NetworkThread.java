@@ -218,7 +218,7 @@ public final class NetworkThread implements Runnable, AutoCloseable {
         }
     }
 
-    /** Returns whether other clients may be waiting for the memory of unfinished requests or unsent responses. */
+    /** Returns whether requests or unsent responses use so much memory that other clients may have to wait. */
     private boolean isMemoryLow() {
         long sendingBytes = connections.values().stream()
                 .mapToLong(ConnectionRequestQueue::sendingBytes)

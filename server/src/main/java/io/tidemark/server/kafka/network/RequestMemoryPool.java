@@ -19,7 +19,8 @@ final class RequestMemoryPool implements MemoryPool {
     private final MemoryPool large;
 
     RequestMemoryPool(NetworkLimits limits) {
-        // Each connection can block memory with one unfinished request. Allow twice that, so that memory is left.
+        // Each connection can hold memory for one unfinished request. Allow twice that amount, so that unfinished
+        // requests can never fill the pool for small requests.
         this.small = new SimpleMemoryPool(2L * SMALL_BYTES * limits.maxConnections(), SMALL_BYTES, false, null);
         this.large = new SimpleMemoryPool(limits.maxReceivedBytes(), limits.maxRequestBytes(), false, null);
     }

@@ -31,7 +31,10 @@ final class RequestParser {
     /** Maximum number of fields, such as topic names and partition numbers, in all unanswered requests together. */
     private static final int MAX_TOTAL_FIELDS = 3_000_000;
 
-    /** A request with at most this many fields is accepted even if {@link #MAX_TOTAL_FIELDS} is reached. */
+    /**
+     * A request with at most this many fields is accepted even if {@link #MAX_TOTAL_FIELDS} is reached. So large
+     * requests cannot lock out small ones, such as heartbeats.
+     */
     private static final int FEW_FIELDS = 100;
 
     /** Maximum size of any request except Produce. It is low, because parsing such a request copies its bytes. */
@@ -116,8 +119,8 @@ final class RequestParser {
         }
 
         /**
-         * Keeps a request from making the parser allocate a huge list. Kafka's parser rejects a list that claims more
-         * elements than there are remaining bytes. So this method reports at most {@link #MAX_FIELDS} bytes.
+         * Returns the number of remaining bytes, but at most {@link #MAX_FIELDS}. Kafka's parser rejects any list that
+         * claims to have more elements than this result. So a request cannot make the parser allocate a huge list.
          */
         @Override
         public int remaining() {

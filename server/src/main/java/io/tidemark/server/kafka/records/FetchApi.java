@@ -87,9 +87,9 @@ public final class FetchApi {
         }
         if (tidemark.prefetcher().hasLocalStores() && hasOnePartition(request)) {
             FetchRequestConverter converted = new FetchRequestConverter(request, topics);
-            // The predictor predicts the next fetch of a consumer that is behind. If this is that fetch, and it reads
-            // few
-            // batches, run it on the network thread. Switching to a worker thread would only add latency.
+            // A consumer that is behind sends one fetch after another, so the server can predict the next one. If this
+            // is the predicted fetch and it reads few batches, run it here, on the network thread. Switching to a
+            // worker thread would only add latency.
             if (converted.reads().stream().anyMatch(predictor::isNextCheapRead)) {
                 return start(converted, source).reply();
             }

@@ -71,8 +71,8 @@ final class FetchMemoryLimiter {
         /**
          * Returns a buffer to read batches into: a pooled one while reserved memory is left, otherwise a heap buffer.
          *
-         * <p>A fetch can read and discard many large batches. The garbage collector frees discarded heap buffers, but
-         * pooled buffers stay in use until {@link #release}.
+         * <p>A fetch can read and discard many large batches. With pooled buffers only, all of them would stay in
+         * memory until {@link #release}. The garbage collector can free heap buffers earlier.
          */
         synchronized ByteBuffer allocateForRead(int sizeBytes) {
             return allocatedBytes < reservedBytes ? allocate(sizeBytes) : ByteBuffer.allocate(sizeBytes);

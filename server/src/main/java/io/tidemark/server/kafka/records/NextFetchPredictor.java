@@ -12,11 +12,11 @@ import java.util.concurrent.Executor;
 /**
  * Predicts the next fetch of a consumer that is behind, so that the server can answer it faster. Thread-safe.
  *
- * <p>A fetch is <i>expensive</i> if the data is on AWS, or if it reads many batches. The server reads those batches
- * ahead of time, in the background.
+ * <p>The predicted fetch is <i>expensive</i> if it needs network calls to AWS, or if it reads many batches. The server
+ * then prefetches: it reads the batches in the background, before the fetch arrives.
  *
- * <p>All other fetches are <i>cheap</i>. For them, the server reads nothing ahead of time. It reads straight into the
- * response buffer when the fetch arrives, which saves a copy.
+ * <p>Otherwise the predicted fetch is <i>cheap</i>, and the server prefetches nothing. When the fetch arrives, the
+ * server reads straight into the response buffer, which saves a copy.
  */
 final class NextFetchPredictor {
     /** Maximum number of batches in a cheap read. The next read is assumed to have as many as the last one. */
@@ -25,7 +25,10 @@ final class NextFetchPredictor {
     private final FetchPrefetcher prefetcher;
     private final Executor workers;
 
-    /** The cheap read that was predicted last. A prediction for one consumer replaces the prediction for any other. */
+    /**
+     * The cheap read that was predicted last, for any consumer. Earlier predictions are forgotten, so those reads run
+     * on a worker thread as usual.
+     */
     private volatile Optional<FetchRequest> nextCheapRead = Optional.empty();
 
     NextFetchPredictor(FetchPrefetcher prefetcher, Executor workers) {
@@ -47,7 +50,8 @@ final class NextFetchPredictor {
      * @param reads what the current fetch asked for, one entry per partition
      * @param answers one result for each entry of {@code reads}
      * @param maxBytes the size limit of the whole response
-     * @return an action that starts the prefetches
+     * @return an action that starts to read the batches of the next fetch, if that fetch is expensive. Run the action
+     *     after the response is sent.
      */
     Runnable plan(List<FetchRequest> reads, List<FetchResult> answers, int maxBytes) {
         List<FetchRequest> expensive = new ArrayList<>();
@@ -72,7 +76,7 @@ final class NextFetchPredictor {
         return () -> expensive.forEach(read -> prefetcher.start(read, workers));
     }
 
-    /** Returns whether the consumer advanced, and still has more offsets to read than this response covered. */
+    /** Returns whether the consumer is behind: this response covers some offsets, but even more remain to be read. */
     private static boolean isBehind(FetchRequest read, FetchedBatches fetched) {
         long answered = fetched.nextOffset() - read.offset();
         long remaining = fetched.offsets().end(read.isolation()) - fetched.nextOffset();

@@ -59,7 +59,7 @@ public final class OffsetForLeaderEpochApi {
             return answer;
         }
         PartitionOffsetsAndSize found = ((ResultOrError.Success<PartitionOffsetsAndSize>) status).value();
-        // A negative epoch is older than the only epoch, 0. For such an epoch, Kafka returns the log start offset.
+        // The client asked where epoch 0 or a negative epoch ends. As in Kafka, a negative epoch ends at the log start.
         long endOffset = asked.get() == CURRENT
                 ? found.offsets().highWatermark()
                 : found.offsets().logStartOffset();

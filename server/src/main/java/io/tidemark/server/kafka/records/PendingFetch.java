@@ -179,8 +179,8 @@ final class PendingFetch {
     /**
      * Returns the size to compare with {@code fetch.min.bytes}, which decides whether the fetch waits for more records.
      *
-     * <p>If a partition has more records than fit into the response, waiting would not help. So, as in Kafka, such a
-     * partition counts as full: with its size limit, not with the bytes that were read.
+     * <p>If a partition has more records than fit into the response, waiting would not help. As in Kafka, this method
+     * then counts the partition's size limit instead of the bytes that were read.
      */
     private long availableBytes(List<FetchResult> answers) {
         long size = 0;

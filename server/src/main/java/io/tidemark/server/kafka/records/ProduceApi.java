@@ -156,8 +156,8 @@ public final class ProduceApi {
     /**
      * Returns the error code for a Produce response.
      *
-     * <p>Request version 11 (clients 3.8 and 3.9) gets TRANSACTION_ABORTABLE instead of INVALID_TXN_STATE, which tells
-     * the client to abort its transaction. A Kafka broker makes the same exception, and only for this version.
+     * <p>Request version 11 (clients 3.8 and 3.9) gets TRANSACTION_ABORTABLE instead of INVALID_TXN_STATE.
+     * TRANSACTION_ABORTABLE tells the client to abort its transaction. Kafka also does this only for version 11.
      */
     private static short errorCode(short version, KafkaError error) {
         return error == KafkaError.INVALID_TXN_STATE && version == VERSION_WITH_ABORTABLE

@@ -12,7 +12,7 @@ final class CoordinatorPartitionStateTest {
     private final List<String> reported = new ArrayList<>();
 
     @Test
-    void olderPartitionLoadFailsOnceANewerLoadHasStarted() {
+    void attemptToLoadGroupsFailsOnceANewerAttemptHasStarted() {
         int first = partition.markUnloaded();
         partition.setLeaderToken(first, "first");
         int second = partition.markUnloaded();

@@ -260,7 +260,7 @@ final class ConnectionRequestQueueTest {
     }
 
     @Test
-    void connectionThatCompletesSmallRequestsIsNotStalled() {
+    void receivingAWholeRequestRestartsTheStallTimeout() {
         Optional<NetworkReceive> receiving =
                 Optional.of(new NetworkReceive("1", ByteBuffer.allocate(100).position(10)));
 

@@ -20,8 +20,8 @@ final class FetchMemoryLimiterTest {
 
         first.release();
         ByteBuffer reused = second.allocate(50).putInt(0, 3);
-        // 'second' now uses the buffer that 'first' released. Releasing 'first' again must not free that buffer, or the
-        // next allocation would overwrite the 3.
+        // The buffer 'reused' belonged to 'first', and now belongs to 'second'. Releasing 'first' again must not free
+        // it. Otherwise the next allocation would get the same buffer and overwrite its value.
         first.release();
         second.allocate(50).putInt(0, 4);
         assertThat(reused.getInt(0)).isEqualTo(3);
@@ -38,7 +38,7 @@ final class FetchMemoryLimiterTest {
     }
 
     @Test
-    void bufferThatExceedsItsReservationCountsInFullUntilReleased() {
+    void bufferLargerThanItsReservationCountsFullyTowardTheLimitUntilReleased() {
         FetchMemoryLimiter small = new FetchMemoryLimiter(100);
         FetchMemoryLimiter.Reservation reserved = small.reserve(1).orElseThrow();
         ByteBuffer unused = reserved.allocateForRead(100);
@@ -50,7 +50,7 @@ final class FetchMemoryLimiterTest {
     }
 
     @Test
-    void bufferIsNotReusedBeforeItIsReleased() {
+    void largeBufferKeepsItsContentWhileOthersAreAllocatedAndReleased() {
         FetchMemoryLimiter.Reservation unsent = memory.reserve(ANSWER_BYTES).orElseThrow();
         ByteBuffer records = unsent.allocate(ANSWER_BYTES / 4).putInt(0, -1);
 

@@ -62,7 +62,7 @@ final class ProduceQueueTest {
     }
 
     @Test
-    void singleRequestAfterABurstIsAppendedAlthoughNoMoreArrive() {
+    void singleRequestAfterFivePipelinedOnesDoesNotWaitForeverForMore() {
         ProduceQueue queue = queue(ProduceQueue.MAX_WAIT);
         assertThat(send(queue, 5, SMALL_BYTES)).hasSize(5);
 

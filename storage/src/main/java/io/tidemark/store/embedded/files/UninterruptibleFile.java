@@ -51,8 +51,10 @@ public class UninterruptibleFile implements Closeable {
     }
 
     /**
-     * Reads bytes into a buffer, from this position in the file, until the buffer is full or the file ends. If the
-     * buffer is off-heap, an interrupt makes this call fail. The file stays usable for other calls.
+     * Reads bytes into a buffer, from this position in the file, until the buffer is full or the file ends.
+     *
+     * <p>An off-heap buffer is filled through a FileChannel, so an interrupt can make this call fail. Later calls still
+     * work.
      *
      * @return the number of bytes that were read
      */

@@ -155,7 +155,7 @@ public final class DiskObjectStore implements ObjectStore, Closeable {
     @Override
     public Optional<Bytes> get(String key, long position, int length) {
         ObjectStore.checkRange(position, length);
-        // An invalid key matches no small object, so it reaches files.get(), which throws an exception for it.
+        // The key needs no check here. An invalid key matches no small object, so files.get() runs and rejects it.
         return Optional.ofNullable(newObjects.get(key))
                 .map(content -> content.part(position, length))
                 .or(() -> packed.get(key, position, length))

@@ -193,8 +193,8 @@ final class SmallObjectDiskStore implements Closeable {
         Map<ObjectPackFile, List<PackedObject>> byFile = objects.stream().collect(groupingBy(PackedObject::file));
         for (Map.Entry<ObjectPackFile, List<PackedObject>> entry : byFile.entrySet()) {
             entry.getKey().delete(entry.getValue());
-            // Remove a key from the index only if it points to the deleted copy. After a crash, an object can be on
-            // disk twice. Then open() deletes only the older copy, and the newer copy must stay in the index.
+            // After a crash, an object can be on disk twice, and open() deletes the older copy. The index entry of the
+            // newer copy must stay. So remove an entry only if it points to the copy that was just deleted.
             for (PackedObject object : entry.getValue()) {
                 if (index.get(object.key()).equals(Optional.of(object))) {
                     index.remove(object.key());

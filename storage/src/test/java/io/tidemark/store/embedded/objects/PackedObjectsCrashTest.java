@@ -119,8 +119,8 @@ class PackedObjectsCrashTest {
     }
 
     /**
-     * Stores an object, and returns whether that succeeded. Makes some puts fail: one of the next 12 file operations,
-     * chosen at random, is set to fail. Most puts finish before they reach that operation.
+     * Stores an object, and returns whether that succeeded. In a minority of the puts, a randomly chosen file operation
+     * fails on purpose.
      */
     private boolean put(SmallObjectDiskStore store, String key, Bytes content, ObjectStoreDiskRecorder files) {
         int failing = random.nextInt(12);

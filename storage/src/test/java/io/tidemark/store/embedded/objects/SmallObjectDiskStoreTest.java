@@ -112,8 +112,8 @@ class SmallObjectDiskStoreTest {
     }
 
     /**
-     * Deleting objects 1 to 3 leaves their file mostly unused, so the store copies object 0 to a new file. The store
-     * then fails to empty the old file. So a stale copy of object 0 stays on disk.
+     * Object 0 is on disk twice: the store has copied it to a new file, but failed to empty the old file. After object
+     * 0 is deleted, a restart must not load it from the old file.
      */
     @Test
     void staleCopyDoesNotRestoreDeletedObjectOnRestart() throws IOException {

@@ -158,8 +158,8 @@ public final class RaftClusterInvocationContext implements TestTemplateInvocatio
         /**
          * Waits until the group coordinator has loaded {@code __consumer_offsets}.
          *
-         * <p>A request about a group is retried until the group's partition is loaded. So this method describes many
-         * groups that do not exist, to reach many partitions.
+         * <p>The admin client retries a request about a group until the group's partition of that topic is loaded. So
+         * this method waits by describing 50 made-up groups, which are spread over many partitions.
          */
         private void awaitCoordinators() throws InterruptedException {
             List<String> groups =
