@@ -205,15 +205,31 @@ final class ConsumerGroupsIT {
         try (Admin admin = server.admin();
                 KafkaConsumer<String, String> consumer = member("shop", protocol)) {
             admin.alterConsumerGroupOffsets("shop", start).all().get();
-            long before = recordsOfGroups();
-            admin.alterConsumerGroupOffsets("shop", start).all().get();
-            assertThat(recordsOfGroups()).isEqualTo(before);
-
             consumer.subscribe(List.of("orders"));
             assertThat(read(consumer, 1)).hasSize(1);
 
             assertThatThrownBy(admin.alterConsumerGroupOffsets("shop", start).all()::get)
                     .hasCauseInstanceOf(UnknownMemberIdException.class);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"classic", "consumer"})
+    void repeatedCommitToAGroupWithoutMembersWritesNothing(String protocol) throws Exception {
+        produce("orders", 0, 1);
+        try (KafkaConsumer<String, String> consumer = member("shop", protocol)) {
+            consumer.subscribe(List.of("orders"));
+            assertThat(read(consumer, 1)).hasSize(1);
+        }
+        Map<TopicPartition, OffsetAndMetadata> start =
+                Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(0));
+        try (Admin admin = server.admin()) {
+            admin.alterConsumerGroupOffsets("shop", start).all().get();
+            long before = recordsOfGroups();
+
+            admin.alterConsumerGroupOffsets("shop", start).all().get();
+
+            assertThat(recordsOfGroups()).isEqualTo(before);
         }
     }
 

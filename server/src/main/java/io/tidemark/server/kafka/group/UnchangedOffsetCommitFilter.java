@@ -78,15 +78,20 @@ final class UnchangedOffsetCommitFilter {
                 .thenApply(changesNothing -> changesNothing ? Optional.of(success(commit)) : Optional.empty());
     }
 
-    /**
-     * Returns whether the group has no members. Always returns false for a group with the new consumer protocol,
-     * because {@code describeGroups} knows only classic groups. This is safe: the coordinator then handles the commit.
-     */
+    /** Returns whether the group has no members. Asks twice, because each group protocol has its own request. */
     private static CompletableFuture<Boolean> isEmptyGroup(
             GroupCoordinator coordinator, RequestContext context, String groupId) {
+        List<String> ids = List.of(groupId);
         return coordinator
-                .describeGroups(context, List.of(groupId))
-                .thenApply(groups -> GroupState.parse(groups.get(0).groupState()) == GroupState.EMPTY);
+                .describeGroups(context, ids)
+                .thenCombine(
+                        coordinator.consumerGroupDescribe(context, ids),
+                        (classic, modern) -> isEmpty(classic.get(0).groupState())
+                                || isEmpty(modern.get(0).groupState()));
+    }
+
+    private static boolean isEmpty(String groupState) {
+        return GroupState.parse(groupState) == GroupState.EMPTY;
     }
 
     /**
