@@ -35,6 +35,7 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
     /** Actions that {@link #close} runs to cancel the HTTP calls in progress, one for each call. */
     private final Set<Runnable> cancellations = ConcurrentHashMap.newKeySet();
 
+    private Optional<HttpClient> http = Optional.empty();
     private volatile boolean closed;
 
     /** @param timeout how long to wait for the subscriber function's response */
@@ -52,7 +53,7 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
                 .POST(HttpRequest.BodyPublishers.ofByteArray(event))
                 .build();
         CompletableFuture<HttpResponse<byte[]>> call =
-                LazyClient.HTTP.sendAsync(request, HttpResponse.BodyHandlers.ofByteArray());
+                http().sendAsync(request, HttpResponse.BodyHandlers.ofByteArray());
         Runnable cancellation = () -> call.cancel(true);
         cancellations.add(cancellation);
         try {
@@ -109,14 +110,14 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
         return LambdaKafkaEventCodec.answer(response.body(), records);
     }
 
-    /**
-     * Creates the HTTP client only when it is first used. Creating it loads TLS certificates, which would make the
-     * server start more slowly.
-     */
-    private static final class LazyClient {
-        private static final HttpClient HTTP = HttpClient.newBuilder()
-                .version(HttpClient.Version.HTTP_1_1)
-                .connectTimeout(CONNECT_TIMEOUT)
-                .build();
+    /** Returns the HTTP client. Creates it at the first delivery, because it would slow down the server's start. */
+    private synchronized HttpClient http() {
+        if (http.isEmpty()) {
+            http = Optional.of(HttpClient.newBuilder()
+                    .version(HttpClient.Version.HTTP_1_1)
+                    .connectTimeout(CONNECT_TIMEOUT)
+                    .build());
+        }
+        return http.get();
     }
 }
