@@ -184,11 +184,6 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <forkCount>1</forkCount>
-          <!-- These tests often wait for the Kafka broker or an emulator, so four classes run at the same time. -->
-          <systemPropertyVariables>
-            <junit.jupiter.execution.parallel.config.fixed.parallelism>4</junit.jupiter.execution.parallel.config.fixed.parallelism>
-            <junit.jupiter.execution.parallel.config.fixed.max-pool-size>4</junit.jupiter.execution.parallel.config.fixed.max-pool-size>
-          </systemPropertyVariables>
         </configuration>
       </plugin>
     </plugins>
