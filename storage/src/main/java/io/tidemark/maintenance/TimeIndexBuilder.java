@@ -17,8 +17,11 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * Builds a new version of a partition's time index, which lookups use to find the offset for a timestamp. If a build is
- * interrupted, the next one continues where it has stopped. Used by one thread.
+ * Builds a new version of a partition's time index, which lookups use to find the offset for a timestamp. Used by one
+ * thread.
+ *
+ * <p>If a build is interrupted, the next one resumes at the last written entry. A page gets an entry only if it has a
+ * new maximum timestamp. So one run must have enough time to read all pages and segments between two entries.
  */
 final class TimeIndexBuilder {
     private static final int ENTRIES_PER_QUERY = 100;
