@@ -33,7 +33,7 @@ import java.util.TreeSet;
 public record CompactionCursor(long cleaned, long scanEnd, long next, Set<Long> producers) {
     private static final String SORT_KEY = "C";
     private static final AttributePath CLEANED = AttributePath.of("cleaned");
-    private static final String MAPPED_TO = "mapped";
+    private static final String SCAN_END = "mapped";
     private static final String NEXT = "next";
     private static final String PRODUCERS = "producers";
 
@@ -60,7 +60,7 @@ public record CompactionCursor(long cleaned, long scanEnd, long next, Set<Long> 
     public Item encode() {
         return new ItemBuilder()
                 .set(CLEANED, ItemValue.of(cleaned))
-                .set(MAPPED_TO, ItemValue.of(scanEnd))
+                .set(SCAN_END, ItemValue.of(scanEnd))
                 .set(NEXT, ItemValue.of(next))
                 .set(PRODUCERS, ItemValue.of(packProducers()))
                 .build();
@@ -71,9 +71,9 @@ public record CompactionCursor(long cleaned, long scanEnd, long next, Set<Long> 
         Set<Long> producers = unpackProducers(attributes);
         try {
             return new CompactionCursor(
-                    attributes.number(CLEANED), attributes.number(MAPPED_TO), attributes.number(NEXT), producers);
+                    attributes.number(CLEANED), attributes.number(SCAN_END), attributes.number(NEXT), producers);
         } catch (IllegalArgumentException e) {
-            throw attributes.damaged(MAPPED_TO, "the end of a range of offsets");
+            throw attributes.damaged(SCAN_END, "the end of a range of offsets");
         }
     }
 

@@ -103,13 +103,13 @@ final class RebuildTimeIndexStep implements MaintenanceStep {
     }
 
     private boolean isDue(MaintenanceStepInput job) {
-        PartitionHead.TimeIndexState max = job.head().timeIndex();
-        if (max.indexVersion() == 0) {
+        PartitionHead.TimeIndexState index = job.head().timeIndex();
+        if (index.indexVersion() == 0) {
             return true;
         }
-        return max.fromOffset() < job.head().offsets().low()
-                && max.maxTimestampMs() > SegmentOrPage.NO_TIMESTAMP
-                && maxTimestampBelowLogStart(job) >= max.maxTimestampMs();
+        return index.fromOffset() < job.head().offsets().low()
+                && index.maxTimestampMs() > SegmentOrPage.NO_TIMESTAMP
+                && maxTimestampBelowLogStart(job) >= index.maxTimestampMs();
     }
 
     /**

@@ -84,7 +84,7 @@ public final class DeletedTopicPurge {
             if (plan == TopicPurgePlan.WAIT) {
                 return;
             }
-            if (plan != TopicPurgePlan.DELETE_REQUEST && !deleteItems(entry)) {
+            if (plan != TopicPurgePlan.DELETE_ENTRY && !deleteItems(entry)) {
                 return;
             }
             entries++;

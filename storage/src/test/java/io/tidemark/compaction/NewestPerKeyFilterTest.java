@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class NewestPerKeyFilterTest {
-    private static final long MAPPED_TO = 100;
+    private static final long SCAN_END = 100;
     private static final long NEWEST = 50;
 
     @ParameterizedTest(name = "offset {0} of key {1}, {2}: {3}")
@@ -42,7 +42,7 @@ final class NewestPerKeyFilterTest {
         KeyOffsetTable keys = new KeyOffsetTable(5, 1 << 10);
         keys.put(Bytes.utf8("known"), NEWEST);
         NewestPerKeyFilter rules =
-                new NewestPerKeyFilter(keys, MAPPED_TO, what.contains("fully scanned batch"), what.contains("over"));
+                new NewestPerKeyFilter(keys, SCAN_END, what.contains("fully scanned batch"), what.contains("over"));
         assertThat(rules.decide(offset, Optional.ofNullable(key).map(Bytes::utf8), what.startsWith("value")))
                 .isEqualTo(expected);
     }

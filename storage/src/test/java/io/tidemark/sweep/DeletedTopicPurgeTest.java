@@ -99,7 +99,7 @@ final class DeletedTopicPurgeTest {
     }
 
     /**
-     * A purge request tells maintenance to delete a topic's data. A crash while a topic is created or deleted can leave
+     * A purge entry tells maintenance to delete a topic's data. A crash while a topic is created or deleted can leave
      * such a request, although the topic exists. Maintenance must then keep the data.
      */
     @Test
@@ -197,7 +197,7 @@ final class DeletedTopicPurgeTest {
     }
 
     @Test
-    void purgeRequestStoredDuringARunningPurgeIsKept() {
+    void purgeEntryStoredDuringARunningPurgeIsKept() {
         Topic topic = filled("orders");
         env.process().topics().delete(topic.name());
         purge();

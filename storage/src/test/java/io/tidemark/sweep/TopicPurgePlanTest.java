@@ -29,22 +29,22 @@ final class TopicPurgePlanTest {
     @ParameterizedTest
     @CsvSource({
         "CREATING, live,     3599999, WAIT",
-        "CREATING, live,     3600000, DELETE_REQUEST",
+        "CREATING, live,     3600000, DELETE_ENTRY",
         "CREATING, none,     3599999, WAIT",
         "CREATING, none,     3600000, DELETE_ITEMS",
         "CREATING, other,    3599999, WAIT",
         "CREATING, other,    3600000, DELETE_ITEMS",
         "CREATING, deleting, 3600000, DELETE_ITEMS",
         "DELETING, live,     3599999, WAIT",
-        "DELETING, live,     3600000, DELETE_REQUEST",
+        "DELETING, live,     3600000, DELETE_ENTRY",
         "DELETING, none,           0, DELETE_ITEMS",
         "DELETING, other,          0, DELETE_ITEMS",
         "DELETING, deleting, 3599999, WAIT",
         "DELETING, deleting, 3600000, DELETE_ITEMS",
         "PURGED,   none,     3599999, WAIT",
-        "PURGED,   none,     3600000, DELETE_ITEMS_AND_REQUEST",
-        "PURGED,   other,    3600000, DELETE_ITEMS_AND_REQUEST",
-        "PURGED,   live,     3600000, DELETE_REQUEST",
+        "PURGED,   none,     3600000, DELETE_ITEMS_AND_ENTRY",
+        "PURGED,   other,    3600000, DELETE_ITEMS_AND_ENTRY",
+        "PURGED,   live,     3600000, DELETE_ENTRY",
     })
     void purgePlanDependsOnTopicStateAndElapsedTime(Cause cause, String topic, long ageMs, TopicPurgePlan expected) {
         PendingTopicPurge entry = new PendingTopicPurge(ID, NAME, 3, cause, WRITTEN_AT);
