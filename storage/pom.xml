@@ -176,14 +176,15 @@
         <configuration>
           <!-- These tests run long enough for the optimizing JIT compiler. Limited inlining makes it cheaper. -->
           <argLine>@{argLine} ${test.jvm} -XX:FreqInlineSize=35 -XX:InlineSmallCode=1000</argLine>
+          <!-- Two test classes run at the same time. They share one JVM, so the JIT compiler does its work only once. -->
           <forkCount>1</forkCount>
-        </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <forkCount>1</forkCount>
+          <properties>
+            <configurationParameters>junit.jupiter.execution.parallel.enabled = true
+              junit.jupiter.execution.parallel.mode.classes.default = concurrent
+              junit.jupiter.execution.parallel.config.strategy = fixed
+              junit.jupiter.execution.parallel.config.fixed.parallelism = 2
+              junit.jupiter.execution.parallel.config.fixed.max-pool-size = 2</configurationParameters>
+          </properties>
         </configuration>
       </plugin>
     </plugins>

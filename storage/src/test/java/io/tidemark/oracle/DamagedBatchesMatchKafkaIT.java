@@ -18,13 +18,11 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Compares the responses of a Kafka broker and of Tidemark if a stored batch is damaged. A broker verifies the checksum
  * of a batch only when the batch is appended. Tidemark verifies it at every read.
  */
-@ResourceLock(SilencedLogger.LOCK)
 class DamagedBatchesMatchKafkaIT {
     /** Turns off log messages about damaged batches, because these tests damage batches on purpose. */
     @RegisterExtension

@@ -1,16 +1,13 @@
 package io.tidemark.oracle;
 
-import io.tidemark.store.SilencedLogger;
 import io.tidemark.store.aws.NeedsAws;
 import org.junit.jupiter.api.Nested;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Repeats most tests that compare Tidemark with a Kafka broker. Here, Tidemark stores its data in an AWS emulator. In
  * the original tests, it stores them in memory.
  */
 @NeedsAws
-@ResourceLock(SilencedLogger.LOCK)
 class KafkaComparisonsOnAwsIT {
     @Nested
     class ProduceOnAws extends ProduceMatchesKafkaIT {

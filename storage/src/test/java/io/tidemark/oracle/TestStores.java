@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
@@ -32,7 +33,7 @@ import java.util.random.RandomGenerator;
 record TestStores(ObjectStore objects, ItemStore items, Function<Tidemark, ComparedLog> access) {
     private static final int MAX_LISTED = 1_000;
     private static final Executor CALLER = Runnable::run;
-    private static final ThreadLocal<Optional<AwsStores>> OPEN = ThreadLocal.withInitial(Optional::empty);
+    private static final AtomicReference<Optional<AwsStores>> OPEN = new AtomicReference<>(Optional.empty());
 
     TestStores {
         objects = SizeRoutingObjectStore.of(objects, items, CALLER);
@@ -59,12 +60,11 @@ record TestStores(ObjectStore objects, ItemStore items, Function<Tidemark, Compa
 
     /**
      * Creates a new table and a new bucket in the AWS emulator, and returns stores that use them. Closes the stores
-     * that the previous call on this thread returned.
+     * that the previous call returned.
      */
     static TestStores onEndpoint() {
         AwsStores stores = AwsTestEndpoint.open(AwsTestEndpoint.newStores());
-        OPEN.get().ifPresent(AwsStores::close);
-        OPEN.set(Optional.of(stores));
+        OPEN.getAndSet(Optional.of(stores)).ifPresent(AwsStores::close);
         return new TestStores(stores.objects(), stores.items());
     }
 
