@@ -112,7 +112,7 @@ public final class MaintenanceRunner {
                 new SealTailStep(new TailSealer(new PartitionHeadStore(limited), environment.executor())),
                 new RetentionStep(limited),
                 new RebuildTimeIndexStep(limited, environment.clock()),
-                new DeleteOldItemsStep(limited),
+                new DeleteObsoletePagesAndSegmentsStep(limited),
                 new MergePagesStep(limited, objects, environment, settings.mergeMaxAge()),
                 new CompactLogStep(new LogCompactor(limited, objects, environment, mapSizeBytes)),
                 new MoveIdleProducersOutOfHeadStep(limited, environment, nextReadsOfOffloaded));

@@ -188,7 +188,7 @@ final class MergePagesStep implements MaintenanceStep {
                 .filter(page -> page.lastOffset() <= segment.lastOffset())
                 .toList();
         indexMerge.merge(job.partition(), applied.item(), merged);
-        // after a crash in this loop, DeleteOldItemsStep deletes the remaining merged pages
+        // after a crash in this loop, DeleteObsoletePagesAndSegmentsStep deletes the remaining merged pages
         merged.forEach(page -> items.delete(BatchReferencePage.key(job.partition(), page.baseOffset()), List.of()));
         return new MaintenanceStepResult.Done(applied.item(), true);
     }

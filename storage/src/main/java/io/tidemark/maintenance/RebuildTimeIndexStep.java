@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>So this step rebuilds the index when the segment or page with the largest timestamp is entirely below the log
  * start. To detect this, it reads the segments and pages below the log start. So it must run before
- * {@link DeleteOldItemsStep} deletes them. This step also builds a missing index.
+ * {@link DeleteObsoletePagesAndSegmentsStep} deletes them. This step also builds a missing index.
  *
  * <p>Compaction can also remove the record with the largest timestamp. This causes no rebuild, because detecting it
  * would take a full scan.

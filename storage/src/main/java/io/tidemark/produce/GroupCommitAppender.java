@@ -44,7 +44,7 @@ final class GroupCommitAppender {
 
     private final PartitionHeadStore heads;
     private final FullTailBackoff fullTail;
-    private final LostAppendReplyResolver uncertainAppends;
+    private final UnknownAppendOutcomeChecker uncertainAppends;
     private final RuntimeEnvironment environment;
 
     /**
@@ -57,7 +57,7 @@ final class GroupCommitAppender {
     GroupCommitAppender(TailWriter tails, RuntimeEnvironment environment) {
         this.heads = tails.heads();
         this.fullTail = new FullTailBackoff(tails, environment);
-        this.uncertainAppends = new LostAppendReplyResolver(heads, environment);
+        this.uncertainAppends = new UnknownAppendOutcomeChecker(heads, environment);
         this.environment = environment;
     }
 
@@ -247,15 +247,15 @@ final class GroupCommitAppender {
         /** Checks whether a head update was applied, after its response was lost. */
         private void resolveLostReply(List<PendingBatch> sent, PartitionHead before) {
             boolean isLate = sent.stream().allMatch(batch -> batch.deadline().hasPassed(environment.clock()));
-            LostAppendReplyResolver.Result result = isLate
-                    ? new LostAppendReplyResolver.Result.Unclear()
+            UnknownAppendOutcomeChecker.Result result = isLate
+                    ? new UnknownAppendOutcomeChecker.Result.Unclear()
                     : uncertainAppends.find(
                             partition,
                             sent.get(0).reference().orElseThrow(),
                             before.offsets().high());
-            if (result instanceof LostAppendReplyResolver.Result.FoundInLog found) {
+            if (result instanceof UnknownAppendOutcomeChecker.Result.FoundInLog found) {
                 appended(sent, found.baseOffset(), found.head());
-            } else if (result instanceof LostAppendReplyResolver.Result.Unclear) {
+            } else if (result instanceof UnknownAppendOutcomeChecker.Result.Unclear) {
                 sent.forEach(batch -> end(batch, Outcome.NotConfirmed.UNCLEAR));
             }
         }

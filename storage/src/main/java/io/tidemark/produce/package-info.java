@@ -6,7 +6,7 @@
  * atomic increments and list appends on the partition head.
  *
  * <p>{@link io.tidemark.produce.AppendDecision} says what to do next with a batch, and does no I/O. If the response to
- * a head update is lost, {@link io.tidemark.produce.LostAppendReplyResolver} finds out whether the batches were
+ * a head update is lost, {@link io.tidemark.produce.UnknownAppendOutcomeChecker} finds out whether the batches were
  * appended.
  */
 @NullMarked

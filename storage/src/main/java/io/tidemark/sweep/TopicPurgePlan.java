@@ -36,7 +36,7 @@ enum TopicPurgePlan {
     static final Duration SETTLE_TIME = Duration.ofHours(1);
 
     /**
-     * Decides what to do with a purge entry to delete a topic's items.
+     * Decides what to do with a purge entry.
      *
      * <p>The caller must read the entry first, and the topic second. In the other order, a topic created between the
      * two reads would seem to be missing. Maintenance could then delete its items.

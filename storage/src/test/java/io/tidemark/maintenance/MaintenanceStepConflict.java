@@ -101,7 +101,7 @@ enum MaintenanceStepConflict {
                 env.deleteBefore(
                         ConcurrentChangeEnvironment.CONTESTED,
                         env.head().offsets().high());
-                new DeleteOldItemsStep(env.items()).run(env.job());
+                new DeleteObsoletePagesAndSegmentsStep(env.items()).run(env.job());
                 env.append(ConcurrentChangeEnvironment.CONTESTED, ConcurrentChangeEnvironment.PAGE, 1);
             },
             MaintenanceStepConflict::isCompacted),

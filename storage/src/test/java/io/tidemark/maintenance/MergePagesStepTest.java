@@ -180,7 +180,9 @@ final class MergePagesStepTest {
         LogSegment segment = segment(0);
         assertThat(segment.blocks().get(0).baseOffset()).isEqualTo(PAGE);
         assertThat(segment.lastOffset()).isEqualTo(3 * PAGE - 1);
-        assertThat(hasPage(0)).as("the page is left for DeleteOldItemsStep").isTrue();
+        assertThat(hasPage(0))
+                .as("the page is left for DeleteObsoletePagesAndSegmentsStep")
+                .isTrue();
         env.assertConsistent("cut");
     }
 

@@ -58,6 +58,6 @@ final class PartlyDeletedDataTest {
     }
 
     private MaintenanceStepResult remove() {
-        return heads.run(new DeleteOldItemsStep(heads.items()), heads.head());
+        return heads.run(new DeleteObsoletePagesAndSegmentsStep(heads.items()), heads.head());
     }
 }

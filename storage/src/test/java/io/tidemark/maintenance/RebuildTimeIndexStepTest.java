@@ -274,7 +274,7 @@ final class RebuildTimeIndexStepTest {
         assertThat(log.entries(2).subList(2, PARTS - 1))
                 .isEqualTo(expected(4, PARTS + 1, LogWithStoreCallCounter.begin(4)));
 
-        log.env.run(new DeleteOldItemsStep(log.items()), log.head());
+        log.env.run(new DeleteObsoletePagesAndSegmentsStep(log.items()), log.head());
         assertThat(log.entries(2))
                 .as("entries after the removal")
                 .isEqualTo(

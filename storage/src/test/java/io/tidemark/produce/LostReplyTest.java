@@ -96,7 +96,7 @@ final class LostReplyTest {
     private static ResultOrError<BatchAppendResult> appendWithUnclearOutcome(Bytes batch, Loss loss) {
         Trial trial = new Trial(3, true);
         FaultInjector gate = new FaultInjector().lose(StoreCall::isHeadUpdate, 1, loss);
-        for (int i = 0; i < LostAppendReplyResolver.MAX_TRIES; i++) {
+        for (int i = 0; i < UnknownAppendOutcomeChecker.MAX_TRIES; i++) {
             gate.lose(StoreCall::isHeadUpdate, 2 + i, Loss.NO_EFFECT);
         }
         ResultOrError<BatchAppendResult> answer = trial.append(batch, gate);

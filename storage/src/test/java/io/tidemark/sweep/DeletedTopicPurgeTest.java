@@ -100,7 +100,7 @@ final class DeletedTopicPurgeTest {
 
     /**
      * A purge entry tells maintenance to delete a topic's data. A crash while a topic is created or deleted can leave
-     * such a request, although the topic exists. Maintenance must then keep the data.
+     * such an entry, although the topic exists. Maintenance must then keep the data.
      */
     @Test
     void requestToPurgeALiveTopicIsDiscardedAfterOneHour() {

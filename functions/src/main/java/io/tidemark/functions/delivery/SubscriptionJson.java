@@ -6,7 +6,7 @@ import io.tidemark.delivery.SubscriptionRequest;
 import io.tidemark.delivery.SubscriptionStatus;
 import io.tidemark.functions.http.StrictJsonMapper;
 import io.tidemark.functions.json.JsonFieldReader;
-import io.tidemark.functions.json.ResourceMetadataJson;
+import io.tidemark.functions.json.RestResourcePathAndName;
 import io.tidemark.functions.json.TimestampParser;
 import io.tidemark.layout.Subscription;
 import io.tidemark.layout.Subscription.Settings;
@@ -84,7 +84,7 @@ final class SubscriptionJson {
     }
 
     ObjectNode list(TopicName topic, List<SubscriptionStatus> subscriptions) {
-        return ResourceMetadataJson.topic(clusterId, topic)
+        return RestResourcePathAndName.topic(clusterId, topic)
                 .list(
                         "subscriptions",
                         "KafkaSubscriptionList",
@@ -95,7 +95,7 @@ final class SubscriptionJson {
     ObjectNode subscription(SubscriptionStatus status) {
         Subscription subscription = status.subscription();
         Settings settings = subscription.settings();
-        ObjectNode json = ResourceMetadataJson.topic(clusterId, subscription.topic())
+        ObjectNode json = RestResourcePathAndName.topic(clusterId, subscription.topic())
                 .child("subscriptions", "subscription", subscription.name().value())
                 .describe("KafkaSubscription")
                 .put("cluster_id", clusterId)

@@ -20,7 +20,7 @@ public final class PartitionOffsetsJson {
 
     public static ObjectNode earliestAndLatest(
             String clusterId, TopicPartition partition, OffsetLookupResult earliest, OffsetLookupResult latest) {
-        ObjectNode json = ResourceMetadataJson.topic(clusterId, partition.topic())
+        ObjectNode json = RestResourcePathAndName.topic(clusterId, partition.topic())
                 .child("partitions", "partition", Integer.toString(partition.partition()))
                 .describe("KafkaPartitionWithOffsets")
                 .put("cluster_id", clusterId);

@@ -19,14 +19,14 @@ public final class TopicReplyJson {
     }
 
     public ObjectNode cluster() {
-        ResourceMetadataJson cluster = ResourceMetadataJson.cluster(clusterId);
+        RestResourcePathAndName cluster = RestResourcePathAndName.cluster(clusterId);
         ObjectNode json = cluster.describe("KafkaCluster").put("cluster_id", clusterId);
         cluster.putRelated(json, "topics");
         return json;
     }
 
     public ObjectNode clusters() {
-        return ResourceMetadataJson.clusters(cluster());
+        return RestResourcePathAndName.clusters(cluster());
     }
 
     /**
@@ -35,7 +35,7 @@ public final class TopicReplyJson {
      * @param next the token for the next page; absent on the last page
      */
     public ObjectNode topics(List<Topic> topics, Optional<String> next) {
-        return ResourceMetadataJson.cluster(clusterId)
+        return RestResourcePathAndName.cluster(clusterId)
                 .list(
                         "topics",
                         "KafkaTopicList",
@@ -44,7 +44,7 @@ public final class TopicReplyJson {
     }
 
     public ObjectNode topic(Topic topic) {
-        ResourceMetadataJson resource = ResourceMetadataJson.topic(clusterId, topic.name());
+        RestResourcePathAndName resource = RestResourcePathAndName.topic(clusterId, topic.name());
         ObjectNode json = putNames(resource.describe("KafkaTopic"), topic)
                 .put("topic_id", topic.id().toString())
                 .put("is_internal", topic.name().isInternal())
@@ -55,7 +55,7 @@ public final class TopicReplyJson {
     }
 
     public ObjectNode partitions(Topic topic, List<PartitionOffsetsAndSize> statuses) {
-        return ResourceMetadataJson.topic(clusterId, topic.name())
+        return RestResourcePathAndName.topic(clusterId, topic.name())
                 .list(
                         "partitions",
                         "KafkaPartitionList",
@@ -66,7 +66,7 @@ public final class TopicReplyJson {
     }
 
     public ObjectNode partition(Topic topic, int partition, PartitionOffsetsAndSize status) {
-        ResourceMetadataJson resource = ResourceMetadataJson.topic(clusterId, topic.name())
+        RestResourcePathAndName resource = RestResourcePathAndName.topic(clusterId, topic.name())
                 .child("partitions", "partition", Integer.toString(partition));
         return putNames(resource.describe("KafkaPartition"), topic)
                 .put("partition_id", partition)
@@ -77,7 +77,7 @@ public final class TopicReplyJson {
     }
 
     public ObjectNode configs(Topic topic) {
-        return ResourceMetadataJson.topic(clusterId, topic.name())
+        return RestResourcePathAndName.topic(clusterId, topic.name())
                 .list(
                         "configs",
                         "KafkaTopicConfigList",
@@ -88,8 +88,8 @@ public final class TopicReplyJson {
     }
 
     public ObjectNode config(Topic topic, DescribedTopicConfig config) {
-        ResourceMetadataJson resource =
-                ResourceMetadataJson.topic(clusterId, topic.name()).child("configs", "config", config.name());
+        RestResourcePathAndName resource =
+                RestResourcePathAndName.topic(clusterId, topic.name()).child("configs", "config", config.name());
         ObjectNode json = putNames(resource.describe("KafkaTopicConfig"), topic)
                 .put("name", config.name())
                 .put("value", config.value())
@@ -109,7 +109,7 @@ public final class TopicReplyJson {
     }
 
     private static String pageQuery(String token) {
-        return "page_token=" + ResourceMetadataJson.encode(token);
+        return "page_token=" + RestResourcePathAndName.encode(token);
     }
 
     private ObjectNode putNames(ObjectNode json, Topic topic) {

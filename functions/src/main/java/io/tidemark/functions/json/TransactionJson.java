@@ -71,11 +71,11 @@ public final class TransactionJson {
     }
 
     public static ObjectNode list(String clusterId, TransactionDescription.Page page) {
-        return ResourceMetadataJson.cluster(clusterId)
+        return RestResourcePathAndName.cluster(clusterId)
                 .list(
                         TRANSACTIONS,
                         "KafkaTransactionList",
-                        page.next().map(token -> "page_token=" + ResourceMetadataJson.encode(token)),
+                        page.next().map(token -> "page_token=" + RestResourcePathAndName.encode(token)),
                         page.transactions().stream()
                                 .map(each -> transaction(clusterId, each))
                                 .toList());
@@ -106,14 +106,15 @@ public final class TransactionJson {
      * Returns the URL and resource name of a transaction. The id is normally in the URL path. It is in the query string
      * if it needs percent-encoding (such as {@code a/b}), or is one of {@link #DOT_SEGMENTS}.
      */
-    private static ResourceMetadataJson address(String clusterId, String id) {
-        ResourceMetadataJson inPath = ResourceMetadataJson.cluster(clusterId).child(TRANSACTIONS, "transaction", id);
-        String encoded = ResourceMetadataJson.encode(id);
+    private static RestResourcePathAndName address(String clusterId, String id) {
+        RestResourcePathAndName inPath =
+                RestResourcePathAndName.cluster(clusterId).child(TRANSACTIONS, "transaction", id);
+        String encoded = RestResourcePathAndName.encode(id);
         if (encoded.equals(id) && !DOT_SEGMENTS.contains(id)) {
             return inPath;
         }
-        String collection = ResourceMetadataJson.cluster(clusterId).path() + "/" + TRANSACTIONS;
-        return new ResourceMetadataJson(
+        String collection = RestResourcePathAndName.cluster(clusterId).path() + "/" + TRANSACTIONS;
+        return new RestResourcePathAndName(
                 collection + "/" + RouteTable.ID_IN_QUERY_PLACEHOLDER + "?transactional_id=" + encoded, inPath.name());
     }
 

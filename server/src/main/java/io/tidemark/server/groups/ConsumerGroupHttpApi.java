@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.functions.http.HttpError;
 import io.tidemark.functions.http.HttpErrorException;
 import io.tidemark.functions.http.StrictJsonMapper;
-import io.tidemark.functions.json.ResourceMetadataJson;
+import io.tidemark.functions.json.RestResourcePathAndName;
 import io.tidemark.functions.route.PercentEncoding;
 import io.tidemark.record.Bytes;
 import io.tidemark.server.groups.ConsumerGroupStateReader.Lag;
@@ -34,7 +34,7 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 public final class ConsumerGroupHttpApi {
     private static final String COLLECTION = "consumer-groups";
 
-    private final ResourceMetadataJson cluster;
+    private final RestResourcePathAndName cluster;
     private final Admin admin;
     private final ConsumerGroupStateReader groups;
 
@@ -44,7 +44,7 @@ public final class ConsumerGroupHttpApi {
      * @param admin a Kafka admin client that is connected to this server
      */
     public ConsumerGroupHttpApi(String clusterId, Admin admin) {
-        this.cluster = ResourceMetadataJson.cluster(clusterId);
+        this.cluster = RestResourcePathAndName.cluster(clusterId);
         this.admin = admin;
         this.groups = new ConsumerGroupStateReader(admin);
     }
@@ -106,12 +106,12 @@ public final class ConsumerGroupHttpApi {
         };
     }
 
-    private ResourceMetadataJson resource(String groupId) {
+    private RestResourcePathAndName resource(String groupId) {
         return cluster.child(COLLECTION, "consumer-group", groupId);
     }
 
     private ObjectNode describe(ConsumerGroupDescription group) {
-        ResourceMetadataJson resource = resource(group.groupId());
+        RestResourcePathAndName resource = resource(group.groupId());
         ObjectNode json = resource.describe("KafkaConsumerGroup")
                 .put("consumer_group_id", group.groupId())
                 .put("is_simple", group.isSimpleConsumerGroup())
@@ -124,7 +124,7 @@ public final class ConsumerGroupHttpApi {
     }
 
     private ObjectNode consumers(ConsumerGroupDescription group) {
-        ResourceMetadataJson resource = resource(group.groupId());
+        RestResourcePathAndName resource = resource(group.groupId());
         List<ObjectNode> members = new ArrayList<>();
         for (MemberDescription member : group.members()) {
             ObjectNode json = resource.child("consumers", "consumer", member.consumerId())
@@ -152,7 +152,7 @@ public final class ConsumerGroupHttpApi {
     }
 
     private ObjectNode lags(String groupId, Collection<Lag> lags) {
-        ResourceMetadataJson resource = resource(groupId);
+        RestResourcePathAndName resource = resource(groupId);
         List<ObjectNode> all = new ArrayList<>();
         for (Lag lag : lags) {
             String partition = lag.partition().topic() + "/" + lag.partition().partition();

@@ -14,7 +14,7 @@ import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoreUnavailableException.Effect;
 import io.tidemark.store.StoreUnavailableException.Kind;
-import io.tidemark.store.embedded.MvStoreSerializers.EncodedItem;
+import io.tidemark.store.embedded.EmbeddedDatabaseSerializers.EncodedItem;
 import io.tidemark.store.embedded.files.UninterruptibleFile;
 import io.tidemark.store.embedded.objects.StoreMemoryLimiter;
 import java.io.IOException;
@@ -76,7 +76,7 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
         // disk yet. That is not needed here, because a checkpoint reaches the disk completely or not at all.
         store.setRetentionTime(0);
         checkVersion();
-        this.items = store.openMap(MAP, MvStoreSerializers.map());
+        this.items = store.openMap(MAP, EmbeddedDatabaseSerializers.map());
     }
 
     /**

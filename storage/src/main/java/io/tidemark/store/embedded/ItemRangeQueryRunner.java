@@ -5,7 +5,7 @@ import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemQueryResult;
 import io.tidemark.store.ItemRangeQuery;
 import io.tidemark.store.ItemSize;
-import io.tidemark.store.embedded.MvStoreSerializers.EncodedItem;
+import io.tidemark.store.embedded.EmbeddedDatabaseSerializers.EncodedItem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

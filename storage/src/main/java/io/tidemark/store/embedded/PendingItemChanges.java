@@ -2,7 +2,7 @@ package io.tidemark.store.embedded;
 
 import io.tidemark.record.Bytes;
 import io.tidemark.store.ItemKey;
-import io.tidemark.store.embedded.MvStoreSerializers.EncodedItem;
+import io.tidemark.store.embedded.EmbeddedDatabaseSerializers.EncodedItem;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;

@@ -44,7 +44,7 @@ public final class AddOffsetsToTxnApi {
                         deadline);
         boolean knowsFenced = request.version() >= FIRST_VERSION_WITH_FENCED;
         short error = added instanceof ResultOrError.Failure<ProducerAndTransactionNumber> refused
-                ? ProducerFencedErrorConverter.code(refused.details(), knowsFenced)
+                ? FencedProducerErrorCodeChooser.code(refused.details(), knowsFenced)
                 : Errors.NONE.code();
         return new AddOffsetsToTxnResponse(new AddOffsetsToTxnResponseData().setErrorCode(error));
     }

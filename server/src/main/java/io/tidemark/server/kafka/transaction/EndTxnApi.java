@@ -36,7 +36,7 @@ public final class EndTxnApi {
         if (ended instanceof ResultOrError.Failure<EndTransactionResult> refused) {
             boolean knowsFenced = request.version() >= FIRST_VERSION_WITH_FENCED;
             return new EndTxnResponse(
-                    response.setErrorCode(ProducerFencedErrorConverter.code(refused.details(), knowsFenced)));
+                    response.setErrorCode(FencedProducerErrorCodeChooser.code(refused.details(), knowsFenced)));
         }
         whenEnded.run();
         if (request.version() >= FIRST_VERSION_WITH_EPOCH) {

@@ -38,7 +38,7 @@ public final class InitProducerIdApi {
         } else {
             response.setProducerId(-1)
                     .setProducerEpoch((short) -1)
-                    .setErrorCode(ProducerFencedErrorConverter.code(
+                    .setErrorCode(FencedProducerErrorCodeChooser.code(
                             ((ResultOrError.Failure<ProducerEpoch>) answer).details(),
                             request.version() >= FIRST_VERSION_WITH_FENCED));
         }

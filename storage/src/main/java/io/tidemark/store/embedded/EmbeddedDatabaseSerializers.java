@@ -10,9 +10,9 @@ import org.h2.mvstore.WriteBuffer;
 import org.h2.mvstore.type.BasicDataType;
 
 /** Tells the embedded database MVStore how to sort and encode items and their keys. */
-final class MvStoreSerializers {
+final class EmbeddedDatabaseSerializers {
 
-    private MvStoreSerializers() {}
+    private EmbeddedDatabaseSerializers() {}
 
     /**
      * An item with a cached copy of its encoded bytes. When one item changes, MVStore rewrites all items of the same

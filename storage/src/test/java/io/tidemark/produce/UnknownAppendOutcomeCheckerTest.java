@@ -12,7 +12,7 @@ import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.TailSealer;
-import io.tidemark.produce.LostAppendReplyResolver.Result;
+import io.tidemark.produce.UnknownAppendOutcomeChecker.Result;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.InterceptedItemStore;
 import io.tidemark.simulation.StoreCall;
@@ -28,7 +28,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /** Tests how the resolver finds out whether a batch was appended after the store's response was lost. */
-final class LostAppendReplyResolverTest {
+final class UnknownAppendOutcomeCheckerTest {
     private final TopicEnvironment env = TopicEnvironment.inMemory(1);
     private final PartitionId partition = env.topic().partition(0);
     private final BatchReference.InObject own = reference(1);
@@ -133,7 +133,7 @@ final class LostAppendReplyResolverTest {
 
     private Result find(StoreInterceptor interceptor, long from) {
         PartitionHeadStore heads = new PartitionHeadStore(new InterceptedItemStore(env.items(), interceptor));
-        return new LostAppendReplyResolver(heads, env.environment()).find(partition, own, from);
+        return new UnknownAppendOutcomeChecker(heads, env.environment()).find(partition, own, from);
     }
 
     /**

@@ -4,8 +4,8 @@ import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
 
 /** Chooses the error code for a fenced producer. Old clients do not know PRODUCER_FENCED. */
-final class ProducerFencedErrorConverter {
-    private ProducerFencedErrorConverter() {}
+final class FencedProducerErrorCodeChooser {
+    private FencedProducerErrorCodeChooser() {}
 
     /**
      * Returns the error code. A wrong epoch gives PRODUCER_FENCED, or INVALID_PRODUCER_EPOCH for old clients.

@@ -20,12 +20,12 @@ import java.util.Optional;
  * Maintenance step that deletes obsolete items: pages already merged into a segment, and all segments and pages below
  * the log start offset. The sweep deletes their objects later. Thread-safe.
  */
-final class DeleteOldItemsStep implements MaintenanceStep {
+final class DeleteObsoletePagesAndSegmentsStep implements MaintenanceStep {
     private static final int ITEMS_PER_QUERY = 100;
 
     private final ItemStore items;
 
-    DeleteOldItemsStep(ItemStore items) {
+    DeleteObsoletePagesAndSegmentsStep(ItemStore items) {
         this.items = items;
     }
 

@@ -15,14 +15,14 @@ import java.util.Optional;
  * @param path the path of its URL
  * @param name its resource name, such as {@code crn:///kafka=tidemark/topic=orders}
  */
-public record ResourceMetadataJson(String path, String name) {
+public record RestResourcePathAndName(String path, String name) {
     private static final String CLUSTERS = "/v3/clusters";
 
-    public static ResourceMetadataJson cluster(String id) {
-        return new ResourceMetadataJson(CLUSTERS + "/" + id, "crn:///kafka=" + id);
+    public static RestResourcePathAndName cluster(String id) {
+        return new RestResourcePathAndName(CLUSTERS + "/" + id, "crn:///kafka=" + id);
     }
 
-    public static ResourceMetadataJson topic(String clusterId, TopicName topic) {
+    public static RestResourcePathAndName topic(String clusterId, TopicName topic) {
         return cluster(clusterId).child("topics", "topic", topic.value());
     }
 
@@ -31,9 +31,9 @@ public record ResourceMetadataJson(String path, String name) {
     }
 
     /** Returns a child resource, such as a topic of a cluster. Percent-encodes {@code id}. */
-    public ResourceMetadataJson child(String collection, String kind, String id) {
+    public RestResourcePathAndName child(String collection, String kind, String id) {
         String encoded = encode(id);
-        return new ResourceMetadataJson(path + "/" + collection + "/" + encoded, name + "/" + kind + "=" + encoded);
+        return new RestResourcePathAndName(path + "/" + collection + "/" + encoded, name + "/" + kind + "=" + encoded);
     }
 
     /** Percent-encodes text for the path or the query of a URL. */

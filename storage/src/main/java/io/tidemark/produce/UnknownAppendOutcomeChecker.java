@@ -24,7 +24,7 @@ import java.util.Optional;
  * cancels the append by incrementing {@link PartitionHead#FENCING_COUNTER}. An append fails if this counter has changed
  * since the append was prepared.
  */
-final class LostAppendReplyResolver {
+final class UnknownAppendOutcomeChecker {
     /**
      * Maximum number of attempts to cancel the append while the store is unavailable. If all of them fail, the result
      * is {@link Result.Unclear}.
@@ -41,7 +41,7 @@ final class LostAppendReplyResolver {
     private final PartitionHeadStore heads;
     private final RuntimeEnvironment environment;
 
-    LostAppendReplyResolver(PartitionHeadStore heads, RuntimeEnvironment environment) {
+    UnknownAppendOutcomeChecker(PartitionHeadStore heads, RuntimeEnvironment environment) {
         this.heads = heads;
         this.environment = environment;
     }

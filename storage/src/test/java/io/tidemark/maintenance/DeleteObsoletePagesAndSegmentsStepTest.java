@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that maintenance deletes the items below the log start, with only a few store calls. */
-final class DeleteOldItemsStepTest {
+final class DeleteObsoletePagesAndSegmentsStepTest {
     private static final int PARTS = 400;
 
     private static List<Long> offsets(LogWithStoreCallCounter log) {
@@ -27,7 +27,7 @@ final class DeleteOldItemsStepTest {
         LogWithStoreCallCounter log = new LogWithStoreCallCounter(PARTS, 0);
         log.moveLogStart(removed);
 
-        StoreUsage cost = log.costOf(new DeleteOldItemsStep(log.items()));
+        StoreUsage cost = log.costOf(new DeleteObsoletePagesAndSegmentsStep(log.items()));
 
         // The step reads about 3 items for each deleted segment, however long the log is. It deletes each segment and
         // its time-index entry. It also deletes the entry that points to the new log start: a search starts there
@@ -42,7 +42,7 @@ final class DeleteOldItemsStepTest {
         LogWithStoreCallCounter log = new LogWithStoreCallCounter(0, PARTS);
         log.moveLogStart(3);
 
-        StoreUsage cost = log.costOf(new DeleteOldItemsStep(log.items()));
+        StoreUsage cost = log.costOf(new DeleteObsoletePagesAndSegmentsStep(log.items()));
 
         assertThat(cost.itemReads().returned()).isLessThanOrEqualTo(3L * 3 + 4);
         assertThat(offsets(log)).isEqualTo(LogWithStoreCallCounter.begins(4, PARTS));
@@ -53,7 +53,7 @@ final class DeleteOldItemsStepTest {
         LogWithStoreCallCounter log = new LogWithStoreCallCounter(0, PARTS);
         log.set(ItemUpdate.builder().set(PartitionHead.MERGED, ItemValue.of(LogWithStoreCallCounter.begin(2))));
 
-        StoreUsage cost = log.costOf(new DeleteOldItemsStep(log.items()));
+        StoreUsage cost = log.costOf(new DeleteObsoletePagesAndSegmentsStep(log.items()));
 
         // Allowed reads: the 2 pages that the step deletes, 3 time-index entries, and the first page that it keeps. The
         // index query asks for one entry per deleted page, plus one.
@@ -75,7 +75,7 @@ final class DeleteOldItemsStepTest {
         log.moveLogStart(6);
         assertThat(offsets(log)).isEqualTo(List.of(0L, 10L, 50L, 20L, 30L, 60L, 40L, 70L));
 
-        MaintenanceStepResult outcome = log.env.run(new DeleteOldItemsStep(log.items()), log.head());
+        MaintenanceStepResult outcome = log.env.run(new DeleteObsoletePagesAndSegmentsStep(log.items()), log.head());
 
         assertThat(outcome).isInstanceOf(MaintenanceStepResult.Done.class);
         assertThat(offsets(log)).containsExactly(70L);
@@ -85,7 +85,7 @@ final class DeleteOldItemsStepTest {
     void staleIndexEntryWrittenLateIsRemovedWhenTheNextPageIsDeleted() {
         LogWithStoreCallCounter log = new LogWithStoreCallCounter(0, 5);
         log.set(LogStartUpdateBuilder.move(log.head(), LogWithStoreCallCounter.begin(5)));
-        log.env.run(new DeleteOldItemsStep(log.items()), log.head());
+        log.env.run(new DeleteObsoletePagesAndSegmentsStep(log.items()), log.head());
         log.page(LogWithStoreCallCounter.timestampMs(1));
         log.page(LogWithStoreCallCounter.timestampMs(3));
         log.page(LogWithStoreCallCounter.timestampMs(4));
@@ -94,13 +94,13 @@ final class DeleteOldItemsStepTest {
         log.put(1, late);
         log.moveLogStart(5);
 
-        log.env.run(new DeleteOldItemsStep(log.items()), log.head());
+        log.env.run(new DeleteObsoletePagesAndSegmentsStep(log.items()), log.head());
         assertThat(log.entries(1))
                 .as("without deleted data, index entries are not checked")
                 .contains(late);
 
         log.moveLogStart(6);
-        log.env.run(new DeleteOldItemsStep(log.items()), log.head());
+        log.env.run(new DeleteObsoletePagesAndSegmentsStep(log.items()), log.head());
         assertThat(offsets(log)).containsExactly(70L);
     }
 
@@ -108,7 +108,7 @@ final class DeleteOldItemsStepTest {
     void nextCleanupRemovesTimeIndexEntriesLeftByACrash() {
         LogWithStoreCallCounter log = new LogWithStoreCallCounter(PARTS, 0);
         log.moveLogStart(5);
-        log.env.run(new DeleteOldItemsStep(log.items()), log.head());
+        log.env.run(new DeleteObsoletePagesAndSegmentsStep(log.items()), log.head());
         for (int part = 0; part < 5; part++) {
             log.put(
                     1,
@@ -120,7 +120,7 @@ final class DeleteOldItemsStepTest {
         }
         log.moveLogStart(6);
 
-        log.env.run(new DeleteOldItemsStep(log.items()), log.head());
+        log.env.run(new DeleteObsoletePagesAndSegmentsStep(log.items()), log.head());
 
         assertThat(offsets(log)).isEqualTo(LogWithStoreCallCounter.begins(7, PARTS));
     }
@@ -129,9 +129,9 @@ final class DeleteOldItemsStepTest {
     void maintenanceReadsNoItemsIfNothingIsBelowLogStart() {
         LogWithStoreCallCounter log = new LogWithStoreCallCounter(PARTS, 50);
         log.moveLogStart(7);
-        log.env.run(new DeleteOldItemsStep(log.items()), log.head());
+        log.env.run(new DeleteObsoletePagesAndSegmentsStep(log.items()), log.head());
 
-        StoreUsage cost = log.costOf(new DeleteOldItemsStep(log.items()));
+        StoreUsage cost = log.costOf(new DeleteObsoletePagesAndSegmentsStep(log.items()));
 
         assertThat(cost.itemReads().returned()).isZero();
         assertThat(cost.itemReads().queries()).isLessThanOrEqualTo(2);
