@@ -36,7 +36,7 @@
     <!-- Most tests run for a short time, so the optimizing JIT compiler costs more than it saves. -->
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
     <!-- Large memory pages make the tests faster. If the system has none, Java must not fail or print a warning. -->
-    <test.jvm>-Xmx2g -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:-PrintWarnings -Xlog:pagesize=off --enable-native-access=ALL-UNNAMED</test.jvm>
+    <test.jvm>-Xmx1g -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:-PrintWarnings -Xlog:pagesize=off --enable-native-access=ALL-UNNAMED</test.jvm>
     <version.archunit>1.5.0</version.archunit>
     <version.assertj>3.27.7</version.assertj>
     <version.aws-sdk>2.57.8</version.aws-sdk>
