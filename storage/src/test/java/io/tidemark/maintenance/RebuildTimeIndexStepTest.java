@@ -47,6 +47,16 @@ final class RebuildTimeIndexStepTest {
         return log;
     }
 
+    private static LogWithStoreCallCounter logWithTwoLargestTimestampsFirst() {
+        LogWithStoreCallCounter log = new LogWithStoreCallCounter(0, 0);
+        log.page(SweepEnvironment.START.plus(FAR).toEpochMilli());
+        log.page(SweepEnvironment.START.plus(FAR).toEpochMilli() - 1);
+        for (int i = 2; i < PARTS; i++) {
+            log.page(LogWithStoreCallCounter.timestampMs(i));
+        }
+        return log;
+    }
+
     private static Clock clock(InstantSource source) {
         return source.withZone(ZoneOffset.UTC);
     }
@@ -129,12 +139,7 @@ final class RebuildTimeIndexStepTest {
      */
     @Test
     void timeIndexIsRebuiltAgainIfRecordsAreDeletedDuringRebuild() {
-        LogWithStoreCallCounter log = new LogWithStoreCallCounter(0, 0);
-        log.page(SweepEnvironment.START.plus(FAR).toEpochMilli());
-        log.page(SweepEnvironment.START.plus(FAR).toEpochMilli() - 1);
-        for (int i = 2; i < PARTS; i++) {
-            log.page(LogWithStoreCallCounter.timestampMs(i));
-        }
+        LogWithStoreCallCounter log = logWithTwoLargestTimestampsFirst();
         log.moveLogStart(1);
         FaultInjector faults = new FaultInjector()
                 .beforeFirst(call -> call.kind() == StoreCall.CallType.UPDATE, () -> log.moveLogStart(2));
@@ -240,12 +245,7 @@ final class RebuildTimeIndexStepTest {
      */
     @Test
     void resumedTimeIndexRebuildIgnoresTheEntryOfADeletedPage() {
-        LogWithStoreCallCounter log = new LogWithStoreCallCounter(0, 0);
-        log.page(SweepEnvironment.START.plus(FAR).toEpochMilli());
-        log.page(SweepEnvironment.START.plus(FAR).toEpochMilli() - 1);
-        for (int i = 2; i < PARTS; i++) {
-            log.page(LogWithStoreCallCounter.timestampMs(i));
-        }
+        LogWithStoreCallCounter log = logWithTwoLargestTimestampsFirst();
         log.moveLogStart(1);
         runWithTimeFor(log, 1);
         log.moveLogStart(2);
