@@ -29,6 +29,7 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
     private static final int OK = 200;
     private static final int UNAVAILABLE = 503;
+    private static final Answer STOPPING = new Answer.Unavailable("the server is stopping", false);
 
     private final String clusterId;
     private final Duration timeout;
@@ -46,6 +47,9 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
 
     @Override
     public Answer call(String function, List<DeliveredRecord> records) {
+        if (closed) {
+            return STOPPING;
+        }
         byte[] event = LambdaKafkaEventCodec.event(clusterId, records).toByteArray();
         HttpRequest request = HttpRequest.newBuilder(URI.create(function))
                 .timeout(timeout)
@@ -57,6 +61,7 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
         Runnable cancellation = () -> call.cancel(true);
         cancellations.add(cancellation);
         try {
+            // If close() ran since the first check, it has missed this call.
             if (closed) {
                 cancellation.run();
             }
@@ -69,11 +74,12 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
         } catch (InterruptedException e) {
             call.cancel(true);
             Thread.currentThread().interrupt();
-            return new Answer.Unavailable("the server is stopping", false);
+            return STOPPING;
         } catch (CancellationException e) {
-            return new Answer.Unavailable("the server is stopping", false);
+            return STOPPING;
         } catch (ExecutionException e) {
-            return failed(function, e.getCause());
+            // A cancelled call can also end with an I/O error. That is not a failure of the function.
+            return closed ? STOPPING : failed(function, e.getCause());
         } finally {
             cancellations.remove(cancellation);
         }

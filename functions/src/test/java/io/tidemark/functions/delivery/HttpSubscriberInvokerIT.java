@@ -22,6 +22,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,9 +35,10 @@ class HttpSubscriberInvokerIT {
             3,
             TimestampType.CREATE_TIME,
             new StoredRecord(3, 1, Optional.empty(), Optional.of(Bytes.utf8("tea")), List.of())));
+    private static final Answer STOPPING = new Answer.Unavailable("the server is stopping", false);
 
     private final CountDownLatch stopped = new CountDownLatch(1);
-    private final HttpSubscriberInvoker invoker = new HttpSubscriberInvoker("test", Duration.ofMillis(500));
+    private final HttpSubscriberInvoker invoker = new HttpSubscriberInvoker("test", Duration.ofMinutes(1));
     private HttpServer server;
 
     @BeforeEach
@@ -108,10 +110,12 @@ class HttpSubscriberInvokerIT {
     }
 
     private void assertCallTimesOut() {
-        assertThat(invoker.call(url(), RECORDS))
-                .isInstanceOfSatisfying(
-                        Answer.Failed.class,
-                        failed -> assertThat(failed.error()).startsWith("no answer within"));
+        try (HttpSubscriberInvoker impatient = new HttpSubscriberInvoker("test", Duration.ofMillis(500))) {
+            assertThat(impatient.call(url(), RECORDS))
+                    .isInstanceOfSatisfying(
+                            Answer.Failed.class,
+                            failed -> assertThat(failed.error()).startsWith("no answer within"));
+        }
     }
 
     @Test
@@ -130,7 +134,18 @@ class HttpSubscriberInvokerIT {
     @Test
     void callAfterCloseReportsTheSubscriberAsUnavailable() {
         invoker.close();
-        assertThat(invoker.call(url(), RECORDS)).isEqualTo(new Answer.Unavailable("the server is stopping", false));
+        assertThat(invoker.call(url(), RECORDS)).isEqualTo(STOPPING);
+    }
+
+    /** Repeated, because the JDK's HTTP client reports a cancelled call in one of two ways, depending on timing. */
+    @RepeatedTest(30)
+    void closeDuringACallReportsTheSubscriberAsUnavailable() {
+        server.createContext("/", exchange -> {
+            invoker.close();
+            awaitStop();
+            exchange.close();
+        });
+        assertThat(invoker.call(url(), RECORDS)).isEqualTo(STOPPING);
     }
 
     private void awaitStop() {
