@@ -53,16 +53,19 @@ public final class AwsTestReport implements TestExecutionListener {
 
     @Override
     public void testPlanExecutionFinished(TestPlan plan) {
-        if (ran.get() > 0) {
+        // Maven can call this method after each test class, so each call reports only what is new.
+        int count = ran.getAndSet(0);
+        if (count > 0) {
             URI endpoint = AwsTestEndpoint.found().orElseThrow();
-            System.out.println(ran + " tests ran on the endpoint " + endpoint);
-            write(ran + " " + endpoint + "\n");
+            System.out.println(count + " tests ran on the endpoint " + endpoint);
+            write(count + " " + endpoint + "\n");
         }
         synchronized (skippedTests) {
             if (!skippedTests.isEmpty()) {
                 System.out.println("Skipped, because there is no AWS endpoint: " + String.join(", ", skippedTests)
                         + ". To run them, use .ci/run, start Docker, or set " + AwsTestEndpoint.VARIABLE
                         + ", see CONTRIBUTING.md.");
+                skippedTests.clear();
             }
         }
     }
