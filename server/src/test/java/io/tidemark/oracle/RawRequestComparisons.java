@@ -19,6 +19,8 @@ import org.apache.kafka.common.message.DescribeProducersRequestData;
 import org.apache.kafka.common.message.DescribeProducersRequestData.TopicRequest;
 import org.apache.kafka.common.message.DescribeProducersResponseData;
 import org.apache.kafka.common.message.DescribeProducersResponseData.PartitionResponse;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderPartition;
@@ -161,6 +163,19 @@ abstract class RawRequestComparisons {
         expect(NONE, client -> client.current.produce(9, 2));
         expectSame("second transaction", client -> client.describeProducers(name, 0));
         expect(NONE, client -> client.current.abort(4));
+    }
+
+    @Test
+    void fetchWithoutAWaitSeesTheNewLogStartAfterDeleteRecords() {
+        expectSame("fetch at the end of the log", client -> {
+            KafkaLog log = new KafkaLog(client.wire);
+            assertThat(log.produce(name, RawBatch.of(1, 2, 3).bytes()).error()).isEqualTo(NONE);
+            // Tidemark caches the offsets of a partition while a fetch waits at its end.
+            FetchPartition atTheEnd = new FetchPartition().setFetchOffset(3).setPartitionMaxBytes(1_000);
+            log.fetch(name, atTheEnd, new FetchRequestData().setMinBytes(1).setMaxWaitMs(200));
+            assertThat(log.deleteRecords(name, 0, 2).error()).isEqualTo(NONE);
+            return log.fetch(name, 0, 3, 1_000);
+        });
     }
 
     private void expect(Errors expected, Function<ComparedConnection, AbstractRequest> request) {

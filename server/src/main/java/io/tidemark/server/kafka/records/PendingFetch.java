@@ -109,8 +109,14 @@ final class PendingFetch {
     /**
      * Returns the partitions in which the consumer is caught up, according to recently cached offsets. The fetch skips
      * reading them.
+     *
+     * <p>Cached offsets can be stale. A fetch that waits is woken when a poll finds a change. A fetch that does not wait
+     * would return the stale offsets, so it reads all its partitions.
      */
     private Map<TopicPartition, PartitionOffsets> idle() {
+        if (topics.maxWait().isZero() || topics.minBytes() <= 0) {
+            return Map.of();
+        }
         Map<TopicPartition, PartitionOffsets> idle = new HashMap<>();
         for (FetchRequest read : reads) {
             watcher.recentOffsets(read.partition())
