@@ -19,7 +19,7 @@ class DocumentationCommandsOnAwsIT {
     /** Builds the server up front, to keep build messages out of the output that the tests check. */
     @BeforeAll
     static void build() throws IOException, InterruptedException {
-        try (ServerProcess help = ServerProcess.run(SCRIPT, "local", "--help")) {
+        try (ServerProcess help = ServerProcess.run(List.of(SCRIPT, "local", "--help"))) {
             assertThat(help.status()).isZero();
         }
     }
@@ -52,7 +52,7 @@ class DocumentationCommandsOnAwsIT {
     }
 
     private static ServerProcess on(AwsSettings stores) throws IOException {
-        return ServerProcess.run(
+        return ServerProcess.run(List.of(
                 SCRIPT,
                 "local",
                 "--port",
@@ -64,6 +64,6 @@ class DocumentationCommandsOnAwsIT {
                 "--table",
                 stores.table(),
                 "--bucket",
-                stores.bucket());
+                stores.bucket()));
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -12,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Checks that the heap size in the start script is large enough. Tests the worst case: many clients fetch the largest
@@ -22,11 +24,12 @@ class ServerHeapSizeIT {
     private static final int VALUE_BYTES = 4_300_000;
 
     @Test
-    void heapIsLargeEnoughForManyConcurrentLargeFetches() throws Exception {
+    void heapIsLargeEnoughForManyConcurrentLargeFetches(@TempDir Path directory) throws Exception {
         byte[] value = new byte[VALUE_BYTES];
         new Random(7).nextBytes(value);
         String data = Base64.getEncoder().encodeToString(value);
-        try (ServerProcess server = ServerProcess.start("--port", "0", "--kafka-port", "0", "--in-memory")) {
+        try (ServerProcess server =
+                ServerProcess.startFromArchive(directory, "--port", "0", "--kafka-port", "0", "--in-memory")) {
             HttpApiClient api = new HttpApiClient(server.url());
             api.post(
                     "/topics",

@@ -1,7 +1,10 @@
 package io.tidemark.server;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.tidemark.store.ConditionWaiter;
 import java.io.BufferedReader;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
@@ -40,7 +43,7 @@ public final class ServerProcess implements AutoCloseable {
 
     /** Starts the server with these command-line options. */
     public static ServerProcess start(String... options) throws IOException {
-        return run(command(options).toArray(String[]::new));
+        return run(ServerJavaCommand.of(options));
     }
 
     /** Starts the server in an environment without AWS credentials. */
@@ -51,30 +54,31 @@ public final class ServerProcess implements AutoCloseable {
                 "AWS_EC2_METADATA_DISABLED=true",
                 "AWS_CONFIG_FILE=/dev/null",
                 "AWS_SHARED_CREDENTIALS_FILE=/dev/null"));
-        command.addAll(command(options));
-        return run(command.toArray(String[]::new));
+        command.addAll(ServerJavaCommand.of(options));
+        return run(command);
     }
 
-    private static List<String> command(String... options) {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx768m",
-                "-XX:+UseSerialGC",
-                "-Xmn128m",
-                // Using only the C1 compiler saves a third of the CPU time at startup.
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                LocalServer.class.getName()));
+    /** Unpacks the release archive into the directory, and starts the server with the start script in it. */
+    static ServerProcess startFromArchive(Path directory, String... options) throws IOException, InterruptedException {
+        File[] archives = new File("target").listFiles((folder, name) -> name.endsWith(".tar.gz"));
+        assertThat(archives).as("archives in target: run ./mvnw package first").hasSize(1);
+        Process tar = new ProcessBuilder("tar", "-xzf", archives[0].getAbsolutePath(), "--strip-components=1")
+                .directory(directory.toFile())
+                .inheritIO()
+                .start();
+        assertThat(tar.waitFor()).as("exit status of tar").isZero();
+
+        List<String> command =
+                new ArrayList<>(List.of(directory.resolve("tidemark").toString(), "local"));
         command.addAll(List.of(options));
-        return command;
+        return run(command);
     }
 
     /**
      * Runs a command that starts the server, such as the start script. The command uses the same JDK as this process,
      * and gets test credentials for AWS.
      */
-    static ServerProcess run(String... command) throws IOException {
+    static ServerProcess run(List<String> command) throws IOException {
         Path errors = Files.createTempFile("tidemark", ".err");
         ProcessBuilder builder = new ProcessBuilder(command).redirectError(errors.toFile());
         builder.environment()

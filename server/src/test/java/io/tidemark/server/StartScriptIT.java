@@ -3,7 +3,6 @@ package io.tidemark.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.server.http.RawHttpClient;
-import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -117,15 +116,9 @@ class StartScriptIT {
 
     @Test
     void serverStartsFromReleaseArchiveWithoutABuild() throws Exception {
-        File[] archives = new File("target").listFiles((folder, name) -> name.endsWith(".tar.gz"));
-        assertThat(archives).as("archives in target: run ./mvnw package first").hasSize(1);
-        run(List.of("tar", "-xzf", archives[0].getAbsolutePath(), "--strip-components=1"), "");
-
-        String script = directory.resolve("tidemark").toString();
         String kafkaPort = Integer.toString(ServerProcess.freePort());
-        try (ServerProcess server = ServerProcess.run(
-                script,
-                "local",
+        try (ServerProcess server = ServerProcess.startFromArchive(
+                directory,
                 "--in-memory",
                 "--port",
                 "0",
