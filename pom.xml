@@ -435,7 +435,6 @@
             <palantirJavaFormat>
               <version>${version.palantir-java-format}</version>
             </palantirJavaFormat>
-            <removeUnusedImports/>
           </java>
           <pom>
             <sortPom>
