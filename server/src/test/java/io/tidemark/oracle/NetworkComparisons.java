@@ -135,7 +135,7 @@ public abstract class NetworkComparisons {
     void randomRequestsGetTheSameResponsesAsFromKafka() throws InterruptedException {
         try (KafkaLog broker = new KafkaLog(KafkaBroker.running().connect())) {
             SeededTestRunner.forEach(
-                    5,
+                    2,
                     60,
                     seed -> new RandomRequestsCheck(
                                     seed,

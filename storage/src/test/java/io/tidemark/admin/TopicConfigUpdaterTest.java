@@ -13,6 +13,7 @@ import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.store.ItemKey;
+import io.tidemark.store.SeededTestRunner;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
 import java.time.Instant;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.Test;
 final class TopicConfigUpdaterTest {
     private static final TopicName ORDERS = new TopicName("orders");
     private static final List<String> NAMES = List.of("retention.ms", "segment.ms", "flush.ms", "retention.bytes");
-    private static final int SCHEDULES = 200;
+    private static final int SCHEDULES = SeededTestRunner.cases(50, 200);
 
     private final TopicAdminEnvironment env = new TopicAdminEnvironment(2);
     private final TopicAdmin topics = env.topics();

@@ -45,7 +45,7 @@ final class RandomCompactionTest {
 
     @Test
     void compactionLosesNoRecordsUnderRandomOperations() throws InterruptedException {
-        SeededTestRunner.forEach(4, 8, seed -> new RandomCompactionCase(seed).run());
+        SeededTestRunner.forEach(2, 8, seed -> new RandomCompactionCase(seed).run());
     }
 
     /** One random test case. Call {@link #run()} only once. Not thread-safe. */

@@ -18,7 +18,7 @@ class RandomRequestsAndMaintenanceTest {
     @Test
     void maintenanceDoesNotChangeTheResultsOfRandomRequests() throws InterruptedException {
         List<LogWithRandomMaintenance> logs = new ArrayList<>();
-        SeededTestRunner.forEach(30, 60, seed -> {
+        SeededTestRunner.forEach(10, 60, seed -> {
             List<DataIntegrityAudit> audits = new ArrayList<>();
             new RandomRequestsCheck(seed, TestStores.inMemory(), Optional.empty(), (stores, clock) -> {
                         LogWithRandomMaintenance log = LogWithRandomMaintenance.over(stores, clock, seed);

@@ -13,7 +13,7 @@ class RandomRequestsMatchKafkaIT {
     void resultsOfRandomRequestsMatchKafkaAndTheModel() throws InterruptedException {
         try (KafkaLog broker = new KafkaLog(KafkaBroker.running().connect())) {
             SeededTestRunner.forEach(
-                    10, 300, seed -> new RandomRequestsCheck(seed, TestStores.inMemory(), Optional.of(broker)).run());
+                    4, 300, seed -> new RandomRequestsCheck(seed, TestStores.inMemory(), Optional.of(broker)).run());
         }
     }
 }

@@ -18,13 +18,13 @@ class RandomRequestsTest {
     @Test
     void responsesToRandomRequestsMatchAnInMemoryReferenceImplementation() throws InterruptedException {
         SeededTestRunner.forEach(
-                30, 100, seed -> new RandomRequestsCheck(seed, TestStores.inMemory(), Optional.empty()).run());
+                10, 100, seed -> new RandomRequestsCheck(seed, TestStores.inMemory(), Optional.empty()).run());
     }
 
     @Test
     void randomRequestsNeverGetWrongResultsDespiteStoreFailures() throws InterruptedException {
         AtomicInteger outages = new AtomicInteger();
-        SeededTestRunner.forEach(30, 100, seed -> outages.addAndGet(new RandomRequestsWithFaultsCheck(seed).run()));
+        SeededTestRunner.forEach(10, 100, seed -> outages.addAndGet(new RandomRequestsWithFaultsCheck(seed).run()));
         assertThat(outages).hasPositiveValue();
     }
 

@@ -21,6 +21,16 @@ public final class SeededTestRunner {
 
     private SeededTestRunner() {}
 
+    /**
+     * Returns how many random cases a test tries.
+     *
+     * @param quick number of cases on a developer's machine
+     * @param thorough number of cases in CI
+     */
+    public static int cases(int quick, int thorough) {
+        return THOROUGH ? thorough : quick;
+    }
+
     /** A test with random input. The same seed always gives the same input, so a failed test can be repeated. */
     @FunctionalInterface
     public interface RandomTest {
@@ -39,7 +49,7 @@ public final class SeededTestRunner {
             test.run(chosen);
             return;
         }
-        int seeds = Integer.getInteger("tidemark.seeds", THOROUGH ? thorough : quick);
+        int seeds = Integer.getInteger("tidemark.seeds", cases(quick, thorough));
         long first = Long.getLong("tidemark.firstSeed", 1);
         for (long seed = first; seed < first + seeds; seed++) {
             run(seed, test);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 final class PartitionSimulationTest {
     @Test
     void appendsFetchesAndLookupsStayCorrectDespiteRandomFaults() throws InterruptedException {
-        SeededTestRunner.forEach(20, 60, PartitionSimulationTest::run);
+        SeededTestRunner.forEach(6, 60, PartitionSimulationTest::run);
     }
 
     @Test

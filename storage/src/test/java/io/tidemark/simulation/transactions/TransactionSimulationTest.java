@@ -20,7 +20,7 @@ final class TransactionSimulationTest {
 
     @Test
     void transactionsAreAllOrNothingDespiteRandomFaults() throws InterruptedException {
-        SeededTestRunner.forEach(12, 40, TransactionSimulationTest::run);
+        SeededTestRunner.forEach(5, 40, TransactionSimulationTest::run);
     }
 
     @Test
