@@ -7,6 +7,7 @@ import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.simulation.FaultInjector;
+import io.tidemark.store.SeededTestRunner;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
@@ -260,9 +261,12 @@ final class CompactionInSeveralRunsTest {
                 compacted, "log start " + compacted.offsets().low());
     }
 
-    @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5})
-    void randomOperationsBetweenCompactionRunsLoseNoRecords(long seed) {
+    @Test
+    void randomOperationsBetweenCompactionRunsLoseNoRecords() throws InterruptedException {
+        SeededTestRunner.forEach(2, 5, CompactionInSeveralRunsTest::compactWithRandomOperations);
+    }
+
+    private static void compactWithRandomOperations(long seed) {
         Random random = new Random(seed);
         CompactedTopicEnvironment compacted = RandomCompactedLog.env(seed);
         RandomCompactedLog log = new RandomCompactedLog(random, compacted);

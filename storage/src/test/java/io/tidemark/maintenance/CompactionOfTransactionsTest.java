@@ -8,13 +8,12 @@ import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.simulation.ReadCommittedFilter;
+import io.tidemark.store.SeededTestRunner;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 final class CompactionOfTransactionsTest {
     private static final int A_LOT = 1 << 20;
@@ -114,9 +113,12 @@ final class CompactionOfTransactionsTest {
         assertThat(consumeCommitted(compacted, 0)).extracting(StoredRecord::key).doesNotHaveDuplicates();
     }
 
-    @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-    void compactionKeepsNewestCommittedRecordsInRandomWorkload(long seed) {
+    @Test
+    void compactionKeepsNewestCommittedRecordsInRandomWorkload() throws InterruptedException {
+        SeededTestRunner.forEach(3, 8, CompactionOfTransactionsTest::compactRandomWorkload);
+    }
+
+    private static void compactRandomWorkload(long seed) {
         Random random = new Random(seed);
         CompactedTopicEnvironment compacted = env(seed);
         short[] epochs = new short[4];
