@@ -35,7 +35,7 @@ public final class ServerProcess implements AutoCloseable {
     }
 
     /** Returns a port that no process uses now. */
-    static int freePort() throws IOException {
+    public static int freePort() throws IOException {
         try (ServerSocket socket = new ServerSocket(0)) {
             return socket.getLocalPort();
         }
@@ -59,7 +59,8 @@ public final class ServerProcess implements AutoCloseable {
     }
 
     /** Unpacks the release archive into the directory, and starts the server with the start script in it. */
-    static ServerProcess startFromArchive(Path directory, String... options) throws IOException, InterruptedException {
+    public static ServerProcess startFromArchive(Path directory, String... options)
+            throws IOException, InterruptedException {
         File[] archives = new File("target").listFiles((folder, name) -> name.endsWith(".tar.gz"));
         assertThat(archives).as("archives in target: run ./mvnw package first").hasSize(1);
         Process tar = new ProcessBuilder("tar", "-xzf", archives[0].getAbsolutePath(), "--strip-components=1")
@@ -107,7 +108,7 @@ public final class ServerProcess implements AutoCloseable {
     }
 
     /** Returns everything that the server has printed to standard error until now. */
-    String errors() {
+    public String errors() {
         try {
             return Files.readString(errors);
         } catch (IOException e) {
