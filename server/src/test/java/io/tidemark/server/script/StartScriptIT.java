@@ -107,11 +107,10 @@ class StartScriptIT {
 
         assertThat(run(List.of(script.toString(), "local"), editing).out())
                 .contains("getting the libraries", "compiling the server")
-                .endsWith("served\n");
+                .endsWith("served, with the time of the build\n");
         assertThat(run(List.of(script.toString(), "local"), idle).out())
                 .doesNotContain("getting the libraries")
-                .contains("compiling the server")
-                .endsWith("served\n");
+                .contains("compiling the server", "served");
         assertThat(run(List.of(script.toString(), "local"), idle).out()).isEqualTo("served\n");
     }
 
@@ -175,7 +174,8 @@ class StartScriptIT {
                 --list-modules) echo jdk.compiler@17 ;;
                 *jdk.compiler*) %s ;;
                 *jdk.jartool*) touch server/target/local/server.jar.new ;;
-                *) echo served ;;
+                *"-Dtidemark.buildSeconds=0 "*) echo served ;;
+                *-Dtidemark.buildSeconds=[1-9]*) echo served, with the time of the build ;;
             esac\
             """.formatted(commands);
     }
