@@ -117,7 +117,8 @@ public final class LocalServer implements AutoCloseable {
 
     /** Returns how long the user has waited. This includes the time in which the start script built the server. */
     private static double secondsSinceStart() {
-        return Integer.getInteger("tidemark.buildSeconds", 0) + ManagementFactory.getRuntimeMXBean().getUptime() / 1_000.0;
+        return Integer.getInteger("tidemark.buildSeconds", 0)
+                + ManagementFactory.getRuntimeMXBean().getUptime() / 1_000.0;
     }
 
     /**

@@ -165,8 +165,9 @@ abstract class RawRequestComparisons {
         expect(NONE, client -> client.current.abort(4));
     }
 
-    @Test
-    void fetchWithoutAWaitSeesTheNewLogStartAfterDeleteRecords() {
+    @ParameterizedTest
+    @CsvSource({"0, 500", "1, 0"})
+    void fetchWithoutAWaitSeesTheNewLogStartAfterDeleteRecords(int minBytes, int maxWaitMs) {
         expectSame("fetch at the end of the log", client -> {
             KafkaLog log = new KafkaLog(client.wire);
             assertThat(log.produce(name, RawBatch.of(1, 2, 3).bytes()).error()).isEqualTo(NONE);
@@ -174,7 +175,8 @@ abstract class RawRequestComparisons {
             FetchPartition atTheEnd = new FetchPartition().setFetchOffset(3).setPartitionMaxBytes(1_000);
             log.fetch(name, atTheEnd, new FetchRequestData().setMinBytes(1).setMaxWaitMs(200));
             assertThat(log.deleteRecords(name, 0, 2).error()).isEqualTo(NONE);
-            return log.fetch(name, 0, 3, 1_000);
+            return log.fetch(
+                    name, atTheEnd, new FetchRequestData().setMinBytes(minBytes).setMaxWaitMs(maxWaitMs));
         });
     }
 

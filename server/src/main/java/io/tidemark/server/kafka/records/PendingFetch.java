@@ -40,7 +40,7 @@ final class PendingFetch {
     private final FetchMemoryLimiter memory;
     private final NextFetchPredictor predictor;
     private final Executor workers;
-    private final FetchRequestConverter topics;
+    private final FetchRequestConverter request;
     private final BooleanSupplier isConnected;
     private final List<FetchRequest> reads;
     private final CompletableFuture<KafkaReply> reply = new CompletableFuture<>();
@@ -54,16 +54,16 @@ final class PendingFetch {
             NextFetchPredictor predictor,
             Executor workers) {}
 
-    PendingFetch(FetchServices services, FetchRequestConverter topics, BooleanSupplier isConnected) {
+    PendingFetch(FetchServices services, FetchRequestConverter request, BooleanSupplier isConnected) {
         this.tidemark = services.tidemark();
         this.watcher = services.watcher();
         this.memory = services.memory();
         this.predictor = services.predictor();
         this.workers = services.workers();
-        this.topics = topics;
+        this.request = request;
         this.isConnected = isConnected;
-        this.reads = topics.reads();
-        Duration wait = topics.maxWait().compareTo(MAX_WAIT) < 0 ? topics.maxWait() : MAX_WAIT;
+        this.reads = request.reads();
+        Duration wait = request.maxWait().compareTo(MAX_WAIT) < 0 ? request.maxWait() : MAX_WAIT;
         this.endNanos = System.nanoTime() + wait.toNanos();
     }
 
@@ -86,19 +86,19 @@ final class PendingFetch {
     private void read() {
         long changes = watcher.startWatching(
                 reads.stream().map(FetchRequest::partition).collect(Collectors.toSet()));
-        Map<TopicPartition, PartitionOffsets> idle = idle();
+        Map<TopicPartition, PartitionOffsets> idle = caughtUpPartitions();
         List<FetchRequest> busy = reads.stream()
                 .filter(read -> !idle.containsKey(read.partition()))
                 .toList();
         long size = busy.stream().mapToLong(FetchRequest::maxSizeBytes).sum();
-        Optional<FetchMemoryLimiter.Reservation> reserved = memory.reserve(Math.min(size, topics.maxBytes()));
+        Optional<FetchMemoryLimiter.Reservation> reserved = memory.reserve(Math.min(size, request.maxBytes()));
         if (reserved.isEmpty()) {
             CompletableFuture.delayedExecutor(MEMORY_PAUSE.toMillis(), TimeUnit.MILLISECONDS, workers)
                     .execute(this::run);
             return;
         }
         try {
-            List<FetchResult> fetched = tidemark.fetch(busy, topics.maxBytes(), reserved.get()::allocateForRead);
+            List<FetchResult> fetched = tidemark.fetch(busy, request.maxBytes(), reserved.get()::allocateForRead);
             answerOrWait(merge(fetched, idle), changes, reserved.get());
         } catch (RuntimeException | Error e) {
             reserved.get().release();
@@ -113,8 +113,8 @@ final class PendingFetch {
      * <p>Cached offsets can be stale. A fetch that waits is woken when a poll finds a change. A fetch that does not wait
      * would return the stale offsets, so it reads all its partitions.
      */
-    private Map<TopicPartition, PartitionOffsets> idle() {
-        if (topics.maxWait().isZero() || topics.minBytes() <= 0) {
+    private Map<TopicPartition, PartitionOffsets> caughtUpPartitions() {
+        if (request.maxWait().isZero() || request.minBytes() <= 0) {
             return Map.of();
         }
         Map<TopicPartition, PartitionOffsets> idle = new HashMap<>();
@@ -160,9 +160,9 @@ final class PendingFetch {
 
     private void answer(List<FetchResult> answers, FetchMemoryLimiter.Reservation reserved) {
         try {
-            FetchResponse response = topics.response(answers, reserved::allocate);
+            FetchResponse response = request.response(answers, reserved::allocate);
             reserved.fitToBuffers();
-            Runnable startPrefetches = predictor.plan(reads, answers, topics.maxBytes());
+            Runnable startPrefetches = predictor.plan(reads, answers, request.maxBytes());
             // Prefetch only after the response is sent. Otherwise the prefetch would slow the response down.
             reply.complete(new KafkaReply(Optional.of(response), () -> {
                 reserved.release();
@@ -176,9 +176,9 @@ final class PendingFetch {
 
     private boolean isEnough(List<FetchResult> answers) {
         return reads.isEmpty()
-                || topics.hasUnknownTopic()
+                || request.hasUnknownTopic()
                 || answers.stream().anyMatch(answer -> !(answer instanceof FetchedBatches))
-                || availableBytes(answers) >= topics.minBytes()
+                || availableBytes(answers) >= request.minBytes()
                 || skipsOffsets(answers);
     }
 
