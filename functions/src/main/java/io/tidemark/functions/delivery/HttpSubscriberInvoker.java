@@ -61,7 +61,7 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
         Runnable cancellation = () -> call.cancel(true);
         cancellations.add(cancellation);
         try {
-            // If close() ran since the first check, it has missed this call.
+            // close() may have run before this call was registered. Then cancel the call here.
             if (closed) {
                 cancellation.run();
             }
