@@ -30,7 +30,7 @@ final class ServerJavaCommand {
 
     /** Returns the command that starts a server with these command-line options. */
     static List<String> of(String... options) throws IOException {
-        // In an IDE, the classes of the server are in directories.
+        // Do not save the classes if some are in directories, as in an IDE.
         if (CLASS_PATH.stream().allMatch(entry -> entry.endsWith(".jar"))) {
             saveClassesOnce();
         }
@@ -53,7 +53,11 @@ final class ServerJavaCommand {
                 new HttpApiClient(server.url()).post("/topics", "{\"topic_name\":\"t\"}");
                 server.terminate();
                 server.status();
+                if (!Files.exists(SAVED_CLASSES)) {
+                    System.out.println("The tests are slower, because Java saved no classes. " + server.errors());
+                }
             } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
                 throw new AssertionError(e);
             }
         }
