@@ -25,6 +25,6 @@ final class ConcurrentProducersAndReadersInMemoryTest extends ConcurrentProducer
 
     @Override
     protected int appendsPerProducer() {
-        return SeededTestRunner.THOROUGH ? 313 : 80;
+        return SeededTestRunner.size(80, 313);
     }
 }

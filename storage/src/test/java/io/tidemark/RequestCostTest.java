@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 
 /** Checks how many requests, bytes and write units each operation needs. These numbers must not grow with the log. */
 final class RequestCostTest {
-    private static final List<Integer> LENGTHS = List.of(10, 1_000, SeededTestRunner.THOROUGH ? 100_000 : 10_000);
+    private static final List<Integer> LENGTHS = List.of(10, 1_000, SeededTestRunner.size(10_000, 100_000));
     private static final int APPENDS_PER_AVERAGE = 320;
 
     private final StoreUsageCounter meter = new StoreUsageCounter();

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
  * {@code -Dtidemark.thorough=true}, which sends more requests.
  */
 class RandomHttpRequestsTest {
-    private static final int REQUESTS = SeededTestRunner.cases(2_000, 20_000);
+    private static final int REQUESTS = SeededTestRunner.size(2_000, 20_000);
 
     @Test
     void randomRequestsNeverCauseServerErrors() {

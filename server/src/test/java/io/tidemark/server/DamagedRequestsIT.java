@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * requests afterwards.
  */
 class DamagedRequestsIT {
-    private static final int REQUESTS = SeededTestRunner.cases(150, 400);
+    private static final int REQUESTS = SeededTestRunner.size(150, 400);
     private static final int PARALLEL = 10;
     private static final String HEAD = " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n";
     private static final String PREFIX = "/v3/clusters/" + LocalFunctions.CLUSTER_ID;

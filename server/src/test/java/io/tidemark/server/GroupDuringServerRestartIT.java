@@ -29,7 +29,7 @@ final class GroupDuringServerRestartIT {
         if (Boolean.getBoolean("tidemark.endurance")) {
             return 20;
         }
-        return SeededTestRunner.THOROUGH ? 2 : 1;
+        return SeededTestRunner.size(1, 2);
     }
 
     @ParameterizedTest

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class KilledServerIT {
-    private static final int ROUNDS = SeededTestRunner.cases(2, 20);
+    private static final int ROUNDS = SeededTestRunner.size(2, 20);
     private static final int PRODUCERS = 64;
     private static final int ACKNOWLEDGED_BEFORE_KILL = 500;
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
  * with this name may exist.
  */
 final class ConcurrentTopicChangesTest {
-    private static final int SCHEDULES = SeededTestRunner.cases(50, 400);
+    private static final int SCHEDULES = SeededTestRunner.size(50, 400);
     private static final int STOP_ONE_IN = 40;
     private static final TopicName NAME = new TopicName("a.b");
 

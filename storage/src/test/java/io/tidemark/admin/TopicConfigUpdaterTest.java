@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 final class TopicConfigUpdaterTest {
     private static final TopicName ORDERS = new TopicName("orders");
     private static final List<String> NAMES = List.of("retention.ms", "segment.ms", "flush.ms", "retention.bytes");
-    private static final int SCHEDULES = SeededTestRunner.cases(50, 200);
+    private static final int SCHEDULES = SeededTestRunner.size(50, 200);
 
     private final TopicAdminEnvironment env = new TopicAdminEnvironment(2);
     private final TopicAdmin topics = env.topics();

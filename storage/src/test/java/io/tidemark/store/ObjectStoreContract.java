@@ -206,7 +206,7 @@ public abstract class ObjectStoreContract {
     void concurrentPutsAndDeletesOfKeysWithTheSamePrefixSucceed() throws Exception {
         List<Boolean> created = ConcurrentRunner.run(16, thread -> {
             boolean all = true;
-            for (int round = 0; round < SeededTestRunner.cases(4, 20); round++) {
+            for (int round = 0; round < SeededTestRunner.size(4, 20); round++) {
                 String key = key("shared/deep/" + thread + "-" + round);
                 all &= objects().putIfAbsent(key, Bytes.utf8(key));
                 all &= objects().get(key, 0, 999).equals(Optional.of(Bytes.utf8(key)));

@@ -22,12 +22,12 @@ public final class SeededTestRunner {
     private SeededTestRunner() {}
 
     /**
-     * Returns how many random cases a test tries.
+     * Returns the size of a test, such as its number of random cases or rounds.
      *
-     * @param quick number of cases on a developer's machine
-     * @param thorough number of cases in CI
+     * @param quick the size on a developer's machine
+     * @param thorough the size in CI
      */
-    public static int cases(int quick, int thorough) {
+    public static int size(int quick, int thorough) {
         return THOROUGH ? thorough : quick;
     }
 
@@ -49,7 +49,7 @@ public final class SeededTestRunner {
             test.run(chosen);
             return;
         }
-        int seeds = Integer.getInteger("tidemark.seeds", cases(quick, thorough));
+        int seeds = Integer.getInteger("tidemark.seeds", size(quick, thorough));
         long first = Long.getLong("tidemark.firstSeed", 1);
         for (long seed = first; seed < first + seeds; seed++) {
             run(seed, test);

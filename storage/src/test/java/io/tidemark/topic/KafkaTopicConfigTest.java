@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** Checks that topic configs have the same names, default values and validation as in Kafka's {@link LogConfig}. */
 final class KafkaTopicConfigTest {
-    private static final int RANDOM_SETS = SeededTestRunner.cases(2_000, 20_000);
+    private static final int RANDOM_SETS = SeededTestRunner.size(2_000, 20_000);
     private static final int MAX_OVERRIDES_IN_A_SET = 4;
 
     @Test

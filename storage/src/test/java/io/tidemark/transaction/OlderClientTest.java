@@ -196,7 +196,7 @@ final class OlderClientTest {
      */
     @Test
     void producerEpochStaysTheSameAcrossManyTransactions() {
-        int transactions = SeededTestRunner.THOROUGH ? 40_000 : 1_000;
+        int transactions = SeededTestRunner.size(1_000, 40_000);
         for (int i = 0; i < transactions; i++) {
             client.sendIn(0, "a");
             value(client.end(true));

@@ -211,7 +211,7 @@ final class StoreCallsIT {
 
     @Test
     void serverPollsAllIdlePartitionsWithOneStoreCall() throws Exception {
-        int idleSeconds = SeededTestRunner.THOROUGH ? 20 : 5;
+        int idleSeconds = SeededTestRunner.size(5, 20);
         CallCounter calls = new CallCounter();
         try (TestServer server = new TestServer(NetworkLimits.DEFAULT, calls);
                 Admin admin = server.admin();

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class KilledStoreProcessTest {
     private static final int SEED = 7_201;
-    private static final int KILLS = SeededTestRunner.cases(2, 4);
+    private static final int KILLS = SeededTestRunner.size(2, 4);
     private static final int THREADS = 8;
     private static final int MAX_LINES_BEFORE_KILL = 400;
     private static final int OBJECT_BYTES = 3_000;
