@@ -523,7 +523,7 @@
         <configuration>
           <argLine>@{argLine} ${test.jvm} ${test.jit}</argLine>
           <forkCount>2</forkCount>
-          <!-- Start with the packages store.aws and server.kafka. While their tests wait, other tests can use the CPU. -->
+          <!-- In this order, tests that mostly wait (store.aws, server.kafka) run beside tests that need the CPU. -->
           <runOrder>reversealphabetical</runOrder>
           <systemPropertyVariables>
             <java.util.logging.config.file>${maven.multiModuleProjectDirectory}/.mvn/test-logging.properties</java.util.logging.config.file>
