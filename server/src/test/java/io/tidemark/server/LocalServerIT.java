@@ -95,7 +95,10 @@ class LocalServerIT {
     @Test
     void serverPrintsUsageForHelpOrUnknownOption() throws Exception {
         try (ServerProcess help = ServerProcess.start("--help")) {
-            assertThat(help.line()).hasValueSatisfying(line -> assertThat(line).startsWith("usage: tidemark local"));
+            for (String expected : ServerOptions.USAGE.lines().toList()) {
+                assertThat(help.line()).contains(expected);
+            }
+            assertThat(help.line()).isEmpty();
             assertThat(help.status()).isZero();
         }
         try (ServerProcess wrong = ServerProcess.start("--nonsense")) {
