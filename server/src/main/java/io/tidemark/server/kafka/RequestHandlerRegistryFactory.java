@@ -129,7 +129,8 @@ record RequestHandlerRegistryFactory(
         served.addBlocking(
                 ApiKeys.DESCRIBE_ACLS,
                 DescribeAclsRequest.class,
-                request -> request.getErrorResponse(new SecurityDisabledException("This server has no ACLs.")));
+                (request, source) ->
+                        request.getErrorResponse(new SecurityDisabledException("This server has no ACLs.")));
     }
 
     private void addTransactions(RequestHandlerRegistry served, FetchApi fetch, Clock clock) {

@@ -4,6 +4,7 @@ import io.tidemark.admin.TopicAdmin;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicConfigChange;
 import io.tidemark.topic.TopicName;
@@ -40,7 +41,7 @@ public final class AlterConfigsApi {
     }
 
     /** Changes only the configs that the request contains. */
-    public AbstractResponse answer(IncrementalAlterConfigsRequest request) {
+    public AbstractResponse answer(IncrementalAlterConfigsRequest request, ClientRequestContext source) {
         IncrementalAlterConfigsResponseData response = new IncrementalAlterConfigsResponseData();
         for (AlterConfigsResource resource : request.data().resources()) {
             Optional<KafkaErrorDetails> refusal = alter(
@@ -73,7 +74,7 @@ public final class AlterConfigsApi {
     }
 
     /** Replaces all configs of the topic. A config that the request does not contain gets its default value again. */
-    public AbstractResponse answer(AlterConfigsRequest request) {
+    public AbstractResponse answer(AlterConfigsRequest request, ClientRequestContext source) {
         AlterConfigsResponseData response = new AlterConfigsResponseData();
         for (AlterConfigsRequestData.AlterConfigsResource resource :
                 request.data().resources()) {

@@ -3,6 +3,7 @@ package io.tidemark.server.kafka.admin;
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
@@ -20,7 +21,7 @@ public final class CreatePartitionsApi {
         this.topics = topics;
     }
 
-    public AbstractResponse answer(CreatePartitionsRequest request) {
+    public AbstractResponse answer(CreatePartitionsRequest request, ClientRequestContext source) {
         CreatePartitionsResponseData response = new CreatePartitionsResponseData();
         for (CreatePartitionsTopic topic : request.data().topics()) {
             ResultOrError<Topic> grown = TopicName.parse(topic.name())

@@ -4,6 +4,7 @@ import io.tidemark.admin.NewTopic;
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.server.kafka.records.TopicNameResolver;
 import io.tidemark.topic.DescribedTopicConfig;
 import io.tidemark.topic.Topic;
@@ -33,7 +34,7 @@ public final class CreateTopicsApi {
         this.topics = topics;
     }
 
-    public AbstractResponse answer(CreateTopicsRequest request) {
+    public AbstractResponse answer(CreateTopicsRequest request, ClientRequestContext source) {
         CreateTopicsResponseData response = new CreateTopicsResponseData();
         for (CreatableTopic topic : request.data().topics()) {
             if (response.topics().find(topic.name()) != null) {

@@ -3,6 +3,7 @@ package io.tidemark.server.kafka.admin;
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.server.kafka.records.TopicNameResolver;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
@@ -23,7 +24,7 @@ public final class DeleteTopicsApi {
         this.topics = topics;
     }
 
-    public AbstractResponse answer(DeleteTopicsRequest request) {
+    public AbstractResponse answer(DeleteTopicsRequest request, ClientRequestContext source) {
         DeleteTopicsResponseData response = new DeleteTopicsResponseData();
         request.topics().forEach(topic -> response.responses().add(delete(topic)));
         return new DeleteTopicsResponse(response);

@@ -1,5 +1,6 @@
 package io.tidemark.server.kafka.admin;
 
+import io.tidemark.server.kafka.network.ClientRequestContext;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.DescribeClusterResponseData.DescribeClusterBroker;
 import org.apache.kafka.common.protocol.Errors;
@@ -17,7 +18,7 @@ public final class DescribeClusterApi {
         this.servers = servers;
     }
 
-    public AbstractResponse answer(DescribeClusterRequest request) {
+    public AbstractResponse answer(DescribeClusterRequest request, ClientRequestContext source) {
         if (request.data().endpointType() != BROKERS) {
             return new DescribeClusterResponse(new DescribeClusterResponseData()
                     .setErrorCode(Errors.MISMATCHED_ENDPOINT_TYPE.code())

@@ -4,6 +4,7 @@ import io.tidemark.admin.TopicAdmin;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.topic.DescribedTopicConfig;
 import io.tidemark.topic.TopicName;
 import java.util.LinkedHashSet;
@@ -32,7 +33,7 @@ public final class DescribeConfigsApi {
         this.settings = settings;
     }
 
-    public AbstractResponse answer(DescribeConfigsRequest request) {
+    public AbstractResponse answer(DescribeConfigsRequest request, ClientRequestContext source) {
         boolean withSynonyms = request.data().includeSynonyms();
         DescribeConfigsResponseData response = new DescribeConfigsResponseData();
         for (DescribeConfigsResource resource :

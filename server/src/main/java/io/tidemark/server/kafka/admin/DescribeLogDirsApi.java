@@ -3,6 +3,7 @@ package io.tidemark.server.kafka.admin;
 import io.tidemark.Tidemark;
 import io.tidemark.log.PartitionOffsetsAndSize;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicPartition;
 import java.util.ArrayList;
@@ -30,7 +31,7 @@ public final class DescribeLogDirsApi {
         this.tidemark = tidemark;
     }
 
-    public AbstractResponse answer(DescribeLogDirsRequest request) {
+    public AbstractResponse answer(DescribeLogDirsRequest request, ClientRequestContext source) {
         DescribeLogDirsResult directory = new DescribeLogDirsResult().setLogDir(DIRECTORY);
         for (Topic topic : tidemark.topics().all()) {
             List<TopicPartition> partitions = IntStream.range(0, topic.partitionCount())

@@ -2,6 +2,7 @@ package io.tidemark.server.kafka.admin;
 
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.server.kafka.records.TopicNameResolver;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
@@ -29,7 +30,7 @@ public final class DescribeTopicPartitionsApi {
         this.servers = servers;
     }
 
-    public AbstractResponse answer(DescribeTopicPartitionsRequest request) {
+    public AbstractResponse answer(DescribeTopicPartitionsRequest request, ClientRequestContext source) {
         DescribeTopicPartitionsRequestData asked = request.data();
         Optional<DescribeTopicPartitionsRequestData.Cursor> cursor = Optional.ofNullable(asked.cursor());
         String firstTopic =

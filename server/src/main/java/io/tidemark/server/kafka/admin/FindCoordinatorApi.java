@@ -1,5 +1,6 @@
 package io.tidemark.server.kafka.admin;
 
+import io.tidemark.server.kafka.network.ClientRequestContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -34,7 +35,7 @@ public final class FindCoordinatorApi {
         this.groups = groups;
     }
 
-    public AbstractResponse answer(FindCoordinatorRequest request) {
+    public AbstractResponse answer(FindCoordinatorRequest request, ClientRequestContext source) {
         byte type = request.data().keyType();
         if (request.version() >= FIRST_VERSION_WITH_LIST) {
             List<Coordinator> coordinators = new ArrayList<>();

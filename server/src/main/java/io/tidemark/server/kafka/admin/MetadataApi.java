@@ -5,6 +5,7 @@ import io.tidemark.admin.TopicAdmin;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.server.kafka.records.TopicNameResolver;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
@@ -35,7 +36,7 @@ public final class MetadataApi {
         this.settings = settings;
     }
 
-    public AbstractResponse answer(MetadataRequest request) {
+    public AbstractResponse answer(MetadataRequest request, ClientRequestContext source) {
         MetadataResponseData response = new MetadataResponseData()
                 .setClusterId(servers.self().clusterId())
                 .setControllerId(servers.controllerId());

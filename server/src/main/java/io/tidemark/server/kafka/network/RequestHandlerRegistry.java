@@ -1,20 +1,16 @@
 package io.tidemark.server.kafka.network;
 
-import io.tidemark.record.RequestDeadline;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import org.apache.kafka.common.message.ApiMessageType.ListenerType;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersionCollection;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.AbstractRequest;
-import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.RequestContext;
 
 /** Maps each supported Kafka API key to its versions and its handler. Filled once, at startup. */
@@ -52,32 +48,26 @@ public final class RequestHandlerRegistry {
 
     /** Registers a blocking handler for all versions of an API key. The handler runs on a worker thread. */
     public <R extends AbstractRequest> void addBlocking(
-            ApiKeys api, Class<R> type, Function<R, AbstractResponse> handler) {
+            ApiKeys api, Class<R> type, RequestHandler.Blocking<R> handler) {
         add(
                 api,
                 type,
                 (request, source) ->
-                        CompletableFuture.supplyAsync(() -> KafkaReply.of(handler.apply(request)), workers));
+                        CompletableFuture.supplyAsync(() -> KafkaReply.of(handler.answer(request, source)), workers));
     }
 
     /**
      * Registers a blocking handler for requests that change a transaction. Such a request is rejected if its client may
      * have disconnected; {@link ClientRequestContext#mayChangeTransaction} explains why.
      *
-     * @param handler must check the given deadline before each write. The check fails once the client may have
-     *     disconnected.
+     * @param handler must check {@link ClientRequestContext#transactionDeadline} before each write
      */
     public <R extends AbstractRequest> void addTransactional(
-            ApiKeys api, Class<R> type, BiFunction<R, RequestDeadline, AbstractResponse> handler) {
-        add(
-                api,
-                type,
-                (request, source) -> CompletableFuture.supplyAsync(
-                        () -> {
-                            source.checkMayChangeTransaction();
-                            return KafkaReply.of(handler.apply(request, source.transactionDeadline()));
-                        },
-                        workers));
+            ApiKeys api, Class<R> type, RequestHandler.Blocking<R> handler) {
+        addBlocking(api, type, (request, source) -> {
+            source.checkMayChangeTransaction();
+            return handler.answer(request, source);
+        });
     }
 
     /** Sets the highest supported version of an API key. The key must already have a handler. */

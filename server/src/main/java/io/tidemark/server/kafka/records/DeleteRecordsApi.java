@@ -3,6 +3,7 @@ package io.tidemark.server.kafka.records;
 import io.tidemark.Tidemark;
 import io.tidemark.log.DeleteRecordsRequest.PartitionDeletion;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.topic.TopicName;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +26,7 @@ public final class DeleteRecordsApi {
         this.tidemark = tidemark;
     }
 
-    public AbstractResponse answer(DeleteRecordsRequest request) {
+    public AbstractResponse answer(DeleteRecordsRequest request, ClientRequestContext source) {
         DeleteRecordsResponseData response = new DeleteRecordsResponseData();
         for (DeleteRecordsTopic topic : request.data().topics()) {
             List<ResultOrError<Long>> deleted = delete(topic);

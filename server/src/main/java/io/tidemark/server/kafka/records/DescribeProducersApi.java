@@ -4,6 +4,7 @@ import io.tidemark.Tidemark;
 import io.tidemark.log.PartitionOffsetsAndSizeReader.ActiveProducer;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import java.util.HashSet;
@@ -29,7 +30,7 @@ public final class DescribeProducersApi {
         this.tidemark = tidemark;
     }
 
-    public AbstractResponse answer(DescribeProducersRequest request) {
+    public AbstractResponse answer(DescribeProducersRequest request, ClientRequestContext source) {
         DescribeProducersResponseData response = new DescribeProducersResponseData();
         Set<Map.Entry<String, Integer>> seen = new HashSet<>();
         for (TopicRequest topic : request.data().topics()) {

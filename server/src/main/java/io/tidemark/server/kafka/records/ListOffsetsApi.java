@@ -5,6 +5,7 @@ import io.tidemark.log.ListOffsetsRequest.OffsetQuery;
 import io.tidemark.log.OffsetLookupResult;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import java.util.ArrayList;
@@ -36,7 +37,7 @@ public final class ListOffsetsApi {
         this.tidemark = tidemark;
     }
 
-    public AbstractResponse answer(ListOffsetsRequest request) {
+    public AbstractResponse answer(ListOffsetsRequest request, ClientRequestContext source) {
         List<OffsetQuery> entries = new ArrayList<>();
         for (ListOffsetsTopic topic : request.topics()) {
             ResultOrError<TopicName> name = TopicName.parse(topic.name());

@@ -3,6 +3,7 @@ package io.tidemark.server.kafka.records;
 import io.tidemark.Tidemark;
 import io.tidemark.log.PartitionOffsetsAndSize;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import java.util.List;
@@ -30,7 +31,7 @@ public final class OffsetForLeaderEpochApi {
         this.tidemark = tidemark;
     }
 
-    public AbstractResponse answer(OffsetsForLeaderEpochRequest request) {
+    public AbstractResponse answer(OffsetsForLeaderEpochRequest request, ClientRequestContext source) {
         OffsetForLeaderEpochResponseData response = new OffsetForLeaderEpochResponseData();
         for (OffsetForLeaderTopic topic : request.data().topics()) {
             OffsetForLeaderTopicResult answered = new OffsetForLeaderTopicResult().setTopic(topic.topic());

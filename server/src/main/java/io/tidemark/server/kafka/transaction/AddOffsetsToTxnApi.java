@@ -3,8 +3,8 @@ package io.tidemark.server.kafka.transaction;
 import io.tidemark.Tidemark;
 import io.tidemark.producer.ProducerAndTransactionNumber;
 import io.tidemark.producer.ProducerEpoch;
-import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.topic.TopicPartition;
 import java.util.function.Function;
 import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
@@ -33,7 +33,7 @@ public final class AddOffsetsToTxnApi {
         this.partitions = partitions;
     }
 
-    public AbstractResponse answer(AddOffsetsToTxnRequest request, RequestDeadline deadline) {
+    public AbstractResponse answer(AddOffsetsToTxnRequest request, ClientRequestContext source) {
         AddOffsetsToTxnRequestData asked = request.data();
         ResultOrError<ProducerAndTransactionNumber> added = tidemark.internalTopicWriter()
                 .addToTransaction(
@@ -41,7 +41,7 @@ public final class AddOffsetsToTxnApi {
                         asked.transactionalId(),
                         new ProducerEpoch(asked.producerId(), asked.producerEpoch()),
                         true,
-                        deadline);
+                        source.transactionDeadline());
         boolean knowsFenced = request.version() >= FIRST_VERSION_WITH_FENCED;
         short error = added instanceof ResultOrError.Failure<ProducerAndTransactionNumber> refused
                 ? FencedProducerErrorCodeChooser.code(refused.details(), knowsFenced)

@@ -5,6 +5,7 @@ import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import java.util.ArrayList;
@@ -33,11 +34,11 @@ public final class AddPartitionsToTxnApi {
         this.tidemark = tidemark;
     }
 
-    public AbstractResponse answer(AddPartitionsToTxnRequest request, RequestDeadline deadline) {
+    public AbstractResponse answer(AddPartitionsToTxnRequest request, ClientRequestContext source) {
         AddPartitionsToTxnRequestData asked = request.data();
         List<org.apache.kafka.common.TopicPartition> partitions =
                 AddPartitionsToTxnRequest.getPartitions(asked.v3AndBelowTopics());
-        List<ResultOrError<TopicPartition>> answers = add(asked, partitions, deadline);
+        List<ResultOrError<TopicPartition>> answers = add(asked, partitions, source.transactionDeadline());
         Map<org.apache.kafka.common.TopicPartition, Errors> errors = new HashMap<>();
         for (int i = 0; i < partitions.size(); i++) {
             errors.put(partitions.get(i), error(request, answers.get(i)));

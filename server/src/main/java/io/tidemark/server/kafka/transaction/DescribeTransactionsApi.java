@@ -2,6 +2,7 @@ package io.tidemark.server.kafka.transaction;
 
 import io.tidemark.Tidemark;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.topic.TopicPartition;
 import io.tidemark.transaction.TransactionDescription;
 import java.time.Instant;
@@ -23,7 +24,7 @@ public final class DescribeTransactionsApi {
         this.tidemark = tidemark;
     }
 
-    public AbstractResponse answer(DescribeTransactionsRequest request) {
+    public AbstractResponse answer(DescribeTransactionsRequest request, ClientRequestContext source) {
         DescribeTransactionsResponseData response = new DescribeTransactionsResponseData();
         request.data().transactionalIds().stream()
                 .distinct()

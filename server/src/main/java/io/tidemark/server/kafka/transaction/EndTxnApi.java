@@ -1,8 +1,8 @@
 package io.tidemark.server.kafka.transaction;
 
 import io.tidemark.Tidemark;
-import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.transaction.EndTransactionRequest;
 import io.tidemark.transaction.EndTransactionResult;
 import org.apache.kafka.common.message.EndTxnResponseData;
@@ -24,14 +24,14 @@ public final class EndTxnApi {
         this.whenEnded = whenEnded;
     }
 
-    public AbstractResponse answer(EndTxnRequest request, RequestDeadline deadline) {
+    public AbstractResponse answer(EndTxnRequest request, ClientRequestContext source) {
         ResultOrError<EndTransactionResult> ended = tidemark.endTransaction(new EndTransactionRequest(
                 request.data().transactionalId(),
                 request.data().producerId(),
                 request.data().producerEpoch(),
                 request.data().committed(),
                 request.version() >= FIRST_VERSION_WITH_EPOCH,
-                deadline));
+                source.transactionDeadline()));
         EndTxnResponseData response = new EndTxnResponseData();
         if (ended instanceof ResultOrError.Failure<EndTransactionResult> refused) {
             boolean knowsFenced = request.version() >= FIRST_VERSION_WITH_FENCED;

@@ -2,8 +2,8 @@ package io.tidemark.server.kafka.transaction;
 
 import io.tidemark.Tidemark;
 import io.tidemark.producer.ProducerEpoch;
-import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.transaction.InitProducerIdParameters;
 import java.time.Duration;
 import java.util.Optional;
@@ -23,14 +23,14 @@ public final class InitProducerIdApi {
         this.tidemark = tidemark;
     }
 
-    public AbstractResponse answer(InitProducerIdRequest request, RequestDeadline deadline) {
+    public AbstractResponse answer(InitProducerIdRequest request, ClientRequestContext source) {
         InitProducerIdRequestData asked = request.data();
         ResultOrError<ProducerEpoch> answer = tidemark.initProducer(new InitProducerIdParameters(
                 Optional.ofNullable(asked.transactionalId()),
                 Duration.ofMillis(asked.transactionTimeoutMs()),
                 Optional.of(asked.producerId()).filter(id -> id >= 0),
                 Optional.of((int) asked.producerEpoch()).filter(epoch -> epoch >= 0),
-                deadline));
+                source.transactionDeadline()));
         InitProducerIdResponseData response = new InitProducerIdResponseData();
         if (answer instanceof ResultOrError.Success<ProducerEpoch> success) {
             response.setProducerId(success.value().producerId())

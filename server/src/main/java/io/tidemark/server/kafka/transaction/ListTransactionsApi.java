@@ -3,6 +3,7 @@ package io.tidemark.server.kafka.transaction;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import io.tidemark.Tidemark;
+import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.transaction.TransactionDescription;
 import java.time.Clock;
 import java.time.Duration;
@@ -42,7 +43,7 @@ public final class ListTransactionsApi {
         this.clock = clock;
     }
 
-    public AbstractResponse answer(ListTransactionsRequest request) {
+    public AbstractResponse answer(ListTransactionsRequest request, ClientRequestContext source) {
         ListTransactionsRequestData asked = request.data();
         Pattern ids;
         try {

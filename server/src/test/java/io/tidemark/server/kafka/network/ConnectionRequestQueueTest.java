@@ -103,7 +103,7 @@ final class ConnectionRequestQueueTest {
         List<Runnable> workers = new ArrayList<>();
         List<MetadataRequest> handled = new ArrayList<>();
         RequestHandlerRegistry transactional = new RequestHandlerRegistry(workers::add, () -> false);
-        transactional.addTransactional(ApiKeys.METADATA, MetadataRequest.class, (request, deadline) -> {
+        transactional.addTransactional(ApiKeys.METADATA, MetadataRequest.class, (request, source) -> {
             handled.add(request);
             return new MetadataResponse(new MetadataResponseData(), VERSION);
         });
