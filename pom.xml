@@ -17,6 +17,7 @@
 
   <modules>
     <module>storage</module>
+    <module>api</module>
     <module>functions</module>
     <module>server</module>
     <module>benchmarks</module>
@@ -125,6 +126,11 @@
         <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit</artifactId>
         <version>${version.archunit}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tidemark</groupId>
+        <artifactId>tidemark-api</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.tidemark</groupId>

@@ -153,7 +153,7 @@ class CodeStyleTest {
 
     private static Map<String, String> sources() throws IOException {
         Map<String, String> sources = new TreeMap<>();
-        for (String module : List.of("storage", "functions", "server", "benchmarks")) {
+        for (String module : List.of("storage", "api", "functions", "server", "benchmarks")) {
             try (Stream<Path> files = Files.walk(REPOSITORY.resolve(module).resolve("src"))) {
                 for (Path file :
                         (Iterable<Path>) files.filter(path -> path.toString().endsWith(".java"))::iterator) {

@@ -1,8 +1,9 @@
 package io.tidemark.functions;
 
-import io.tidemark.functions.delivery.DeliverySettings;
+import io.tidemark.api.HandlerDependencies;
+import io.tidemark.api.delivery.DeliverySettings;
+import io.tidemark.api.route.HttpLambdaFunction;
 import io.tidemark.functions.invocation.MetricLogLine;
-import io.tidemark.functions.route.HttpLambdaFunction;
 import io.tidemark.maintenance.MaintenanceSettings;
 import io.tidemark.store.aws.AwsSettings;
 import io.tidemark.sweep.OrphanObjectSweep;

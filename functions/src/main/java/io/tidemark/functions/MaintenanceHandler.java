@@ -2,9 +2,10 @@ package io.tidemark.functions;
 
 import com.amazonaws.services.lambda.runtime.Context;
 import com.amazonaws.services.lambda.runtime.RequestHandler;
-import io.tidemark.functions.http.StrictJsonMapper;
-import io.tidemark.functions.invocation.FunctionInvocation;
-import io.tidemark.functions.invocation.InvocationMetric;
+import io.tidemark.api.HandlerDependencies;
+import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.api.invocation.FunctionInvocation;
+import io.tidemark.api.invocation.InvocationMetric;
 import io.tidemark.maintenance.MaintenanceReport;
 import io.tidemark.maintenance.MaintenanceReport.Incident;
 import io.tidemark.maintenance.MaintenanceRequest;

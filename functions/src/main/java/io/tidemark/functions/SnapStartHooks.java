@@ -1,5 +1,6 @@
 package io.tidemark.functions;
 
+import io.tidemark.api.HandlerDependencies;
 import java.util.List;
 import org.crac.Context;
 import org.crac.Resource;

@@ -4,11 +4,12 @@ import static io.tidemark.functions.InMemoryApiClient.TOPICS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.api.HandlerDependencies;
+import io.tidemark.api.http.HttpLimits;
+import io.tidemark.api.invocation.FunctionInvocation;
+import io.tidemark.api.invocation.InvocationObserver;
+import io.tidemark.api.invocation.InvocationRunner;
 import io.tidemark.functions.InMemoryApiClient.HttpAnswer;
-import io.tidemark.functions.http.HttpLimits;
-import io.tidemark.functions.invocation.FunctionInvocation;
-import io.tidemark.functions.invocation.InvocationObserver;
-import io.tidemark.functions.invocation.InvocationRunner;
 import io.tidemark.produce.ProduceLimits;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;

@@ -3,8 +3,8 @@ package io.tidemark.functions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.tidemark.api.delivery.DeliverySettings;
 import io.tidemark.functions.FunctionSettings.StoreLocation;
-import io.tidemark.functions.delivery.DeliverySettings;
 import io.tidemark.functions.invocation.MetricLogLine;
 import io.tidemark.maintenance.MaintenanceSettings;
 import io.tidemark.store.aws.AwsSettings;

@@ -7,6 +7,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.tidemark.Tidemark;
+import io.tidemark.api.HandlerDependencies;
+import io.tidemark.api.ProductionRuntimeEnvironment;
 import io.tidemark.store.embedded.EmbeddedStore;
 import java.time.Clock;
 import java.time.Duration;

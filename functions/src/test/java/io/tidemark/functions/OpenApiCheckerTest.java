@@ -3,11 +3,11 @@ package io.tidemark.functions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.api.http.HttpLimits;
+import io.tidemark.api.route.MediaType;
+import io.tidemark.api.route.Route;
+import io.tidemark.api.route.RouteTable;
 import io.tidemark.functions.OpenApiChecker.Operation;
-import io.tidemark.functions.http.HttpLimits;
-import io.tidemark.functions.route.MediaType;
-import io.tidemark.functions.route.Route;
-import io.tidemark.functions.route.RouteTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -5,8 +5,8 @@ import static io.tidemark.functions.InMemoryApiClient.TOPICS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.api.http.HttpLimits;
 import io.tidemark.functions.InMemoryApiClient.HttpAnswer;
-import io.tidemark.functions.http.HttpLimits;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.CompressionCodec;

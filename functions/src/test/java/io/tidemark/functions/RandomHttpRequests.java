@@ -1,9 +1,9 @@
 package io.tidemark.functions;
 
+import io.tidemark.api.http.HttpLimits;
+import io.tidemark.api.route.Route;
+import io.tidemark.api.route.RouteTable;
 import io.tidemark.functions.InMemoryApiClient.HttpAnswer;
-import io.tidemark.functions.http.HttpLimits;
-import io.tidemark.functions.route.Route;
-import io.tidemark.functions.route.RouteTable;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.CompressionCodec;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Tidemark;
 import io.tidemark.admin.NewTopic;
+import io.tidemark.api.HandlerDependencies;
 import io.tidemark.produce.ProduceRecordsRequest;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;

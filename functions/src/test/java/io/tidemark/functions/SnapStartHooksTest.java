@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import com.amazonaws.services.lambda.runtime.events.APIGatewayV2HTTPResponse;
 import io.tidemark.Tidemark;
-import io.tidemark.functions.http.StrictJsonMapper;
+import io.tidemark.api.HandlerDependencies;
+import io.tidemark.api.ProductionRuntimeEnvironment;
+import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.InterceptedItemStore;

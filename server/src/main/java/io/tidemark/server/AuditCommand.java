@@ -1,8 +1,8 @@
 package io.tidemark.server;
 
+import io.tidemark.api.ProductionRuntimeEnvironment;
 import io.tidemark.audit.AuditReport;
 import io.tidemark.audit.DataIntegrityAudit;
-import io.tidemark.functions.ProductionRuntimeEnvironment;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.embedded.EmbeddedStore;
 import java.io.PrintStream;

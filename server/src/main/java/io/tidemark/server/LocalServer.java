@@ -2,7 +2,7 @@ package io.tidemark.server;
 
 import io.tidemark.Tidemark;
 import io.tidemark.TidemarkSettings;
-import io.tidemark.functions.ProductionRuntimeEnvironment;
+import io.tidemark.api.ProductionRuntimeEnvironment;
 import io.tidemark.server.groups.GroupHttpApiAndLagMetric;
 import io.tidemark.server.http.HttpListener;
 import io.tidemark.server.http.HttpRequestDispatcher;

@@ -1,9 +1,9 @@
 package io.tidemark.server;
 
+import io.tidemark.api.delivery.HttpSubscriberInvoker;
+import io.tidemark.api.delivery.SubscriberInvocationConfig;
 import io.tidemark.delivery.SubscriberInvoker;
 import io.tidemark.delivery.SubscriptionService;
-import io.tidemark.functions.delivery.HttpSubscriberInvoker;
-import io.tidemark.functions.delivery.SubscriberInvocationConfig;
 import io.tidemark.record.RequestDeadline;
 import io.tidemark.server.lambda.LocalLambdaFunction;
 import io.tidemark.server.lambda.ScheduledFunctionInvoker;

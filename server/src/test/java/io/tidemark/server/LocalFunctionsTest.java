@@ -3,8 +3,8 @@ package io.tidemark.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Tidemark;
-import io.tidemark.functions.ProductionRuntimeEnvironment;
-import io.tidemark.functions.delivery.SubscriberInvocationConfig;
+import io.tidemark.api.ProductionRuntimeEnvironment;
+import io.tidemark.api.delivery.SubscriberInvocationConfig;
 import io.tidemark.server.lambda.PathAndQuery;
 import io.tidemark.store.embedded.EmbeddedStore;
 import java.time.Clock;

@@ -2,7 +2,7 @@ package io.tidemark.functions.background;
 
 import com.amazonaws.services.lambda.runtime.Context;
 import com.amazonaws.services.lambda.runtime.RequestHandler;
-import io.tidemark.functions.HandlerDependencies;
+import io.tidemark.api.HandlerDependencies;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.store.ItemKey;
 import io.tidemark.topic.PartitionId;

@@ -2,12 +2,12 @@ package io.tidemark.functions.background;
 
 import com.amazonaws.services.lambda.runtime.Context;
 import com.amazonaws.services.lambda.runtime.RequestHandler;
+import io.tidemark.api.HandlerDependencies;
+import io.tidemark.api.invocation.FunctionInvocation;
+import io.tidemark.api.invocation.InvocationMetric;
 import io.tidemark.delivery.SubscriberInvoker;
 import io.tidemark.delivery.SubscriberInvoker.Answer;
-import io.tidemark.functions.HandlerDependencies;
 import io.tidemark.functions.delivery.StartDeliveryEvent;
-import io.tidemark.functions.invocation.FunctionInvocation;
-import io.tidemark.functions.invocation.InvocationMetric;
 import io.tidemark.record.RequestDeadline;
 import io.tidemark.topic.SubscriptionAndPartition;
 import jakarta.inject.Inject;

@@ -1,8 +1,11 @@
 package io.tidemark.functions.delivery;
 
+import io.tidemark.api.delivery.DeliverySettings;
+import io.tidemark.api.delivery.LambdaKafkaEventCodec;
+import io.tidemark.api.delivery.SubscriberInvocationConfig;
+import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.delivery.DeliveredRecord;
 import io.tidemark.delivery.SubscriberInvoker;
-import io.tidemark.functions.http.StrictJsonMapper;
 import io.tidemark.topic.SubscriptionAndPartition;
 import java.net.SocketTimeoutException;
 import java.time.Duration;

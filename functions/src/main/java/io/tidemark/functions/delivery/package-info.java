@@ -1,7 +1,4 @@
-/**
- * The HTTP API for subscriptions, and the code that sends records to subscribers. Subscribers receive records in the
- * same event format as from Lambda's Kafka event source.
- */
+/** Calls the Lambda functions that subscriptions need. */
 @NullMarked
 package io.tidemark.functions.delivery;
 

@@ -2,6 +2,7 @@ package io.tidemark.functions.invocation;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.api.invocation.FunctionInvocation;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.Optional;

@@ -3,6 +3,8 @@ package io.tidemark.functions.invocation;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.api.invocation.FunctionInvocation;
+import io.tidemark.api.invocation.InvocationMetric;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.amazonaws.services.lambda.runtime.events.KafkaEvent;
 import com.amazonaws.services.lambda.runtime.serialization.events.LambdaEventSerializers;
+import io.tidemark.api.delivery.LambdaKafkaEventCodec;
 import io.tidemark.delivery.DeliveredRecord;
 import io.tidemark.delivery.SubscriberInvoker.Answer;
 import io.tidemark.record.Bytes;

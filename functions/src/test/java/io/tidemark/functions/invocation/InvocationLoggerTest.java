@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.api.invocation.FunctionInvocation;
+import io.tidemark.api.invocation.InvocationMetric;
+import io.tidemark.api.invocation.InvocationRunner;
 import io.tidemark.functions.FixedLambdaContext;
-import io.tidemark.functions.http.StrictJsonMapper;
 import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.record.Bytes;

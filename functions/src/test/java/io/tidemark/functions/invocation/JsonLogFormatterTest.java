@@ -3,7 +3,8 @@ package io.tidemark.functions.invocation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tidemark.functions.http.StrictJsonMapper;
+import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.api.invocation.FunctionInvocation;
 import io.tidemark.record.RequestDeadline;
 import java.time.Clock;
 import java.time.Instant;

@@ -2,6 +2,10 @@ package io.tidemark.functions.route;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.api.route.HttpLambdaFunction;
+import io.tidemark.api.route.PathTemplate;
+import io.tidemark.api.route.Route;
+import io.tidemark.api.route.RouteTable;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tidemark.api.route.Route;
+import io.tidemark.api.route.RouteTable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.stream.Collectors;

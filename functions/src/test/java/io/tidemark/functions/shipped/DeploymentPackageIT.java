@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.IntNode;
 import com.fasterxml.jackson.databind.node.TextNode;
-import io.tidemark.functions.http.StrictJsonMapper;
+import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.functions.shipped.LambdaRuntimeApi.FunctionResponse;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;

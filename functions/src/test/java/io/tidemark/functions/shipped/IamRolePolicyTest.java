@@ -2,7 +2,7 @@ package io.tidemark.functions.shipped;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.functions.http.StrictJsonMapper;
+import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.functions.shipped.IamActionInterceptor.IamAction;
 import java.util.Set;
 import org.junit.jupiter.api.Test;

@@ -1,7 +1,7 @@
 package io.tidemark.functions.shipped;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tidemark.functions.http.StrictJsonMapper;
+import io.tidemark.api.http.StrictJsonMapper;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

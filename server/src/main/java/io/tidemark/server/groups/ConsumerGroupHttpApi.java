@@ -1,11 +1,11 @@
 package io.tidemark.server.groups;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tidemark.functions.http.HttpError;
-import io.tidemark.functions.http.HttpErrorException;
-import io.tidemark.functions.http.StrictJsonMapper;
-import io.tidemark.functions.json.RestResourcePathAndName;
-import io.tidemark.functions.route.PercentEncoding;
+import io.tidemark.api.http.HttpError;
+import io.tidemark.api.http.HttpErrorException;
+import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.api.json.RestResourcePathAndName;
+import io.tidemark.api.route.PercentEncoding;
 import io.tidemark.record.Bytes;
 import io.tidemark.server.groups.ConsumerGroupStateReader.Lag;
 import io.tidemark.server.lambda.HttpReply;

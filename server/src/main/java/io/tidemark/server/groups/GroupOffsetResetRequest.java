@@ -1,10 +1,10 @@
 package io.tidemark.server.groups;
 
-import io.tidemark.functions.http.HttpError;
-import io.tidemark.functions.http.HttpErrorException;
-import io.tidemark.functions.http.StrictJsonMapper;
-import io.tidemark.functions.json.JsonFieldReader;
-import io.tidemark.functions.json.TimestampParser;
+import io.tidemark.api.http.HttpError;
+import io.tidemark.api.http.HttpErrorException;
+import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.api.json.JsonFieldReader;
+import io.tidemark.api.json.TimestampParser;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.tidemark.server.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tidemark.functions.http.StrictJsonMapper;
+import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.record.Bytes;
 import io.tidemark.server.lambda.HttpReply;
 import io.tidemark.server.lambda.HttpRequest;

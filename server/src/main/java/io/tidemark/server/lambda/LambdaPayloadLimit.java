@@ -1,8 +1,8 @@
 package io.tidemark.server.lambda;
 
 import com.amazonaws.services.lambda.runtime.events.APIGatewayV2HTTPResponse;
-import io.tidemark.functions.http.HttpLimits;
-import io.tidemark.functions.http.JsonStringSizeEstimator;
+import io.tidemark.api.http.HttpLimits;
+import io.tidemark.api.http.JsonStringSizeEstimator;
 
 /**
  * Checks whether a body is too large for Lambda. Lambda limits the encoded size: text is escaped as a JSON string, and

@@ -2,7 +2,7 @@ package io.tidemark.server.lambda;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.functions.http.HttpLimits;
+import io.tidemark.api.http.HttpLimits;
 import io.tidemark.record.Bytes;
 import java.util.List;
 import java.util.Map;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.amazonaws.services.lambda.runtime.RequestHandler;
 import com.amazonaws.services.lambda.runtime.events.APIGatewayV2HTTPEvent;
 import com.amazonaws.services.lambda.runtime.events.APIGatewayV2HTTPResponse;
-import io.tidemark.functions.http.HttpLimits;
+import io.tidemark.api.http.HttpLimits;
 import io.tidemark.record.Bytes;
 import java.util.List;
 import java.util.Map;

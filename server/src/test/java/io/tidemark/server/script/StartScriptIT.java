@@ -93,7 +93,7 @@ class StartScriptIT {
     @Test
     void nextStartRecompilesIfSourceChangedDuringTheBuild() throws Exception {
         Path root = Files.createDirectory(directory.resolve("my clone"));
-        for (String module : List.of("storage", "functions", "server")) {
+        for (String module : List.of("storage", "api", "functions", "server")) {
             Files.createDirectories(root.resolve(module).resolve("src/main/java"));
         }
         Files.createDirectories(root.resolve("server/src/main/resources"));

@@ -1,0 +1,104 @@
+package io.tidemark.api;
+
+import io.tidemark.Tidemark;
+import io.tidemark.api.delivery.SubscriberInvocationConfig;
+import io.tidemark.api.http.ApiRequest;
+import io.tidemark.api.http.HttpErrorConverter;
+import io.tidemark.api.http.HttpEventDispatcher;
+import io.tidemark.api.http.RouteHandler;
+import io.tidemark.api.invocation.InvocationObserver;
+import io.tidemark.api.invocation.InvocationRunner;
+import io.tidemark.api.route.HttpLambdaFunction;
+import io.tidemark.log.IsolationLevel;
+import io.tidemark.log.ListOffsetsRequest;
+import io.tidemark.log.OffsetLookupResult;
+import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicPartition;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * The objects and settings that all handlers share.
+ *
+ * @param clusterId the id of the cluster in URLs: 1 to 64 letters, digits, '-' or '_'
+ * @param clock gives the current time, which becomes the timestamp of records without a timestamp
+ * @param maintenanceMargin maintenance starts no new work if less than this time is left until Lambda's timeout.
+ *     If this margin is more than half of the invocation's time, that half is used as the margin.
+ * @param delivery which subscriber functions are allowed, and how to invoke them
+ */
+public record HandlerDependencies(
+        Tidemark tidemark,
+        String clusterId,
+        Clock clock,
+        InvocationRunner invocations,
+        Duration maintenanceMargin,
+        SubscriberInvocationConfig delivery) {
+    public static final Pattern CLUSTER_ID_PATTERN = Pattern.compile("[A-Za-z0-9_-]{1,64}");
+    public static final String CLUSTER_ID_RULE = "1 to 64 letters, digits, '-' or '_'";
+
+    private static final Duration DEFAULT_COMMIT_MARGIN = Duration.ofSeconds(6);
+    private static final Duration DEFAULT_MAINTENANCE_MARGIN = Duration.ofSeconds(15);
+
+    public HandlerDependencies {
+        if (!CLUSTER_ID_PATTERN.matcher(clusterId).matches()) {
+            throw new IllegalArgumentException(
+                    "The cluster id is \"" + clusterId + "\": give " + CLUSTER_ID_RULE + ".");
+        }
+    }
+
+    /** Creates dependencies with default time limits, and without metrics or subscription delivery. */
+    public HandlerDependencies(Tidemark tidemark, String clusterId, Clock clock) {
+        this(
+                tidemark,
+                clusterId,
+                clock,
+                new InvocationRunner(clock, DEFAULT_COMMIT_MARGIN, InvocationObserver.NONE),
+                DEFAULT_MAINTENANCE_MARGIN);
+    }
+
+    /** Creates dependencies with subscription delivery disabled. */
+    public HandlerDependencies(
+            Tidemark tidemark,
+            String clusterId,
+            Clock clock,
+            InvocationRunner invocations,
+            Duration maintenanceMargin) {
+        this(tidemark, clusterId, clock, invocations, maintenanceMargin, SubscriberInvocationConfig.NONE);
+    }
+
+    /** Returns a copy of these dependencies that uses {@code access} to invoke subscribed functions. */
+    public HandlerDependencies with(SubscriberInvocationConfig access) {
+        return new HandlerDependencies(tidemark, clusterId, clock, invocations, maintenanceMargin, access);
+    }
+
+    public HttpEventDispatcher dispatcher(HttpLambdaFunction function, Map<String, RouteHandler> operations) {
+        return new HttpEventDispatcher(function, clusterId, invocations, operations);
+    }
+
+    /**
+     * Looks up an offset in one partition, like Kafka's ListOffsets.
+     *
+     * @param target epoch milliseconds, or a special ListOffsets timestamp such as -1 (latest)
+     * @throws io.tidemark.api.http.HttpErrorException if the partition does not exist
+     */
+    public OffsetLookupResult lookUp(
+            TopicPartition partition, long target, IsolationLevel isolation, boolean includeTimestamps) {
+        ListOffsetsRequest.OffsetQuery entry = new ListOffsetsRequest.OffsetQuery(partition, target, Optional.empty());
+        return HttpErrorConverter.valueOf(
+                tidemark.listOffsets(new ListOffsetsRequest(isolation, includeTimestamps, List.of(entry)))
+                        .get(0));
+    }
+
+    /**
+     * Returns the topic that is named in the path of the request.
+     *
+     * @throws io.tidemark.api.http.HttpErrorException if the topic does not exist
+     */
+    public Topic topic(ApiRequest request) {
+        return HttpErrorConverter.valueOf(tidemark.topics().describe(request.topic()));
+    }
+}

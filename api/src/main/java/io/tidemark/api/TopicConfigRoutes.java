@@ -1,0 +1,69 @@
+package io.tidemark.api;
+
+import io.tidemark.api.http.ApiReply;
+import io.tidemark.api.http.ApiRequest;
+import io.tidemark.api.http.ErrorTextShortener;
+import io.tidemark.api.http.HttpError;
+import io.tidemark.api.http.HttpErrorConverter;
+import io.tidemark.api.http.HttpErrorException;
+import io.tidemark.api.http.RouteHandler;
+import io.tidemark.api.json.TopicReplyJson;
+import io.tidemark.api.json.TopicRequestJson;
+import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicConfigChange;
+import java.util.List;
+import java.util.Map;
+
+/** HTTP operations that read and change the configs of a topic. */
+public final class TopicConfigRoutes {
+    private static final String NAME = "name";
+
+    private final HandlerDependencies service;
+    private final TopicReplyJson resources;
+
+    public TopicConfigRoutes(HandlerDependencies service) {
+        this.service = service;
+        this.resources = new TopicReplyJson(service.clusterId());
+    }
+
+    public Map<String, RouteHandler> byId() {
+        return Map.of(
+                "listTopicConfigs", this::list,
+                "getTopicConfig", this::get,
+                "updateTopicConfig", this::update,
+                "resetTopicConfig", this::reset,
+                "alterTopicConfigs", this::alter);
+    }
+
+    private ApiReply list(ApiRequest request) {
+        return ApiReply.json(200, resources.configs(service.topic(request)));
+    }
+
+    private ApiReply get(ApiRequest request) {
+        Topic topic = service.topic(request);
+        String name = request.variable(NAME);
+        return topic.config().described().stream()
+                .filter(config -> config.name().equals(name))
+                .findFirst()
+                .map(config -> ApiReply.json(200, resources.config(topic, config)))
+                .orElseThrow(() -> new HttpErrorException(
+                        new HttpError(40400, "There is no topic config \"" + ErrorTextShortener.text(name) + "\".")));
+    }
+
+    private ApiReply update(ApiRequest request) {
+        return change(request, List.of(TopicRequestJson.readValue(request.variable(NAME), request.text())));
+    }
+
+    private ApiReply reset(ApiRequest request) {
+        return change(request, List.of(TopicConfigChange.reset(request.variable(NAME))));
+    }
+
+    private ApiReply alter(ApiRequest request) {
+        return change(request, TopicRequestJson.readChanges(request.text()));
+    }
+
+    private ApiReply change(ApiRequest request, List<TopicConfigChange> changes) {
+        HttpErrorConverter.valueOf(service.tidemark().topics().alterConfigs(request.topic(), changes));
+        return ApiReply.noContent();
+    }
+}

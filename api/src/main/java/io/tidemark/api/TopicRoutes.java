@@ -1,0 +1,117 @@
+package io.tidemark.api;
+
+import io.tidemark.admin.TopicAdmin;
+import io.tidemark.admin.TopicListPage;
+import io.tidemark.api.http.ApiReply;
+import io.tidemark.api.http.ApiRequest;
+import io.tidemark.api.http.HttpError;
+import io.tidemark.api.http.HttpErrorConverter;
+import io.tidemark.api.http.HttpErrorException;
+import io.tidemark.api.http.RouteHandler;
+import io.tidemark.api.json.TopicReplyJson;
+import io.tidemark.api.json.TopicRequestJson;
+import io.tidemark.log.PartitionOffsetsAndSize;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicName;
+import io.tidemark.topic.TopicPartition;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/** HTTP operations for the cluster, its topics and their partitions. */
+public final class TopicRoutes {
+    private static final int CREATED = 201;
+
+    private final HandlerDependencies service;
+    private final TopicReplyJson resources;
+
+    public TopicRoutes(HandlerDependencies service) {
+        this.service = service;
+        this.resources = new TopicReplyJson(service.clusterId());
+    }
+
+    public Map<String, RouteHandler> byId() {
+        return Map.of(
+                "listClusters", this::listClusters,
+                "getCluster", this::getCluster,
+                "listTopics", this::listTopics,
+                "createTopic", this::createTopic,
+                "getTopic", this::getTopic,
+                "updateTopic", this::updateTopic,
+                "deleteTopic", this::deleteTopic,
+                "listPartitions", this::listPartitions,
+                "getPartition", this::getPartition);
+    }
+
+    private ApiReply listClusters(ApiRequest request) {
+        return ApiReply.json(200, resources.clusters());
+    }
+
+    private ApiReply getCluster(ApiRequest request) {
+        return ApiReply.json(200, resources.cluster());
+    }
+
+    private ApiReply listTopics(ApiRequest request) {
+        Optional<String> token = request.query().text("page_token");
+        if (token.map(TopicName::parse)
+                .filter(ResultOrError.Failure.class::isInstance)
+                .isPresent()) {
+            throw HttpErrorException.badRequest("The page_token is not valid: use the one from the previous page.");
+        }
+        TopicListPage page = service.tidemark().topics().list(token);
+        return ApiReply.json(200, resources.topics(page.topics(), page.next()));
+    }
+
+    private ApiReply createTopic(ApiRequest request) {
+        TopicRequestJson.Creation creation = TopicRequestJson.readCreation(request.text());
+        TopicAdmin topics = service.tidemark().topics();
+        if (creation.validateOnly()) {
+            return ApiReply.json(200, resources.topic(HttpErrorConverter.valueOf(topics.validate(creation.topic()))));
+        }
+        return ApiReply.json(CREATED, resources.topic(HttpErrorConverter.valueOf(topics.create(creation.topic()))));
+    }
+
+    private ApiReply getTopic(ApiRequest request) {
+        return ApiReply.json(200, resources.topic(service.topic(request)));
+    }
+
+    private ApiReply updateTopic(ApiRequest request) {
+        int count = TopicRequestJson.readPartitionsCount(request.text());
+        Topic topic = HttpErrorConverter.valueOf(service.tidemark().topics().grow(request.topic(), count, false));
+        return ApiReply.json(200, resources.topic(topic));
+    }
+
+    private ApiReply deleteTopic(ApiRequest request) {
+        HttpErrorConverter.valueOf(service.tidemark().topics().delete(request.topic()));
+        return ApiReply.noContent();
+    }
+
+    private ApiReply listPartitions(ApiRequest request) {
+        Topic topic = service.topic(request);
+        List<TopicPartition> partitions = IntStream.range(0, topic.partitionCount())
+                .mapToObj(partition -> new TopicPartition(topic.name(), partition))
+                .toList();
+        return ApiReply.json(200, resources.partitions(topic, status(partitions)));
+    }
+
+    private ApiReply getPartition(ApiRequest request) {
+        int partition = request.partition().partition();
+        Topic topic = service.topic(request);
+        if (!topic.hasPartition(partition)) {
+            throw new HttpErrorException(new HttpError(
+                    40402,
+                    "The topic " + topic.name() + " has no partition " + partition + ": it has "
+                            + topic.partitionCount() + "."));
+        }
+        PartitionOffsetsAndSize status = status(List.of(request.partition())).get(0);
+        return ApiReply.json(200, resources.partition(topic, partition, status));
+    }
+
+    private List<PartitionOffsetsAndSize> status(List<TopicPartition> partitions) {
+        return service.tidemark().status(partitions).stream()
+                .map(HttpErrorConverter::valueOf)
+                .toList();
+    }
+}

@@ -1,0 +1,129 @@
+package io.tidemark.api.delivery;
+
+import io.tidemark.delivery.DeliveredRecord;
+import io.tidemark.delivery.SubscriberInvoker;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpConnectTimeoutException;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Invokes a subscriber function at an HTTP URL, for example in Lambda's runtime interface emulator. The request body is
+ * the event, and the response body is the function's result. Thread-safe.
+ */
+public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoCloseable {
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+    private static final int OK = 200;
+    private static final int UNAVAILABLE = 503;
+    private static final Answer STOPPING = new Answer.Unavailable("the server is stopping", false);
+
+    private final String clusterId;
+    private final Duration timeout;
+    /** Actions that {@link #close} runs to cancel the HTTP calls in progress, one for each call. */
+    private final Set<Runnable> cancellations = ConcurrentHashMap.newKeySet();
+
+    private Optional<HttpClient> http = Optional.empty();
+    private volatile boolean closed;
+
+    /** @param timeout how long to wait for the subscriber function's response */
+    public HttpSubscriberInvoker(String clusterId, Duration timeout) {
+        this.clusterId = clusterId;
+        this.timeout = timeout;
+    }
+
+    @Override
+    public Answer call(String function, List<DeliveredRecord> records) {
+        if (closed) {
+            return STOPPING;
+        }
+        byte[] event = LambdaKafkaEventCodec.event(clusterId, records).toByteArray();
+        HttpRequest request = HttpRequest.newBuilder(URI.create(function))
+                .timeout(timeout)
+                .header("Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofByteArray(event))
+                .build();
+        CompletableFuture<HttpResponse<byte[]>> call =
+                http().sendAsync(request, HttpResponse.BodyHandlers.ofByteArray());
+        Runnable cancellation = () -> call.cancel(true);
+        cancellations.add(cancellation);
+        try {
+            // close() may have run before this call was registered. Then cancel the call here.
+            if (closed) {
+                cancellation.run();
+            }
+            // The timeout of HttpRequest covers only the wait for the response headers. The timeout of get() also
+            // covers the response body.
+            return answer(call.get(timeout.toMillis(), TimeUnit.MILLISECONDS), records);
+        } catch (TimeoutException e) {
+            call.cancel(true);
+            return failed(function, new HttpTimeoutException("the answer is incomplete"));
+        } catch (InterruptedException e) {
+            call.cancel(true);
+            Thread.currentThread().interrupt();
+            return STOPPING;
+        } catch (CancellationException e) {
+            return STOPPING;
+        } catch (ExecutionException e) {
+            // A cancelled call can also end with an I/O error. That is not a failure of the function.
+            return closed ? STOPPING : failed(function, e.getCause());
+        } finally {
+            cancellations.remove(cancellation);
+        }
+    }
+
+    private Answer failed(String function, @Nullable Throwable cause) {
+        if (cause instanceof ConnectException || cause instanceof HttpConnectTimeoutException) {
+            return new Answer.Unavailable("cannot connect to " + function, false);
+        }
+        String reason = cause instanceof HttpTimeoutException
+                ? "no answer within " + timeout.toSeconds() + " seconds"
+                : "the connection ended without an answer";
+        return new Answer.Failed(Optional.empty(), reason);
+    }
+
+    /** Cancels all running invocations, and rejects new ones. */
+    @Override
+    public void close() {
+        closed = true;
+        cancellations.forEach(Runnable::run);
+    }
+
+    private static Answer answer(HttpResponse<byte[]> response, List<DeliveredRecord> records) {
+        int status = response.statusCode();
+        if (status == UNAVAILABLE || status / 100 == 4) {
+            return new Answer.Unavailable("the function was not called: HTTP status " + status, false);
+        }
+        // Look for an error in the body. When a function fails, Lambda's runtime interface emulator still returns 200,
+        // with no error header.
+        Optional<String> error = LambdaKafkaEventCodec.error(response.body());
+        if (status != OK || error.isPresent()) {
+            return new Answer.Failed(Optional.empty(), error.orElse("HTTP status " + status));
+        }
+        return LambdaKafkaEventCodec.answer(response.body(), records);
+    }
+
+    /** Returns the HTTP client. Creates it at the first delivery, because it would slow down the server's start. */
+    private synchronized HttpClient http() {
+        if (http.isEmpty()) {
+            http = Optional.of(HttpClient.newBuilder()
+                    .version(HttpClient.Version.HTTP_1_1)
+                    .connectTimeout(CONNECT_TIMEOUT)
+                    .build());
+        }
+        return http.get();
+    }
+}

@@ -1,0 +1,173 @@
+package io.tidemark.api.delivery;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tidemark.delivery.DeliveredRecord;
+import io.tidemark.delivery.SubscriberInvoker.Answer;
+import io.tidemark.record.Bytes;
+import io.tidemark.record.RecordHeader;
+import io.tidemark.record.StoredRecord;
+import io.tidemark.record.TimestampType;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * JSON format of the requests to subscribed functions, and of their responses. It matches Lambda's Kafka trigger; see
+ * "Using Lambda with self-managed Apache Kafka" in the AWS documentation.
+ */
+public final class LambdaKafkaEventCodec {
+    private static final ObjectMapper MAPPER = new ObjectMapper();
+    private static final JsonFactory FACTORY = MAPPER.getFactory();
+    private static final int MAX_SHOWN_CHARS = 100;
+
+    private LambdaKafkaEventCodec() {}
+
+    /**
+     * Returns the JSON input for the subscription's function. The records are grouped by partition, and keep their
+     * order.
+     */
+    public static Bytes event(String clusterId, List<DeliveredRecord> records) {
+        Map<String, List<DeliveredRecord>> byPartition = records.stream()
+                .collect(Collectors.groupingBy(
+                        record -> record.source().toString(), LinkedHashMap::new, Collectors.toList()));
+        ByteArrayOutputStream event = new ByteArrayOutputStream();
+        try (JsonGenerator json = FACTORY.createGenerator(event)) {
+            json.writeStartObject();
+            json.writeStringField("eventSource", "SelfManagedKafka");
+            json.writeStringField("bootstrapServers", clusterId);
+            json.writeObjectFieldStart("records");
+            for (Map.Entry<String, List<DeliveredRecord>> partition : byPartition.entrySet()) {
+                json.writeArrayFieldStart(partition.getKey());
+                for (DeliveredRecord delivered : partition.getValue()) {
+                    write(json, delivered);
+                }
+                json.writeEndArray();
+            }
+            json.writeEndObject();
+            json.writeEndObject();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return Bytes.wrap(event.toByteArray());
+    }
+
+    private static void write(JsonGenerator json, DeliveredRecord delivered) throws IOException {
+        StoredRecord record = delivered.record();
+        json.writeStartObject();
+        json.writeStringField("topic", delivered.source().topic().value());
+        json.writeNumberField("partition", delivered.source().partition());
+        json.writeNumberField("offset", delivered.sourceOffset());
+        json.writeNumberField("timestamp", record.timestampMs());
+        json.writeStringField(
+                "timestampType",
+                delivered.timestampType() == TimestampType.LOG_APPEND_TIME ? "LOG_APPEND_TIME" : "CREATE_TIME");
+        write(json, "key", record.key());
+        write(json, "value", record.value());
+        json.writeArrayFieldStart("headers");
+        for (RecordHeader header : record.headers()) {
+            json.writeStartObject();
+            json.writeFieldName(header.name());
+            writeNumbers(json, header.value());
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+        json.writeEndObject();
+    }
+
+    private static void write(JsonGenerator json, String name, Optional<Bytes> payload) throws IOException {
+        if (payload.isEmpty()) {
+            json.writeNullField(name);
+        } else {
+            json.writeBinaryField(name, payload.get().toByteArray());
+        }
+    }
+
+    /**
+     * Writes the value of a record header as an array with one signed number for each byte. Lambda's Kafka trigger uses
+     * the same format.
+     */
+    private static void writeNumbers(JsonGenerator json, Optional<Bytes> value) throws IOException {
+        if (value.isEmpty()) {
+            json.writeNull();
+            return;
+        }
+        json.writeStartArray();
+        for (byte each : value.get().toByteArray()) {
+            json.writeNumber((int) each);
+        }
+        json.writeEndArray();
+    }
+
+    /**
+     * Reads the response of a subscriber function that returned normally. Such a function can still list failed records
+     * in the field {@code batchItemFailures}. If it lists a record that it did not receive, all records count as
+     * failed, as on AWS.
+     */
+    public static Answer answer(byte[] body, List<DeliveredRecord> records) {
+        JsonNode failures;
+        try {
+            failures = MAPPER.readTree(body).path("batchItemFailures");
+        } catch (JsonProcessingException e) {
+            return new Answer.Failed(Optional.empty(), "the answer is not JSON: " + shown(body));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        if (failures.isMissingNode() || failures.isNull() || (failures.isArray() && failures.isEmpty())) {
+            return new Answer.Handled();
+        }
+        TreeSet<Integer> failed = new TreeSet<>();
+        for (JsonNode failure : failures) {
+            int position = position(failure.path("itemIdentifier"), records);
+            if (position < 0) {
+                failed.clear();
+                break;
+            }
+            failed.add(position);
+        }
+        return failed.isEmpty()
+                ? new Answer.Failed(Optional.empty(), "batchItemFailures names no record of the batch: " + shown(body))
+                : new Answer.Failed(Optional.of(failed.first()), "the function reported this record as failed");
+    }
+
+    private static int position(JsonNode identifier, List<DeliveredRecord> records) {
+        String partition = identifier.path("partition").asText();
+        JsonNode offset = identifier.path("offset");
+        for (int i = 0; i < records.size(); i++) {
+            DeliveredRecord record = records.get(i);
+            if (offset.isIntegralNumber()
+                    && record.sourceOffset() == offset.longValue()
+                    && record.source().toString().equals(partition)) {
+                return i;
+            }
+        }
+        return -1;
+    }
+
+    /**
+     * Returns the error message of a subscriber function that has failed. Lambda puts it into the field
+     * {@code errorMessage}.
+     */
+    public static Optional<String> error(byte[] body) {
+        try {
+            JsonNode message = MAPPER.readTree(body).path("errorMessage");
+            return message.isTextual() ? Optional.of(message.textValue()) : Optional.empty();
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
+    private static String shown(byte[] body) {
+        String text = Bytes.wrap(body).utf8();
+        return text.length() <= MAX_SHOWN_CHARS ? text : text.substring(0, MAX_SHOWN_CHARS) + "…";
+    }
+}

@@ -1,0 +1,133 @@
+package io.tidemark.api.delivery;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.api.json.JsonFieldReader;
+import io.tidemark.api.json.RestResourcePathAndName;
+import io.tidemark.api.json.TimestampParser;
+import io.tidemark.delivery.SubscriptionRequest;
+import io.tidemark.delivery.SubscriptionStatus;
+import io.tidemark.layout.Subscription;
+import io.tidemark.layout.Subscription.Settings;
+import io.tidemark.topic.TopicName;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** Reads and writes the JSON of subscriptions. */
+final class SubscriptionJson {
+    private static final int MAX_FUNCTION_LENGTH = 500;
+
+    private final String clusterId;
+
+    SubscriptionJson(String clusterId) {
+        this.clusterId = clusterId;
+    }
+
+    /**
+     * A request to change where a subscription continues reading: at a timestamp, or at an offset of one partition.
+     *
+     * @param timestampMs if present, {@code partition} and {@code offset} are ignored
+     */
+    record Seek(Optional<Long> timestampMs, int partition, long offset) {}
+
+    static SubscriptionRequest readPut(TopicName topic, String name, String text) {
+        JsonFieldReader body = JsonFieldReader.of(
+                "The body",
+                StrictJsonMapper.read(text),
+                List.of("function", "start", "batch_size", "tries", "dead_letters"));
+        String function = body.required("function", body.text("function"));
+        if (function.length() > MAX_FUNCTION_LENGTH) {
+            throw body.invalid("function", "is longer than " + MAX_FUNCTION_LENGTH + " characters");
+        }
+        return new SubscriptionRequest(
+                topic,
+                name,
+                function,
+                body.text("start").map(start -> start(body, start)),
+                body.number("batch_size", Integer.MIN_VALUE, Integer.MAX_VALUE).map(Long::intValue),
+                body.number("tries", Integer.MIN_VALUE, Integer.MAX_VALUE).map(Long::intValue),
+                body.flag("dead_letters"));
+    }
+
+    private static long start(JsonFieldReader body, String text) {
+        return switch (text) {
+            case "earliest" -> Settings.EARLIEST;
+            case "latest" -> Settings.LATEST;
+            default ->
+                TimestampParser.parse(text)
+                        .orElseThrow(() -> body.invalid(
+                                "start", "is neither earliest, latest nor a time: " + TimestampParser.EXPECTED));
+        };
+    }
+
+    static Seek readSeek(String text) {
+        JsonFieldReader body = JsonFieldReader.of(
+                "The body", StrictJsonMapper.read(text), List.of("timestamp", "partition_id", "offset"));
+        Optional<Long> timestampMs = body.text("timestamp")
+                .map(time -> TimestampParser.parse(time)
+                        .orElseThrow(() -> body.invalid("timestamp", "is not a time: " + TimestampParser.EXPECTED)));
+        Optional<Long> partition = body.number("partition_id", 0, Integer.MAX_VALUE);
+        Optional<Long> offset = body.number("offset", 0, Long.MAX_VALUE);
+        boolean hasPosition = partition.isPresent() || offset.isPresent();
+        if (timestampMs.isPresent() == hasPosition) {
+            String problem = hasPosition ? "cannot be combined with partition_id or offset" : "is missing";
+            throw body.invalid("timestamp", problem + ": give either a time, or partition_id and offset");
+        }
+        if (timestampMs.isPresent()) {
+            return new Seek(timestampMs, 0, 0);
+        }
+        return new Seek(
+                timestampMs, body.required("partition_id", partition).intValue(), body.required("offset", offset));
+    }
+
+    ObjectNode list(TopicName topic, List<SubscriptionStatus> subscriptions) {
+        return RestResourcePathAndName.topic(clusterId, topic)
+                .list(
+                        "subscriptions",
+                        "KafkaSubscriptionList",
+                        Optional.empty(),
+                        subscriptions.stream().map(this::subscription).toList());
+    }
+
+    ObjectNode subscription(SubscriptionStatus status) {
+        Subscription subscription = status.subscription();
+        Settings settings = subscription.settings();
+        ObjectNode json = RestResourcePathAndName.topic(clusterId, subscription.topic())
+                .child("subscriptions", "subscription", subscription.name().value())
+                .describe("KafkaSubscription")
+                .put("cluster_id", clusterId)
+                .put("topic_name", subscription.topic().value())
+                .put("subscription_name", subscription.name().value())
+                .put("function", settings.function())
+                .put("start", start(settings.start()))
+                .put("batch_size", settings.batchSize())
+                .put("tries", settings.tries())
+                .put("dead_letters", subscription.deadLetters().isPresent())
+                .put("state", status.state().name());
+        ArrayNode partitions = json.putArray("partitions");
+        status.partitions().forEach(progress -> put(partitions.addObject(), progress));
+        return json;
+    }
+
+    private static String start(long start) {
+        if (start == Settings.EARLIEST) {
+            return "earliest";
+        }
+        return start == Settings.LATEST ? "latest" : Instant.ofEpochMilli(start).toString();
+    }
+
+    private static void put(ObjectNode json, SubscriptionStatus.Progress progress) {
+        json.put("partition_id", progress.partition())
+                .put("state", progress.cursor().state().name())
+                .put("next_offset", progress.cursor().next())
+                .put("lag", progress.lag())
+                .put("lag_seconds", progress.behind().map(Duration::toSeconds).orElse(0L))
+                .put("tries", progress.cursor().attempts().tries())
+                .put("dead_letters", progress.cursor().totals().deadLetters())
+                .put("skipped", progress.cursor().totals().skipped())
+                .put("last_error", progress.cursor().attempts().lastError());
+    }
+}

@@ -1,0 +1,101 @@
+package io.tidemark.api.delivery;
+
+import io.tidemark.api.http.ApiReply;
+import io.tidemark.api.http.ApiRequest;
+import io.tidemark.api.http.HttpErrorConverter;
+import io.tidemark.api.http.HttpErrorException;
+import io.tidemark.api.http.RouteHandler;
+import io.tidemark.delivery.SubscriptionService;
+import io.tidemark.delivery.SubscriptionStatus;
+import io.tidemark.layout.Subscription;
+import io.tidemark.record.ResultOrError;
+import java.util.Map;
+import java.util.Optional;
+
+/** HTTP operations for the subscriptions of a topic. */
+public final class SubscriptionRoutes {
+    private static final String NAME = "subscription_name";
+    private static final int CREATED = 201;
+
+    private final SubscriptionService subscriptions;
+    private final SubscriberInvocationConfig access;
+    private final SubscriptionJson json;
+
+    public SubscriptionRoutes(SubscriptionService subscriptions, SubscriberInvocationConfig access, String clusterId) {
+        this.subscriptions = subscriptions;
+        this.access = access;
+        this.json = new SubscriptionJson(clusterId);
+    }
+
+    public Map<String, RouteHandler> byId() {
+        return Map.of(
+                "listSubscriptions", this::list,
+                "getSubscription", this::get,
+                "putSubscription", this::put,
+                "deleteSubscription", this::delete,
+                "seekSubscription", this::seek,
+                "pauseSubscription", this::pause,
+                "resumeSubscription", this::resume,
+                "redriveSubscription", this::redrive);
+    }
+
+    private ApiReply list(ApiRequest request) {
+        return ApiReply.json(
+                200, json.list(request.topic(), HttpErrorConverter.valueOf(subscriptions.list(request.topic()))));
+    }
+
+    private ApiReply get(ApiRequest request) {
+        return reply(200, request);
+    }
+
+    private ApiReply reply(int status, ApiRequest request) {
+        return ApiReply.json(status, json.subscription(HttpErrorConverter.valueOf(describe(request))));
+    }
+
+    private ResultOrError<SubscriptionStatus> describe(ApiRequest request) {
+        return subscriptions.describe(request.topic(), request.variable(NAME));
+    }
+
+    private ApiReply put(ApiRequest request) {
+        var wanted = SubscriptionJson.readPut(request.topic(), request.variable(NAME), request.text());
+        Optional<String> refusal = access.refusal().apply(wanted.function());
+        if (refusal.isPresent()) {
+            throw HttpErrorException.badRequest(refusal.get());
+        }
+        boolean exists = describe(request) instanceof ResultOrError.Success;
+        HttpErrorConverter.valueOf(subscriptions.put(wanted, access.maxPartitions()));
+        return reply(exists ? 200 : CREATED, request);
+    }
+
+    private ApiReply delete(ApiRequest request) {
+        HttpErrorConverter.valueOf(subscriptions.delete(request.topic(), request.variable(NAME)));
+        return ApiReply.noContent();
+    }
+
+    private ApiReply seek(ApiRequest request) {
+        SubscriptionJson.Seek seek = SubscriptionJson.readSeek(request.text());
+        ResultOrError<Subscription> moved = seek.timestampMs().isPresent()
+                ? subscriptions.seekToTime(
+                        request.topic(),
+                        request.variable(NAME),
+                        seek.timestampMs().get())
+                : subscriptions.seekToOffset(request.topic(), request.variable(NAME), seek.partition(), seek.offset());
+        HttpErrorConverter.valueOf(moved);
+        return reply(200, request);
+    }
+
+    private ApiReply pause(ApiRequest request) {
+        HttpErrorConverter.valueOf(subscriptions.pause(request.topic(), request.variable(NAME)));
+        return reply(200, request);
+    }
+
+    private ApiReply resume(ApiRequest request) {
+        HttpErrorConverter.valueOf(subscriptions.resume(request.topic(), request.variable(NAME)));
+        return reply(200, request);
+    }
+
+    private ApiReply redrive(ApiRequest request) {
+        HttpErrorConverter.valueOf(subscriptions.redrive(request.topic(), request.variable(NAME)));
+        return reply(200, request);
+    }
+}

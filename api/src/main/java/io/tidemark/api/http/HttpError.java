@@ -1,0 +1,53 @@
+package io.tidemark.api.http;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.record.KafkaErrorDetails;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * An error that is sent to a client. It is about the whole request, or about one part such as a record.
+ *
+ * @param errorCode five digits; the first three are the HTTP status, as in Confluent's REST v3
+ * @param message what was wrong, what was expected and what to do
+ * @param refusal Kafka's error; absent if Kafka has no error for this problem
+ */
+public record HttpError(
+        int errorCode, String message, Optional<KafkaErrorDetails> refusal, Map<String, String> headers) {
+    public HttpError {
+        headers = Map.copyOf(headers);
+    }
+
+    public HttpError(int errorCode, String message) {
+        this(errorCode, message, Optional.empty(), Map.of());
+    }
+
+    public int status() {
+        return errorCode / 100;
+    }
+
+    /**
+     * Returns the error as JSON. If the whole request failed, this JSON is the body of the response. If only one record
+     * failed, it is a part of the body.
+     */
+    public ObjectNode toJson() {
+        ObjectNode json = StrictJsonMapper.object().put("error_code", errorCode).put("message", message);
+        refusal.ifPresent(refused -> {
+            json.put("kafka_error", refused.error().name());
+            json.put("kafka_error_code", refused.error().code());
+            if (!refused.recordErrors().isEmpty()) {
+                ArrayNode errors = json.putArray("record_errors");
+                refused.recordErrors()
+                        .forEach(error -> errors.addObject()
+                                .put("batch_index", error.batchIndex())
+                                .put("message", error.message()));
+            }
+        });
+        return json;
+    }
+
+    public ApiReply toReply() {
+        return ApiReply.json(status(), toJson()).with(headers);
+    }
+}

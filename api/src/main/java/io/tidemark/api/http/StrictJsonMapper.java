@@ -1,0 +1,167 @@
+package io.tidemark.api.http;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.util.JsonParserDelegate;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Reads and writes JSON. Input with a repeated field name, or above a size limit, is rejected. Decimal numbers are not
+ * rounded.
+ */
+public final class StrictJsonMapper {
+    private static final int MAX_NUMBER_LENGTH = 1_000;
+    private static final ObjectMapper MAPPER = JsonMapper.builder(JsonFactory.builder()
+                    .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+                    .streamReadConstraints(StreamReadConstraints.builder()
+                            .maxNestingDepth(HttpLimits.MAX_JSON_DEPTH)
+                            .maxNumberLength(MAX_NUMBER_LENGTH)
+                            .maxStringLength(HttpLimits.MAX_CARRIED_BYTES)
+                            .build())
+                    .build())
+            .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+            .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
+            .build();
+
+    private StrictJsonMapper() {}
+
+    /** Parser that keeps the minus sign of -0.0. {@link BigDecimal} has no negative zero, and would lose the sign. */
+    private static final class SignedZeroParser extends JsonParserDelegate {
+        SignedZeroParser(JsonParser parser) {
+            super(parser);
+        }
+
+        @Override
+        public BigDecimal getDecimalValue() throws IOException {
+            BigDecimal value = super.getDecimalValue();
+            return value.signum() == 0 && getText().startsWith("-") ? new NegativeZero(getText()) : value;
+        }
+    }
+
+    /** A zero that keeps its minus sign, such as -0.0, when it is written as JSON again. */
+    private static final class NegativeZero extends BigDecimal {
+        private static final long serialVersionUID = 1L;
+
+        private final String text;
+
+        NegativeZero(String text) {
+            super(text);
+            this.text = text;
+        }
+
+        @Override
+        public String toString() {
+            return text;
+        }
+    }
+
+    public static ObjectNode object() {
+        return JsonNodeFactory.instance.objectNode();
+    }
+
+    /** Returns a JSON value as text in UTF-8. An unpaired surrogate becomes a question mark. */
+    public static byte[] bytes(JsonNode node) {
+        return text(node).getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** Returns the text of a JSON object with these fields. */
+    public static String text(Map<String, ?> fields) {
+        return text(MAPPER.<JsonNode>valueToTree(fields));
+    }
+
+    public static String text(JsonNode node) {
+        try {
+            return MAPPER.writeValueAsString(node);
+        } catch (JsonProcessingException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns whether the text is exactly one JSON value. */
+    public static boolean isJson(String text) {
+        try (JsonParser parser = MAPPER.createParser(text)) {
+            if (parser.nextToken() == null) {
+                return false;
+            }
+            parser.skipChildren();
+            return parser.nextToken() == null;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /**
+     * Reads a request body that must be exactly one JSON value.
+     *
+     * @throws HttpErrorException 400 if the body is anything else
+     */
+    public static JsonNode read(String text) {
+        List<JsonNode> values = readSeveral(text, 1);
+        if (values.isEmpty()) {
+            throw HttpErrorException.badRequest("The body is empty: send a JSON object.");
+        }
+        return values.get(0);
+    }
+
+    /**
+     * Reads a request body with several JSON values, one after the other.
+     *
+     * @throws HttpErrorException 400 if the text is not valid or has more than {@code max} values
+     */
+    public static List<JsonNode> readSeveral(String text, int max) {
+        List<JsonNode> values = new ArrayList<>();
+        try (JsonParser parser = MAPPER.createParser(text)) {
+            while (parser.nextToken() != null) {
+                if (values.size() == max) {
+                    throw HttpErrorException.badRequest("The body has more than " + max
+                            + (max == 1 ? " JSON value." : " JSON values: send the rest in another request."));
+                }
+                values.add(MAPPER.readTree(new SignedZeroParser(parser)));
+            }
+            return values;
+        } catch (JsonProcessingException e) {
+            throw HttpErrorException.badRequest("The body is not valid JSON: " + reason(e));
+        } catch (NumberFormatException | ArithmeticException e) {
+            // The JSON parser throws these exceptions if the exponent of a number does not fit into 32 bits.
+            throw HttpErrorException.badRequest("The body has a number that is too large or too small to be read.");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /**
+     * Returns why a body is not valid JSON, with line and column. This is the parser's error message without the names
+     * of Java classes and settings, which do not help a client.
+     */
+    private static String reason(JsonProcessingException e) {
+        String message = e.getOriginalMessage();
+        int end = message.length();
+        for (String aside : List.of(", from `", " (start marker", "\n", " (for ", ": enable `", ": maybe a (non-")) {
+            int at = message.indexOf(aside);
+            end = at < 0 ? end : Math.min(end, at);
+        }
+        String words = message.substring(0, end);
+        String closing = words.lastIndexOf('(') > words.lastIndexOf(')') ? ")" : "";
+        String place = e.getLocation() == null
+                ? ""
+                : " (line " + e.getLocation().getLineNr() + ", column "
+                        + e.getLocation().getColumnNr() + ")";
+        return words + closing + place;
+    }
+}

@@ -1,0 +1,126 @@
+package io.tidemark.api.invocation;
+
+import io.tidemark.record.RequestDeadline;
+import io.tidemark.record.ResultOrError;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * One invocation of a Lambda function, with its deadline, metrics and {@link Subject} (operation, topic, partition).
+ * The deadline is shortly before Lambda's timeout, so that a write that has started can still finish.
+ *
+ * <p>Only the thread that runs the handler may add metrics. Other threads may read the subject and the deadline.
+ */
+public final class FunctionInvocation {
+    private final String function;
+    private final String requestId;
+    private final boolean coldStart;
+    private final RequestDeadline deadline;
+    private final Clock clock;
+    private final Map<InvocationMetric, Long> counts = new EnumMap<>(InvocationMetric.class);
+    private final Map<String, Long> errors = new TreeMap<>();
+    private boolean isIdle;
+    private volatile Subject subject = new Subject("", Optional.empty(), Optional.empty());
+
+    public FunctionInvocation(
+            String function, String requestId, boolean coldStart, RequestDeadline deadline, Clock clock) {
+        this.function = function;
+        this.requestId = requestId;
+        this.coldStart = coldStart;
+        this.deadline = deadline;
+        this.clock = clock;
+        add(InvocationMetric.REQUESTS, 1);
+        add(InvocationMetric.COLD_STARTS, coldStart ? 1 : 0);
+    }
+
+    /**
+     * The operation, topic and partition of a request, for log lines and metrics.
+     *
+     * @param operation the OpenAPI operation id; empty if unknown
+     * @param topic the name as the client wrote it, which may be invalid
+     */
+    public record Subject(String operation, Optional<String> topic, Optional<String> partition) {}
+
+    /** Returns the name of the handler, such as {@code fetch}. */
+    public String function() {
+        return function;
+    }
+
+    /** Returns the id that Lambda has given to this invocation. */
+    public String requestId() {
+        return requestId;
+    }
+
+    /** Returns whether this is the first invocation since the process was started or restored from a snapshot. */
+    public boolean coldStart() {
+        return coldStart;
+    }
+
+    public RequestDeadline deadline() {
+        return deadline;
+    }
+
+    /** Returns whether it is too late to start a write, because Lambda could time out before the write ends. */
+    public boolean isLate() {
+        return deadline.hasPassed(clock);
+    }
+
+    /** Returns {@code time}, or less if the deadline (shortly before Lambda's timeout) comes sooner. */
+    public Duration capToTimeLeft(Duration time) {
+        return deadline.left(clock, time);
+    }
+
+    public void setSubject(Subject newSubject) {
+        subject = newSubject;
+    }
+
+    public Subject subject() {
+        return subject;
+    }
+
+    /** Marks this invocation as idle, which means that it had nothing to do. No metrics are sent for it. */
+    public void setIdle() {
+        isIdle = true;
+    }
+
+    public boolean isIdle() {
+        return isIdle;
+    }
+
+    public void add(InvocationMetric metric, long amount) {
+        counts.merge(metric, amount, Long::sum);
+    }
+
+    /**
+     * Counts an error.
+     *
+     * @param name the name of Kafka's error; if Kafka has none, a name such as HTTP_404
+     */
+    public void addError(String name) {
+        add(InvocationMetric.ERRORS, 1);
+        errors.merge(name, 1L, Long::sum);
+    }
+
+    /** Counts the errors among these results. */
+    public void addErrors(List<? extends ResultOrError<?>> answers) {
+        for (ResultOrError<?> answer : answers) {
+            if (answer instanceof ResultOrError.Failure<?> refused) {
+                addError(refused.details().error().name());
+            }
+        }
+    }
+
+    public long count(InvocationMetric metric) {
+        return counts.getOrDefault(metric, 0L);
+    }
+
+    /** Returns how often each error occurred in this invocation, by the name of the error. */
+    public Map<String, Long> errors() {
+        return Map.copyOf(errors);
+    }
+}

@@ -1,0 +1,80 @@
+package io.tidemark.api.invocation;
+
+import java.util.Optional;
+
+/**
+ * The values that are measured in each Lambda invocation. Values with a unit become CloudWatch metrics, which cost
+ * money. Values without a unit are only logged.
+ */
+public enum InvocationMetric {
+    REQUESTS("Requests"),
+    /** Number of errors. If some records of a request fail, each of them counts as one error. */
+    ERRORS("Errors", Unit.COUNT),
+    /** Duration of the invocation in milliseconds. */
+    LATENCY("Latency"),
+    COLD_STARTS("ColdStarts", Unit.COUNT),
+    BYTES_IN("BytesIn"),
+    BYTES_OUT("BytesOut"),
+    /** Number of records that were appended or read. */
+    RECORDS("Records", Unit.COUNT),
+    READ_UNITS("ReadUnits"),
+    WRITE_UNITS("WriteUnits"),
+    OBJECT_READS("ObjectReads"),
+    OBJECT_WRITES("ObjectWrites"),
+    /** Number of writes to DynamoDB that were rejected because their condition was false. */
+    CONFLICTS("Conflicts", Unit.COUNT),
+    /**
+     * Number of batches in the longest tail (a partition's list of newest batches) that a produce request saw. A
+     * growing value means that tails are not moved into pages ("sealed") fast enough.
+     */
+    SEAL_LAG("SealLag", Unit.COUNT),
+    MAINTENANCE_SKIPPED("MaintenanceSkipped", Unit.COUNT),
+    MAINTENANCE_FAILED("MaintenanceFailed", Unit.COUNT),
+    /** Number of partitions that still needed maintenance when a maintenance run had no time left. */
+    MAINTENANCE_LEFT_DUE("MaintenanceLeftDue", Unit.COUNT),
+    /**
+     * How long the oldest unmerged page has waited to be merged into a segment. Includes only the partitions that this
+     * maintenance run has processed.
+     */
+    MERGE_LAG("MergeLag", Unit.SECONDS),
+    /** Total size in bytes of the unused objects that maintenance has deleted. */
+    GARBAGE_BYTES("GarbageBytes");
+
+    /** The unit of a CloudWatch metric. */
+    public enum Unit {
+        COUNT("Count"),
+        SECONDS("Seconds");
+
+        private final String text;
+
+        Unit(String text) {
+            this.text = text;
+        }
+
+        public String text() {
+            return text;
+        }
+    }
+
+    private final String fieldName;
+    private final Optional<Unit> unit;
+
+    InvocationMetric(String fieldName) {
+        this.fieldName = fieldName;
+        this.unit = Optional.empty();
+    }
+
+    InvocationMetric(String fieldName, Unit unit) {
+        this.fieldName = fieldName;
+        this.unit = Optional.of(unit);
+    }
+
+    public String fieldName() {
+        return fieldName;
+    }
+
+    /** Returns the unit of the CloudWatch metric; absent if the value is only logged, and is not a metric. */
+    public Optional<Unit> unit() {
+        return unit;
+    }
+}

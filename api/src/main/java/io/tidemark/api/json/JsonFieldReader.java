@@ -1,0 +1,129 @@
+package io.tidemark.api.json;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.api.http.ErrorTextShortener;
+import io.tidemark.api.http.HttpErrorException;
+import io.tidemark.api.route.StrictUtf8Codec;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Reads the fields of one JSON object in a request body. Unknown fields are errors. A field with the value null counts
+ * as missing.
+ */
+public final class JsonFieldReader {
+    private final String where;
+    private final ObjectNode node;
+
+    private JsonFieldReader(String where, ObjectNode node) {
+        this.where = where;
+        this.node = node;
+    }
+
+    /**
+     * Creates a reader for a JSON object.
+     *
+     * @param where the path of the object in the body, such as {@code partitions[2]}; error messages begin with it
+     * @param known the names of the allowed fields
+     * @throws HttpErrorException 400 if the node is not an object or has an unknown field
+     */
+    public static JsonFieldReader of(String where, JsonNode node, List<String> known) {
+        if (!(node instanceof ObjectNode object)) {
+            throw HttpErrorException.badRequest(where + " is not a JSON object. Send an object; its allowed fields are "
+                    + String.join(", ", known) + ".");
+        }
+        List<String> unknown = new ArrayList<>();
+        object.fieldNames().forEachRemaining(unknown::add);
+        unknown.removeAll(known);
+        if (!unknown.isEmpty()) {
+            throw HttpErrorException.badRequest(where + " has the unknown field \""
+                    + ErrorTextShortener.text(unknown.get(0)) + "\": allowed are " + String.join(", ", known) + ".");
+        }
+        return new JsonFieldReader(where, object);
+    }
+
+    public Optional<JsonNode> value(String name) {
+        return Optional.ofNullable(node.get(name)).filter(value -> !value.isNull());
+    }
+
+    public Optional<String> text(String name) {
+        return value(name).map(value -> {
+            if (!value.isTextual()) {
+                throw invalid(name, "is not a string");
+            }
+            if (StrictUtf8Codec.encode(value.textValue()).isEmpty()) {
+                throw invalid(name, "has an unpaired surrogate");
+            }
+            return value.textValue();
+        });
+    }
+
+    public Optional<Boolean> flag(String name) {
+        return value(name).map(value -> {
+            if (!value.isBoolean()) {
+                throw invalid(name, "is neither true nor false");
+            }
+            return value.booleanValue();
+        });
+    }
+
+    public Optional<Long> number(String name, long min, long max) {
+        return value(name).map(value -> {
+            if (!value.isIntegralNumber() || !value.canConvertToLong() || outside(value.longValue(), min, max)) {
+                throw invalid(name, "is not a whole number from " + min + " to " + max);
+            }
+            return value.longValue();
+        });
+    }
+
+    public <T> Optional<T> choice(String name, Map<String, T> choices) {
+        return text(name)
+                .map(value -> Optional.ofNullable(choices.get(value))
+                        .orElseThrow(() -> invalid(
+                                name,
+                                "is \"" + ErrorTextShortener.text(value) + "\", but must be one of "
+                                        + String.join(", ", new TreeMap<>(choices).keySet()))));
+    }
+
+    /**
+     * Returns the elements of an array; an empty list if the field is missing. More than {@code max} elements are an
+     * error.
+     */
+    public List<JsonNode> list(String name, int max) {
+        List<JsonNode> values = new ArrayList<>();
+        value(name).ifPresent(value -> {
+            if (!value.isArray()) {
+                throw invalid(name, "is not an array");
+            }
+            if (value.size() > max) {
+                throw invalid(name, "has " + value.size() + " elements, the limit is " + max);
+            }
+            value.forEach(values::add);
+        });
+        return values;
+    }
+
+    public <T> T required(String name, Optional<T> value) {
+        return value.orElseThrow(() -> invalid(name, "is missing"));
+    }
+
+    /**
+     * Returns the location of a field in the request body, for the start of an error message. For example,
+     * {@code Record 1, key} means the field {@code key} of the first record.
+     */
+    public String at(String part) {
+        return where + ", " + part;
+    }
+
+    public HttpErrorException invalid(String name, String reason) {
+        return HttpErrorException.badRequest(where + ": " + name + " " + reason + ".");
+    }
+
+    private static boolean outside(long value, long min, long max) {
+        return value < min || value > max;
+    }
+}

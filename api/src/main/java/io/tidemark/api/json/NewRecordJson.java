@@ -1,0 +1,95 @@
+package io.tidemark.api.json;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.api.http.HttpErrorException;
+import io.tidemark.produce.ProduceRecordsRequest;
+import io.tidemark.record.Bytes;
+import io.tidemark.record.NewRecord;
+import io.tidemark.record.RecordHeader;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A record in the JSON body of a produce request.
+ *
+ * @param entry the parsed record, ready to be appended
+ * @param key the key as the client sent it; absent if there is none
+ * @param value the value as the client sent it; absent if there is none
+ */
+public record NewRecordJson(
+        ProduceRecordsRequest.RecordWithPartition entry, Optional<Payload> key, Optional<Payload> value) {
+    static final List<String> FIELDS = List.of("partition_id", "headers", "key", "value", "timestamp");
+
+    private static final int MAX_HEADERS = 1_000;
+    private static final Map<String, RecordDataFormat> TYPES = Map.of(
+            "BINARY", RecordDataFormat.BINARY,
+            "JSON", RecordDataFormat.JSON,
+            "STRING", RecordDataFormat.STRING);
+
+    /** The key or value of a record, with its type in JSON. The bytes are absent if the client sent null. */
+    public record Payload(RecordDataFormat type, Optional<Bytes> bytes) {
+
+        /** Adds the type and byte size of this key or value to the JSON of the produce response. */
+        ObjectNode putInto(ObjectNode report) {
+            return report.put("type", type.name())
+                    .put("size", bytes.map(Bytes::size).orElse(0));
+        }
+    }
+
+    /**
+     * Reads a record from a JSON object.
+     *
+     * @param nowMs the current time in epoch milliseconds; used if the record has no timestamp
+     */
+    static NewRecordJson read(JsonFieldReader fields, long nowMs) {
+        Optional<Integer> partition = fields.number("partition_id", Integer.MIN_VALUE, Integer.MAX_VALUE)
+                .map(Long::intValue);
+        Optional<Payload> key = payload(fields, "key");
+        Optional<Payload> value = payload(fields, "value");
+        NewRecord record = new NewRecord(
+                timestamp(fields).orElse(nowMs),
+                key.flatMap(Payload::bytes),
+                value.flatMap(Payload::bytes),
+                headers(fields));
+        return new NewRecordJson(new ProduceRecordsRequest.RecordWithPartition(partition, record), key, value);
+    }
+
+    private static Optional<Payload> payload(JsonFieldReader record, String name) {
+        return record.value(name).map(node -> {
+            JsonFieldReader fields = JsonFieldReader.of(record.at(name), node, List.of("type", "data"));
+            RecordDataFormat type = fields.required("type", fields.choice("type", TYPES));
+            return new Payload(type, fields.value("data").map(data -> type.decode(data, record.at(name))));
+        });
+    }
+
+    private static Optional<Long> timestamp(JsonFieldReader record) {
+        Optional<JsonNode> node = record.value("timestamp");
+        if (node.isPresent() && node.get().isTextual()) {
+            return Optional.of(TimestampParser.parse(node.get().textValue())
+                    .orElseThrow(() -> record.invalid("timestamp", "is not a time: " + TimestampParser.EXPECTED)));
+        }
+        Optional<Long> number;
+        try {
+            number = record.number("timestamp", 0, Long.MAX_VALUE);
+        } catch (HttpErrorException e) {
+            throw record.invalid("timestamp", "is not a time: " + TimestampParser.EXPECTED);
+        }
+        return number.map(TimestampParser::requireMillis);
+    }
+
+    private static List<RecordHeader> headers(JsonFieldReader record) {
+        List<RecordHeader> headers = new ArrayList<>();
+        for (JsonNode node : record.list("headers", MAX_HEADERS)) {
+            String where = record.at("headers[" + headers.size() + "]");
+            JsonFieldReader fields = JsonFieldReader.of(where, node, List.of("name", "value"));
+            String name = fields.required("name", fields.text("name"));
+            fields.text("value");
+            headers.add(new RecordHeader(
+                    name, fields.value("value").map(text -> RecordDataFormat.base64(text, where + ": value"))));
+        }
+        return headers;
+    }
+}

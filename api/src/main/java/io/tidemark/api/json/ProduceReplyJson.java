@@ -1,0 +1,77 @@
+package io.tidemark.api.json;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.api.http.HttpErrorConverter;
+import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.produce.RecordAppendResult;
+import io.tidemark.record.Bytes;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.topic.TopicName;
+import java.io.ByteArrayOutputStream;
+import java.util.List;
+
+/** Writes the response to a produce request. It has a result for each record, in the order of the request. */
+public final class ProduceReplyJson {
+    private final String clusterId;
+    private final TopicName topic;
+
+    public ProduceReplyJson(String clusterId, TopicName topic) {
+        this.clusterId = clusterId;
+        this.topic = topic;
+    }
+
+    /**
+     * Returns the response to a request whose records are concatenated JSON objects. The response has one line of JSON
+     * for each record, with the result of that record.
+     */
+    public Bytes stream(List<NewRecordJson> records, List<ResultOrError<RecordAppendResult>> answers) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        for (int i = 0; i < records.size(); i++) {
+            ObjectNode report = StrictJsonMapper.object();
+            if (answers.get(i) instanceof ResultOrError.Success<RecordAppendResult> success) {
+                report.put("error_code", 200);
+                put(report, records.get(i), success.value());
+            } else {
+                putProblem(report, answers.get(i));
+            }
+            out.writeBytes(StrictJsonMapper.bytes(report));
+            out.write('\n');
+        }
+        return Bytes.wrap(out.toByteArray());
+    }
+
+    /**
+     * Returns the response to a request of the form {@code {"entries": [...]}}. The response has two lists: the stored
+     * records and the failed records.
+     */
+    public ObjectNode batch(ProduceRequestJson body, List<ResultOrError<RecordAppendResult>> answers) {
+        ObjectNode reports = StrictJsonMapper.object();
+        ArrayNode successes = reports.putArray("successes");
+        ArrayNode failures = reports.putArray("failures");
+        for (int i = 0; i < answers.size(); i++) {
+            String id = body.ids().get(i);
+            if (answers.get(i) instanceof ResultOrError.Success<RecordAppendResult> success) {
+                put(successes.addObject().put("id", id), body.records().get(i), success.value());
+            } else {
+                putProblem(failures.addObject().put("id", id), answers.get(i));
+            }
+        }
+        return reports;
+    }
+
+    private void put(ObjectNode report, NewRecordJson record, RecordAppendResult produced) {
+        report.put("cluster_id", clusterId)
+                .put("topic_name", topic.value())
+                .put("partition_id", produced.partition())
+                .put("offset", produced.offset())
+                .put("timestamp", produced.timestampMs());
+        record.key().ifPresent(key -> key.putInto(report.putObject("key")));
+        record.value().ifPresent(value -> value.putInto(report.putObject("value")));
+    }
+
+    private static void putProblem(ObjectNode report, ResultOrError<RecordAppendResult> answer) {
+        ResultOrError.Failure<RecordAppendResult> refused = (ResultOrError.Failure<RecordAppendResult>) answer;
+        report.setAll(HttpErrorConverter.problem(refused.details()).toJson());
+    }
+}

@@ -1,0 +1,76 @@
+package io.tidemark.api.json;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.topic.TopicName;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A resource of the HTTP API, such as a topic. Its JSON has the fields {@code kind} and {@code metadata}, as in
+ * Confluent's REST v3.
+ *
+ * @param path the path of its URL
+ * @param name its resource name, such as {@code crn:///kafka=tidemark/topic=orders}
+ */
+public record RestResourcePathAndName(String path, String name) {
+    private static final String CLUSTERS = "/v3/clusters";
+
+    public static RestResourcePathAndName cluster(String id) {
+        return new RestResourcePathAndName(CLUSTERS + "/" + id, "crn:///kafka=" + id);
+    }
+
+    public static RestResourcePathAndName topic(String clusterId, TopicName topic) {
+        return cluster(clusterId).child("topics", "topic", topic.value());
+    }
+
+    public static ObjectNode clusters(ObjectNode only) {
+        return listAt(CLUSTERS, "KafkaClusterList", Optional.empty(), List.of(only));
+    }
+
+    /** Returns a child resource, such as a topic of a cluster. Percent-encodes {@code id}. */
+    public RestResourcePathAndName child(String collection, String kind, String id) {
+        String encoded = encode(id);
+        return new RestResourcePathAndName(path + "/" + collection + "/" + encoded, name + "/" + kind + "=" + encoded);
+    }
+
+    /** Percent-encodes text for the path or the query of a URL. */
+    public static String encode(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
+    }
+
+    /**
+     * Returns the JSON object for this resource, with the fields {@code kind} and {@code metadata}. The caller must add
+     * all other fields.
+     */
+    public ObjectNode describe(String kind) {
+        ObjectNode json = StrictJsonMapper.object().put("kind", kind);
+        json.putObject("metadata").put("self", path).put("resource_name", name);
+        return json;
+    }
+
+    /** Adds a link to a collection of child resources, such as the partitions of a topic. */
+    public void putRelated(ObjectNode json, String collection) {
+        json.putObject(collection).put("related", path + "/" + collection);
+    }
+
+    /**
+     * Returns the JSON for a list of child resources, such as the topics of a cluster.
+     *
+     * @param next the query string for the next page; absent on the last page
+     */
+    public ObjectNode list(String collection, String kind, Optional<String> next, List<ObjectNode> members) {
+        return listAt(path + "/" + collection, kind, next, members);
+    }
+
+    private static ObjectNode listAt(String path, String kind, Optional<String> next, List<ObjectNode> members) {
+        ObjectNode json = StrictJsonMapper.object().put("kind", kind);
+        json.putObject("metadata")
+                .put("self", path)
+                .put("next", next.map(query -> path + "?" + query).orElse(null));
+        json.putArray("data").addAll(members);
+        return json;
+    }
+}

@@ -1,0 +1,125 @@
+package io.tidemark.api.json;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.log.PartitionOffsetsAndSize;
+import io.tidemark.topic.DescribedTopicConfig;
+import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicConfig;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/** Writes topics, configs and partitions in the format of Confluent's REST v3. */
+public final class TopicReplyJson {
+    private final String clusterId;
+
+    public TopicReplyJson(String clusterId) {
+        this.clusterId = clusterId;
+    }
+
+    public ObjectNode cluster() {
+        RestResourcePathAndName cluster = RestResourcePathAndName.cluster(clusterId);
+        ObjectNode json = cluster.describe("KafkaCluster").put("cluster_id", clusterId);
+        cluster.putRelated(json, "topics");
+        return json;
+    }
+
+    public ObjectNode clusters() {
+        return RestResourcePathAndName.clusters(cluster());
+    }
+
+    /**
+     * Returns the JSON for a list of topics.
+     *
+     * @param next the token for the next page; absent on the last page
+     */
+    public ObjectNode topics(List<Topic> topics, Optional<String> next) {
+        return RestResourcePathAndName.cluster(clusterId)
+                .list(
+                        "topics",
+                        "KafkaTopicList",
+                        next.map(TopicReplyJson::pageQuery),
+                        topics.stream().map(this::topic).toList());
+    }
+
+    public ObjectNode topic(Topic topic) {
+        RestResourcePathAndName resource = RestResourcePathAndName.topic(clusterId, topic.name());
+        ObjectNode json = putNames(resource.describe("KafkaTopic"), topic)
+                .put("topic_id", topic.id().toString())
+                .put("is_internal", topic.name().isInternal())
+                .put("partitions_count", topic.partitionCount());
+        resource.putRelated(json, "partitions");
+        resource.putRelated(json, "configs");
+        return json;
+    }
+
+    public ObjectNode partitions(Topic topic, List<PartitionOffsetsAndSize> statuses) {
+        return RestResourcePathAndName.topic(clusterId, topic.name())
+                .list(
+                        "partitions",
+                        "KafkaPartitionList",
+                        Optional.empty(),
+                        IntStream.range(0, topic.partitionCount())
+                                .mapToObj(partition -> partition(topic, partition, statuses.get(partition)))
+                                .toList());
+    }
+
+    public ObjectNode partition(Topic topic, int partition, PartitionOffsetsAndSize status) {
+        RestResourcePathAndName resource = RestResourcePathAndName.topic(clusterId, topic.name())
+                .child("partitions", "partition", Integer.toString(partition));
+        return putNames(resource.describe("KafkaPartition"), topic)
+                .put("partition_id", partition)
+                .put("log_start_offset", status.offsets().logStartOffset())
+                .put("last_stable_offset", status.offsets().lastStableOffset())
+                .put("high_watermark", status.offsets().highWatermark())
+                .put("size_bytes", status.sizeBytes());
+    }
+
+    public ObjectNode configs(Topic topic) {
+        return RestResourcePathAndName.topic(clusterId, topic.name())
+                .list(
+                        "configs",
+                        "KafkaTopicConfigList",
+                        Optional.empty(),
+                        topic.config().described().stream()
+                                .map(config -> config(topic, config))
+                                .toList());
+    }
+
+    public ObjectNode config(Topic topic, DescribedTopicConfig config) {
+        RestResourcePathAndName resource =
+                RestResourcePathAndName.topic(clusterId, topic.name()).child("configs", "config", config.name());
+        ObjectNode json = putNames(resource.describe("KafkaTopicConfig"), topic)
+                .put("name", config.name())
+                .put("value", config.value())
+                .put("is_default", config.isDefault())
+                .put("is_read_only", false)
+                .put("is_sensitive", false)
+                .put("source", config.source().name())
+                .put("has_effect", config.hasEffect());
+        ArrayNode synonyms = json.putArray("synonyms");
+        if (!config.isDefault()) {
+            putSynonym(synonyms, config);
+        }
+        TopicConfig.DEFAULTS.described().stream()
+                .filter(each -> each.name().equals(config.name()))
+                .forEach(each -> putSynonym(synonyms, each));
+        return json;
+    }
+
+    private static String pageQuery(String token) {
+        return "page_token=" + RestResourcePathAndName.encode(token);
+    }
+
+    private ObjectNode putNames(ObjectNode json, Topic topic) {
+        return json.put("cluster_id", clusterId).put("topic_name", topic.name().value());
+    }
+
+    private static void putSynonym(ArrayNode synonyms, DescribedTopicConfig config) {
+        synonyms.addObject()
+                .put("name", config.name())
+                .put("value", config.value())
+                .put("source", config.source().name());
+    }
+}

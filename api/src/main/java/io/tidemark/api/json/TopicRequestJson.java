@@ -1,0 +1,83 @@
+package io.tidemark.api.json;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.admin.NewTopic;
+import io.tidemark.api.http.HttpLimits;
+import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.topic.TopicConfigChange;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Reads the bodies of requests that create topics or change configs. */
+public final class TopicRequestJson {
+    private static final Map<String, Boolean> RESETS = Map.of("SET", false, "DELETE", true);
+
+    private TopicRequestJson() {}
+
+    /**
+     * A request to create a topic.
+     *
+     * @param validateOnly if true, the request is only checked, and no topic is created
+     */
+    public record Creation(NewTopic topic, boolean validateOnly) {}
+
+    /** Reads a request to create a topic. Ignores the replication factor, because the stores replicate all data. */
+    public static Creation readCreation(String text) {
+        JsonFieldReader body = JsonFieldReader.of(
+                "The body",
+                StrictJsonMapper.read(text),
+                List.of("topic_name", "partitions_count", "replication_factor", "configs", "validate_only"));
+        body.number("replication_factor", Short.MIN_VALUE, Short.MAX_VALUE);
+        String name = body.required("topic_name", body.text("topic_name"));
+        Map<String, String> configs = new LinkedHashMap<>();
+        for (JsonNode node : body.list("configs", HttpLimits.MAX_CONFIGS)) {
+            JsonFieldReader config =
+                    JsonFieldReader.of("configs[" + configs.size() + "]", node, List.of("name", "value"));
+            String key = config.required("name", config.text("name"));
+            if (configs.putIfAbsent(key, config.required("value", config.text("value"))) != null) {
+                throw config.invalid("name", "is the same as in an earlier config");
+            }
+        }
+        NewTopic topic = new NewTopic(name, partitionsCount(body), configs);
+        return new Creation(topic, body.flag("validate_only").orElse(false));
+    }
+
+    /** Reads the body of a request that adds partitions, and returns the new number of partitions. */
+    public static int readPartitionsCount(String text) {
+        JsonFieldReader body = JsonFieldReader.of("The body", StrictJsonMapper.read(text), List.of("partitions_count"));
+        return body.required("partitions_count", partitionsCount(body));
+    }
+
+    private static Optional<Integer> partitionsCount(JsonFieldReader body) {
+        return body.number("partitions_count", Integer.MIN_VALUE, Integer.MAX_VALUE)
+                .map(Long::intValue);
+    }
+
+    /** Reads the body of a request that sets one config, and returns the change. */
+    public static TopicConfigChange readValue(String name, String text) {
+        JsonFieldReader body = JsonFieldReader.of("The body", StrictJsonMapper.read(text), List.of("value"));
+        return TopicConfigChange.set(name, body.required("value", body.text("value")));
+    }
+
+    public static List<TopicConfigChange> readChanges(String text) {
+        JsonFieldReader body = JsonFieldReader.of("The body", StrictJsonMapper.read(text), List.of("data"));
+        body.required("data", body.value("data"));
+        List<TopicConfigChange> changes = new ArrayList<>();
+        for (JsonNode node : body.list("data", HttpLimits.MAX_CONFIGS)) {
+            JsonFieldReader change =
+                    JsonFieldReader.of("data[" + changes.size() + "]", node, List.of("name", "operation", "value"));
+            String name = change.required("name", change.text("name"));
+            if (!change.choice("operation", RESETS).orElse(false)) {
+                changes.add(TopicConfigChange.set(name, change.required("value", change.text("value"))));
+            } else if (change.value("value").isEmpty()) {
+                changes.add(TopicConfigChange.reset(name));
+            } else {
+                throw change.invalid("value", "is not allowed with the operation DELETE");
+            }
+        }
+        return changes;
+    }
+}

@@ -1,0 +1,19 @@
+package io.tidemark.api.route;
+
+/** The media types that requests and responses can have. */
+public enum MediaType {
+    JSON("application/json"),
+    /** One or more Kafka record batches (version 2), one after the other. */
+    OCTETS("application/octet-stream");
+
+    private final String value;
+
+    MediaType(String value) {
+        this.value = value;
+    }
+
+    /** Returns the media type for the Content-Type header, such as {@code application/json}. */
+    public String value() {
+        return value;
+    }
+}

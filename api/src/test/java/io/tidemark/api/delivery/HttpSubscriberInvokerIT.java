@@ -1,0 +1,158 @@
+package io.tidemark.api.delivery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import io.tidemark.delivery.DeliveredRecord;
+import io.tidemark.delivery.SubscriberInvoker.Answer;
+import io.tidemark.record.Bytes;
+import io.tidemark.record.StoredRecord;
+import io.tidemark.record.TimestampType;
+import io.tidemark.topic.TopicName;
+import io.tidemark.topic.TopicPartition;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests how {@link HttpSubscriberInvoker} interprets the responses of a real HTTP server. */
+class HttpSubscriberInvokerIT {
+    private static final List<DeliveredRecord> RECORDS = List.of(new DeliveredRecord(
+            new TopicPartition(new TopicName("orders"), 0),
+            3,
+            TimestampType.CREATE_TIME,
+            new StoredRecord(3, 1, Optional.empty(), Optional.of(Bytes.utf8("tea")), List.of())));
+    private static final Answer STOPPING = new Answer.Unavailable("the server is stopping", false);
+
+    private final CountDownLatch stopped = new CountDownLatch(1);
+    private final HttpSubscriberInvoker invoker = new HttpSubscriberInvoker("test", Duration.ofMinutes(1));
+    private HttpServer server;
+
+    @BeforeEach
+    void start() throws IOException {
+        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.setExecutor(Executors.newCachedThreadPool());
+        server.start();
+    }
+
+    @AfterEach
+    void stop() {
+        stopped.countDown();
+        server.stop(0);
+        invoker.close();
+    }
+
+    private String url() {
+        return "http://127.0.0.1:" + server.getAddress().getPort() + "/";
+    }
+
+    private Answer answer(int status, String body) {
+        server.createContext("/", exchange -> {
+            exchange.getRequestBody().readAllBytes();
+            byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
+            exchange.sendResponseHeaders(status, bytes.length == 0 ? -1 : bytes.length);
+            exchange.getResponseBody().write(bytes);
+            exchange.close();
+        });
+        return invoker.call(url(), RECORDS);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "200 | {}                                          | Handled",
+                "200 | ''                                          | Handled",
+                "200 | <html>                                      | Failed",
+                "200 | {\"errorMessage\":\"no\",\"errorType\":\"E\"} | Failed",
+                "500 | oh no                                       | Failed",
+                "404 | not here                                    | Unavailable",
+                "429 | too many                                    | Unavailable",
+                "503 | later                                       | Unavailable",
+            })
+    void httpStatusAndBodyDecideWhetherTheDeliverySucceeded(int status, String body, String expected) {
+        assertThat(answer(status, body).getClass().getSimpleName()).isEqualTo(expected);
+    }
+
+    @Test
+    void subscriberThatNeverRespondsIsReportedAsFailed() {
+        server.createContext("/", exchange -> {
+            awaitStop();
+            exchange.close();
+        });
+        assertCallTimesOut();
+    }
+
+    @Test
+    @Timeout(20)
+    void subscriberThatStopsInTheMiddleOfItsResponseIsReportedAsFailed() {
+        server.createContext("/", exchange -> {
+            exchange.sendResponseHeaders(200, 2);
+            exchange.getResponseBody().write('{');
+            exchange.getResponseBody().flush();
+            awaitStop();
+            exchange.close();
+        });
+        assertCallTimesOut();
+    }
+
+    private void assertCallTimesOut() {
+        try (HttpSubscriberInvoker impatient = new HttpSubscriberInvoker("test", Duration.ofMillis(500))) {
+            assertThat(impatient.call(url(), RECORDS))
+                    .isInstanceOfSatisfying(
+                            Answer.Failed.class,
+                            failed -> assertThat(failed.error()).startsWith("no answer within"));
+        }
+    }
+
+    @Test
+    void functionThatClosesTheConnectionIsReportedAsFailed() {
+        server.createContext("/", HttpExchange::close);
+        assertThat(invoker.call(url(), RECORDS)).isInstanceOf(Answer.Failed.class);
+    }
+
+    @Test
+    void callToAStoppedServerIsReportedAsUnavailable() {
+        String url = url();
+        server.stop(0);
+        assertThat(invoker.call(url, RECORDS)).isInstanceOf(Answer.Unavailable.class);
+    }
+
+    @Test
+    void callAfterCloseReportsTheSubscriberAsUnavailable() {
+        invoker.close();
+        assertThat(invoker.call(url(), RECORDS)).isEqualTo(STOPPING);
+    }
+
+    /** Repeated, because the JDK's HTTP client reports a cancelled call in one of two ways, depending on timing. */
+    @RepeatedTest(30)
+    void closeDuringACallReportsTheSubscriberAsUnavailable() {
+        server.createContext("/", exchange -> {
+            invoker.close();
+            awaitStop();
+            exchange.close();
+        });
+        assertThat(invoker.call(url(), RECORDS)).isEqualTo(STOPPING);
+    }
+
+    private void awaitStop() {
+        try {
+            stopped.await();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,48 @@
+package io.tidemark.api.delivery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class SubscriberInvocationConfigTest {
+    private static final String BILLING = "arn:aws:lambda:eu-central-1:111122223333:function:billing";
+
+    private final Function<String, Optional<String>> onlyBilling =
+            SubscriberInvocationConfig.onlyListed(List.of(BILLING));
+
+    @ParameterizedTest
+    @ValueSource(strings = {BILLING, BILLING + ":live", BILLING + ":7"})
+    void functionOnAllowListIsAcceptedWithAnyVersion(String function) {
+        assertThat(onlyBilling.apply(function)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {BILLING + "2", "billing", "http://127.0.0.1/", ""})
+    void errorExplainsHowToAllowAForbiddenFunction(String function) {
+        assertThat(onlyBilling.apply(function))
+                .hasValueSatisfying(reason -> assertThat(reason).contains(BILLING, "subscriber_functions"));
+    }
+
+    @Test
+    void emptyAllowListForbidsDeliveryToAnyLambda() {
+        assertThat(SubscriberInvocationConfig.onlyListed(List.of()).apply(BILLING))
+                .hasValueSatisfying(reason -> assertThat(reason).contains("may call no functions"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"http://127.0.0.1:9000/", "https://example.com/a?b=c"})
+    void localServerAcceptsHttpUrlAsSubscriptionFunction(String function) {
+        assertThat(SubscriberInvocationConfig.refuseUnlessUrl(function)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {BILLING, "ftp://example.com/", "http:///", "not a url", ""})
+    void localServerRejectsSubscriberThatIsNotAnHttpUrl(String function) {
+        assertThat(SubscriberInvocationConfig.refuseUnlessUrl(function)).isPresent();
+    }
+}

@@ -1,0 +1,109 @@
+package io.tidemark.api.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class StrictJsonMapperTest {
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{\"a\":1.10}",
+                "12345678901234567890123456789",
+                "0.1234567890123456789012345678901234567890",
+                "1E+1000000000",
+                "\"ä😀\"",
+            })
+    void jsonNumbersAndTextAreReadWithoutLoss(String text) {
+        assertThat(StrictJsonMapper.text(StrictJsonMapper.read(text))).isEqualTo(text);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{\"a\":1,\"a\":2}", "{\"a\":1", "{a:1}", "'x'", "NaN", "01", "[1,]", "\"\n\"", "1 x"})
+    void invalidJsonIsRejected(String text) {
+        assertThatThrownBy(() -> StrictJsonMapper.read(text)).isInstanceOf(HttpErrorException.class);
+        assertThat(StrictJsonMapper.isJson(text)).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{}", " [1, 2] ", "null", "\"x\""})
+    void textWithOneJsonValueIsAccepted(String text) {
+        assertThat(StrictJsonMapper.isJson(text)).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "{} {}", "{}{"})
+    void emptyTextOrSeveralJsonValuesAreRejected(String text) {
+        assertThat(StrictJsonMapper.isJson(text)).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"99,true", "100,true", "101,false"})
+    void jsonWithMoreThan100NestedLevelsIsRejected(int depth, boolean accepted) {
+        String text = "[".repeat(depth) + "]".repeat(depth);
+        assertThat(StrictJsonMapper.isJson(text)).isEqualTo(accepted);
+        if (!accepted) {
+            assertThatThrownBy(() -> StrictJsonMapper.read(text))
+                    .hasMessageContaining("nesting depth (101)")
+                    .hasMessageEndingWith("(100)")
+                    .hasMessageNotContaining("StreamReadConstraints");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "NaN",
+                "{\"a\":Infinity}",
+                "{\"a\":-Infinity}",
+                "// x\n{}",
+                "/* x */ {}",
+                "[01]",
+                "{a:1}",
+                "['x']"
+            })
+    void errorForInvalidJsonDoesNotMentionParserSettings(String text) {
+        assertThatThrownBy(() -> StrictJsonMapper.read(text))
+                .hasMessageStartingWith("The body is not valid JSON: ")
+                .hasMessageNotContainingAny("ALLOW_", "Feature", "`");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"999,true", "1000,true", "1001,false"})
+    void jsonNumberWithMoreThan1000DigitsIsRejected(int digits, boolean accepted) {
+        assertThat(StrictJsonMapper.isJson("1".repeat(digits))).isEqualTo(accepted);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2,true", "3,true", "4,false"})
+    void textWithTooManyJsonValuesIsRejected(int count, boolean accepted) {
+        String text = "{}".repeat(count);
+        if (accepted) {
+            assertThat(StrictJsonMapper.readSeveral(text, 3)).hasSize(count).allMatch(JsonNode::isObject);
+        } else {
+            assertThatThrownBy(() -> StrictJsonMapper.readSeveral(text, 3))
+                    .hasMessageContaining("more than 3 JSON values");
+        }
+    }
+
+    @Test
+    void errorForInvalidJsonContainsLineAndColumn() {
+        assertThatThrownBy(() -> StrictJsonMapper.read("{\"a\":1,\n \"a\":2}"))
+                .hasMessage("The body is not valid JSON: Duplicate field 'a' (line 2, column 5)");
+    }
+
+    @Test
+    void estimatedSizeOfJsonStringIsNeverTooSmall() {
+        String text = "{\"a\":\"\\\\ä\"}\n";
+        byte[] escaped = StrictJsonMapper.bytes(StrictJsonMapper.object().put("body", text));
+        long frame = "{\"body\":\"\"}".length();
+        long counted = JsonStringSizeEstimator.sizeOf(text.getBytes(StandardCharsets.UTF_8));
+        assertThat(counted).isBetween(escaped.length - frame, escaped.length - frame + 4);
+    }
+}
