@@ -8,7 +8,7 @@ import java.util.List;
  * @param findings the problems, at most {@link #MAX_FINDINGS}
  * @param moreFindings number of further problems, which are not in {@code findings}
  * @param partitions number of checked partitions
- * @param batches number of checked batches outside segments, plus the number of checked blocks in segments
+ * @param batches number of checked batches and runs outside segments, plus the number of checked blocks in segments
  * @param indexEntries number of checked entries of the time index
  * @param orphanObjects number of objects that no item refers to. Such objects are not errors: maintenance deletes them
  *     later.

@@ -2,12 +2,18 @@ package io.tidemark.audit;
 
 import io.tidemark.layout.BatchReference;
 import io.tidemark.layout.BatchReferenceWithOffset;
+import io.tidemark.layout.RecordSummary;
+import io.tidemark.layout.SegmentOrPage;
+import io.tidemark.partition.BatchByteRange;
+import io.tidemark.partition.BatchLoader;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.CorruptBatchException;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.store.ObjectStore;
+import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -35,7 +41,7 @@ record BatchAudit(
     }
 
     /**
-     * Checks that a batch really is in the object where the log expects it. Normally reads only the batch's last byte,
+     * Checks that a batch or run really is in the object where the log expects it. Normally reads only the batch's last byte,
      * to see whether the object is long enough. If the audit runs with {@code --deep}, reads and checks the whole
      * batch.
      */
@@ -53,28 +59,41 @@ record BatchAudit(
         }
     }
 
-    private void checkContent(BatchReferenceWithOffset batch, Bytes bytes, String where) {
+    private void checkContent(BatchReferenceWithOffset reference, Bytes bytes, String where) {
         try {
-            StoredBatch stored = StoredBatch.at(batch.baseOffset(), bytes);
-            if (stored.sizeBytes() != bytes.size()
-                    || stored.lastOffset() != batch.lastOffset()
-                    || stored.maxTimestampMs() != batch.maxTimestampMs()) {
+            List<StoredBatch> batches =
+                    BatchLoader.split(BatchByteRange.of(reference), ByteBuffer.wrap(bytes.toByteArray()));
+            RecordSummary records = RecordSummary.NONE;
+            for (StoredBatch batch : batches) {
+                records = records.plus(checkRecords(batch));
+                if (batch.lastOffset() >= partition.offsets().low()) {
+                    transactions.check(batch);
+                }
+            }
+            if (!matches(reference.reference(), batches, records)) {
                 findings.add(AuditRule.BATCH_IS_VALID, where, "the batch does not match its reference");
             }
-            checkRecords(stored);
-            transactions.check(stored);
         } catch (CorruptBatchException e) {
             findings.add(AuditRule.BATCH_IS_VALID, where, String.valueOf(e.getMessage()));
         }
+    }
+
+    private static boolean matches(BatchReference reference, List<StoredBatch> batches, RecordSummary records) {
+        if (reference instanceof BatchReference.Run run) {
+            return run.records().equals(records) && run.hasSeveralBatches() == (batches.size() > 1);
+        }
+        return batches.get(0).maxTimestampMs() == reference.maxTimestampMs();
     }
 
     /**
      * Checks the checksum and all records of a batch. No record may have a timestamp above the maximum timestamp in the
      * batch header.
      *
+     * @return what the records really contain
      * @throws CorruptBatchException if the checksum, a record or a timestamp is wrong
      */
-    static void checkRecords(StoredBatch batch) {
+    static RecordSummary checkRecords(StoredBatch batch) {
+        RecordSummary records = RecordSummary.NONE;
         for (StoredRecord record : batch.verified().records()) {
             if (record.timestampMs() > batch.maxTimestampMs()) {
                 throw new CorruptBatchException(
@@ -82,6 +101,9 @@ record BatchAudit(
                         "the timestamp of the record at offset " + record.offset()
                                 + " is above the maximum timestamp of its batch");
             }
+            long timestampMs = Math.max(SegmentOrPage.NO_TIMESTAMP, record.timestampMs());
+            records = records.plus(new RecordSummary(1, timestampMs, timestampMs));
         }
+        return batch.isControl() ? RecordSummary.NONE : records;
     }
 }

@@ -6,6 +6,7 @@ import io.tidemark.layout.OrphanSweepCursor;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.PartitionMaintenanceTask;
 import io.tidemark.layout.PendingTopicPurge;
+import io.tidemark.layout.StoreLayout;
 import io.tidemark.layout.TopicItem;
 import io.tidemark.layout.TransactionItem;
 import io.tidemark.partition.SizeRoutingObjectStore;
@@ -104,6 +105,7 @@ public final class DataIntegrityAudit {
                 .ifPresent(item -> findings.decode("sweep cursor", () -> OrphanSweepCursor.decode(item)));
         items.get(LastMaintenanceRun.key())
                 .ifPresent(item -> findings.decode("last run", () -> LastMaintenanceRun.decode(item)));
+        items.get(StoreLayout.key()).ifPresent(item -> findings.decode("layout", () -> StoreLayout.decode(item)));
         new OrphanObjectAudit(objects, items, clock.instant(), scope.maxOrphanAge()).check(findings);
     }
 

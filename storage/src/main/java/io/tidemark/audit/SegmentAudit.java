@@ -2,6 +2,7 @@ package io.tidemark.audit;
 
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.LogSegment.Block;
+import io.tidemark.layout.RecordSummary;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.CorruptBatchException;
 import io.tidemark.record.KafkaError;
@@ -120,7 +121,18 @@ record SegmentAudit(
                 || content.maxTimestampMs() != range.block().maxTimestampMs()) {
             return false;
         }
+        if (range.block().records().isPresent()
+                && !describes(range.block().records().get(), content.records())) {
+            return false;
+        }
         return partition.mayHaveGaps() || (!content.hasGaps() && content.lastOffset() == range.lastOffset());
+    }
+
+    /** Returns whether a stored summary is true. Its smallest timestamp is only a lower bound. */
+    private static boolean describes(RecordSummary stored, RecordSummary real) {
+        return stored.count() == real.count()
+                && stored.maxTimestampMs() == real.maxTimestampMs()
+                && stored.minTimestampMs() <= real.minTimestampMs();
     }
 
     /**
@@ -129,28 +141,30 @@ record SegmentAudit(
      *
      * @param hasGaps whether offsets are missing between the batches
      */
-    private record BlockContent(long firstOffset, long lastOffset, long maxTimestampMs, boolean hasGaps) {
-        BlockContent with(StoredBatch batch) {
+    private record BlockContent(
+            long firstOffset, long lastOffset, long maxTimestampMs, boolean hasGaps, RecordSummary records) {
+        BlockContent with(StoredBatch batch, RecordSummary added) {
             return new BlockContent(
                     firstOffset,
                     batch.lastOffset(),
                     Math.max(maxTimestampMs, batch.maxTimestampMs()),
-                    hasGaps || batch.baseOffset() != lastOffset + 1);
+                    hasGaps || batch.baseOffset() != lastOffset + 1,
+                    records.plus(added));
         }
     }
 
     private BlockContent readBlock(Bytes block) {
         long firstOffset = batchAt(block, 0).baseOffset();
-        BlockContent content = new BlockContent(firstOffset, firstOffset - 1, -1, false);
+        BlockContent content = new BlockContent(firstOffset, firstOffset - 1, -1, false, RecordSummary.NONE);
         for (int position = 0; position < block.size(); ) {
             StoredBatch batch = batchAt(block, position);
             if (batch.baseOffset() <= content.lastOffset()) {
                 throw corrupt("the batch at offset " + batch.baseOffset() + " follows offset " + content.lastOffset());
             }
-            BatchAudit.checkRecords(batch);
+            RecordSummary records = BatchAudit.checkRecords(batch);
             transactions.check(batch);
             index.check(batch.baseOffset(), batch.baseOffset(), batch.maxTimestampMs());
-            content = content.with(batch);
+            content = content.with(batch, records);
             position += batch.sizeBytes();
         }
         return content;

@@ -137,7 +137,7 @@ final class PartitionCompactionRun {
 
     private Optional<LogSegment> rewrite(LogSegment segment, OutdatedRecordRemover filter) {
         ObjectId object = ObjectId.create(items.now(environment.clock()), environment.random());
-        try (SegmentRewriter rewrite = new SegmentRewriter(objects, batches, task.partition(), segment, object)) {
+        try (SegmentRewriter rewrite = new SegmentRewriter(objects, batches, task, segment, object)) {
             Optional<LogSegment> rewritten = rewrite.run(filter);
             segmentsRead++;
             segmentsRewritten += rewritten.isPresent() ? 1 : 0;

@@ -1,5 +1,6 @@
 package io.tidemark.compaction;
 
+import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.partition.BatchByteRange;
@@ -22,6 +23,7 @@ final class SegmentRewriter implements AutoCloseable {
     private final PartitionId partition;
     private final LogSegment segment;
     private final ObjectId object;
+    private final long layout;
     private Optional<SegmentWriter> writer = Optional.empty();
 
     /**
@@ -30,12 +32,13 @@ final class SegmentRewriter implements AutoCloseable {
      * @param object id under which the compacted segment is stored; not used if compaction changes nothing
      */
     SegmentRewriter(
-            ObjectStore objects, BatchLoader batches, PartitionId partition, LogSegment segment, ObjectId object) {
+            ObjectStore objects, BatchLoader batches, CompactionInput task, LogSegment segment, ObjectId object) {
         this.objects = objects;
         this.batches = batches;
-        this.partition = partition;
+        this.partition = task.partition();
         this.segment = segment;
         this.object = object;
+        this.layout = Math.max(task.head().layout(), segment.layout());
     }
 
     /**
@@ -69,13 +72,16 @@ final class SegmentRewriter implements AutoCloseable {
                 writer = Optional.of(
                         new SegmentWriter(objects, partition, segment.beginOffset(), batch.baseOffset(), object));
             }
-            writer.get().add(batch);
+            writer.get()
+                    .add(
+                            batch,
+                            layout > ItemFormatVersion.CURRENT ? batch.findMinTimestampMs() : LogSegment.NO_TIMESTAMP);
         }
     }
 
     private LogSegment finish() {
         if (writer.isPresent()) {
-            return writer.get().commit(segment.lastOffset(), segment.newestObjectMs());
+            return writer.get().commit(segment.lastOffset(), segment.newestObjectMs(), layout);
         }
         // No batch remains, so no object is written. The segment still covers its offsets, so readers find no gap.
         return new LogSegment(

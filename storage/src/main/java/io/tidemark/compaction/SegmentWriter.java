@@ -1,14 +1,18 @@
 package io.tidemark.compaction;
 
+import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.LogSegment.Block;
 import io.tidemark.layout.ObjectId;
+import io.tidemark.layout.RecordSummary;
+import io.tidemark.partition.BatchByteRange;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.ObjectWriter;
 import io.tidemark.topic.PartitionId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Writes batches into the object of a new segment. The caller must add the batches in offset order. If the writer is
@@ -38,15 +42,41 @@ public final class SegmentWriter implements AutoCloseable {
         this.writer = objects.write(LogSegment.objectKey(partition, object, firstBaseOffset));
     }
 
-    public void add(StoredBatch batch) {
+    /**
+     * Adds the batches of these ranges for a merge. A batch takes the smallest timestamp of its range, so that the
+     * merge need not decompress it.
+     *
+     * @param batches all batches of the ranges, as {@link io.tidemark.partition.BatchLoader} returns them
+     */
+    public void addAll(List<BatchByteRange> ranges, List<StoredBatch> batches) {
+        int index = 0;
+        for (StoredBatch batch : batches) {
+            while (ranges.get(index).lastOffset() < batch.baseOffset()) {
+                index++;
+            }
+            add(batch, ranges.get(index).minTimestampMs());
+        }
+    }
+
+    /** @param minTimestampMs no record of the batch has a smaller timestamp; -1 if that is not known */
+    void add(StoredBatch batch, long minTimestampMs) {
+        RecordSummary records = batch.isControl() || batch.recordCount() == 0
+                ? RecordSummary.NONE
+                : new RecordSummary(batch.recordCount(), minTimestampMs, batch.maxTimestampMs());
         if (blocks.isEmpty() || blockSizeBytes >= LogSegment.BLOCK_SIZE_BYTES) {
-            blocks.add(new Block(batch.baseOffset(), sizeBytes, batch.maxTimestampMs()));
+            blocks.add(new Block(batch.baseOffset(), sizeBytes, batch.maxTimestampMs(), Optional.of(records)));
             blockSizeBytes = 0;
         } else {
             int last = blocks.size() - 1;
             Block block = blocks.get(last);
             long maxTimestampMs = Math.max(block.maxTimestampMs(), batch.maxTimestampMs());
-            blocks.set(last, new Block(block.baseOffset(), block.position(), maxTimestampMs));
+            blocks.set(
+                    last,
+                    new Block(
+                            block.baseOffset(),
+                            block.position(),
+                            maxTimestampMs,
+                            block.records().map(records::plus)));
         }
         writer.append(batch.bytesWithOffset());
         sizeBytes += batch.sizeBytes();
@@ -56,14 +86,21 @@ public final class SegmentWriter implements AutoCloseable {
     /**
      * Completes the object of the segment.
      *
+     * @param layout the layout of the partition's head. It decides the layout of the segment, so that a process that
+     *     can read the head can also read the segment.
      * @return the new segment. Readers can find it only after the caller has stored it as an item.
      */
-    public LogSegment commit(long lastOffset, long newestObjectMs) {
+    public LogSegment commit(long lastOffset, long newestObjectMs, long layout) {
         if (!writer.commitIfAbsent()) {
             throw new IllegalStateException(
                     "an object with the new id " + object + " already exists in partition " + partition);
         }
-        return new LogSegment(beginOffset, lastOffset, object, sizeBytes, newestObjectMs, blocks);
+        List<Block> stored = layout > ItemFormatVersion.CURRENT
+                ? blocks
+                : blocks.stream()
+                        .map(block -> new Block(block.baseOffset(), block.position(), block.maxTimestampMs()))
+                        .toList();
+        return new LogSegment(beginOffset, lastOffset, object, sizeBytes, newestObjectMs, stored);
     }
 
     @Override

@@ -16,6 +16,17 @@ import java.util.Optional;
  */
 record AttributeReader(String name, Item item) {
 
+    long version() {
+        return number(ItemFormatVersion.ATTRIBUTE);
+    }
+
+    /** Throws if the item has references that its version does not allow. */
+    void requireVersionFor(String attribute, List<BatchReference> references) {
+        if (BatchReference.layoutOf(references) > version()) {
+            throw damaged(attribute, "a list of references of layout " + version());
+        }
+    }
+
     long number(String attribute) {
         if (value(attribute) instanceof ItemValue.Number number) {
             return number.value();

@@ -81,6 +81,11 @@ public record BatchReferencePage(long baseOffset, List<BatchReference> reference
     }
 
     @Override
+    public Optional<RecordSummary> records() {
+        return references.stream().map(BatchReference::records).reduce(RecordSummary::plus);
+    }
+
+    @Override
     public Optional<Long> firstOffsetAbove(long timestampMs) {
         return referencesWithOffsets().stream()
                 .filter(batch -> batch.maxTimestampMs() > timestampMs)
@@ -104,6 +109,7 @@ public record BatchReferencePage(long baseOffset, List<BatchReference> reference
 
     public Item encode() {
         return new ItemBuilder()
+                .version(BatchReference.layoutOf(references))
                 .set(LAST_OFFSET, ItemValue.of(lastOffset()))
                 .set(MAX_TIMESTAMP, ItemValue.of(maxTimestampMs()))
                 .set(NEWEST_OBJECT, ItemValue.of(newestObjectMs()))
@@ -113,13 +119,14 @@ public record BatchReferencePage(long baseOffset, List<BatchReference> reference
     }
 
     public static BatchReferencePage decode(ItemKey key, Item item) {
-        AttributeReader attributes =
-                ItemFormatVersion.read("page " + key.sortKey() + " of " + key.partitionKey(), item);
+        AttributeReader attributes = ItemFormatVersion.read(
+                "page " + key.sortKey() + " of " + key.partitionKey(), item, ItemFormatVersion.NEWEST);
         long baseOffset = Long.parseLong(key.sortKey().substring(PREFIX.length()));
         List<BatchReference> references = BatchReference.unpackAll(attributes.bytes(REFERENCES));
         if (references.isEmpty() || references.size() > MAX_REFERENCES) {
             throw attributes.damaged(REFERENCES, "1 to " + MAX_REFERENCES + " references, but " + references.size());
         }
+        attributes.requireVersionFor(REFERENCES, references);
         BatchReferencePage page = new BatchReferencePage(baseOffset, references);
         if (page.lastOffset() != attributes.number(LAST_OFFSET)) {
             throw attributes.damaged(LAST_OFFSET, "the last offset of its references, " + page.lastOffset());

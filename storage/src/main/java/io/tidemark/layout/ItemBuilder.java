@@ -20,6 +20,10 @@ final class ItemBuilder {
         return set(attribute.attribute(), value);
     }
 
+    ItemBuilder version(long version) {
+        return set(ItemFormatVersion.ATTRIBUTE, ItemValue.of(version));
+    }
+
     Item build() {
         return new Item(attributes);
     }

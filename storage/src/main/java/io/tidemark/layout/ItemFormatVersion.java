@@ -3,24 +3,33 @@ package io.tidemark.layout;
 import io.tidemark.store.AttributePath;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;
-import io.tidemark.store.ItemValue;
 
-/** The format version of stored items, also called layout version. Each item has it in the attribute {@code v}. */
+/**
+ * The format version of stored items, also called layout version. Each item has it in the attribute {@code v}. It is
+ * the oldest layout that describes the item, so a release can read every item whose version it knows.
+ */
 public final class ItemFormatVersion {
+    /** The version of every item that has no content of a newer layout. */
     public static final long CURRENT = 2;
+
+    /**
+     * The newest layout that this release reads and writes. Only heads, pages and segments can have this version. See
+     * {@link StoreLayout}.
+     */
+    public static final long NEWEST = 3;
 
     static final String ATTRIBUTE = "v";
 
-    private static final AttributePath PATH = AttributePath.of(ATTRIBUTE);
+    static final AttributePath PATH = AttributePath.of(ATTRIBUTE);
 
     private ItemFormatVersion() {}
 
     /**
-     * Returns the condition that the item exists and has the current format version. Use it in updates: without a
+     * Returns the condition that the item exists and is not newer than this release. Use it in updates: without a
      * condition, DynamoDB creates the item if it does not exist.
      */
     public static ItemCondition currentCondition() {
-        return ItemCondition.equal(PATH, ItemValue.of(CURRENT));
+        return ItemCondition.atMost(PATH, NEWEST);
     }
 
     /** Returns the condition that the item does not exist yet. */
@@ -35,16 +44,25 @@ public final class ItemFormatVersion {
      * @throws UnreadableItemException if the item has another format version
      */
     static AttributeReader read(String name, Item item) {
+        return read(name, item, CURRENT);
+    }
+
+    /** Works like {@link #read(String, Item)} for a kind of item that can have the versions up to {@code newest}. */
+    static AttributeReader read(String name, Item item, long newest) {
         AttributeReader attributes = new AttributeReader(name, item);
         long version = attributes.number(ATTRIBUTE);
-        if (version > CURRENT) {
-            throw new UnreadableItemException(name + " has layout version " + version + "; this release reads version "
-                    + CURRENT + ". Run the release that wrote it, or a later one.");
+        if (version > newest) {
+            throw tooNew(name, version, newest);
         }
         if (version < CURRENT) {
             throw new UnreadableItemException(name + " has layout version " + version + ". It was made by a build from"
                     + " before the first release, which this release cannot read. Delete the data and start again.");
         }
         return attributes;
+    }
+
+    static UnreadableItemException tooNew(String name, long version, long newest) {
+        return new UnreadableItemException(name + " has layout version " + version + "; this release reads version "
+                + newest + ". Run the release that wrote it, or a later one.");
     }
 }

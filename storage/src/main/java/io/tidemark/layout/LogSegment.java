@@ -53,16 +53,29 @@ public record LogSegment(
     private static final String NEWEST_OBJECT = "newest";
     private static final String SIZE = "bytes";
     private static final String BLOCKS = "blocks";
-    private static final int BLOCK_PACKED_SIZE_BYTES = 3 * Varints.MAX_SIZE_BYTES;
+    private static final int BLOCK_PACKED_SIZE_BYTES = 6 * Varints.MAX_SIZE_BYTES;
 
     /**
      * A group of consecutive batches in a segment object. Readers read a whole block at once.
      *
      * @param baseOffset the base offset of the first batch
      * @param position where the block begins in the object, in bytes
-     * @param maxTimestampMs the largest timestamp in the block; -1 if no record has a timestamp
+     * @param maxTimestampMs the largest timestamp in the block, also of markers; -1 if no record has a timestamp
+     * @param records describes the records, without the markers; empty in layout 2
      */
-    public record Block(long baseOffset, int position, long maxTimestampMs) {}
+    public record Block(long baseOffset, int position, long maxTimestampMs, Optional<RecordSummary> records) {
+        public Block {
+            if (records.isPresent() && records.get().maxTimestampMs() > maxTimestampMs) {
+                throw new IllegalArgumentException("the records of the block at offset " + baseOffset
+                        + " have a timestamp above its maximum, " + maxTimestampMs);
+            }
+        }
+
+        /** Creates a block of layout 2. */
+        public Block(long baseOffset, int position, long maxTimestampMs) {
+            this(baseOffset, position, maxTimestampMs, Optional.empty());
+        }
+    }
 
     public LogSegment {
         blocks = List.copyOf(blocks);
@@ -73,6 +86,9 @@ public record LogSegment(
         if (sizeBytes < 0 || blocks.stream().anyMatch(block -> block.position() < 0)) {
             throw new IllegalArgumentException(
                     "the segment of offsets " + beginOffset + " to " + lastOffset + " is larger than 2 GiB");
+        }
+        if (blocks.stream().map(block -> block.records().isPresent()).distinct().count() > 1) {
+            throw new IllegalArgumentException("the blocks of a segment must have the same layout");
         }
     }
 
@@ -134,6 +150,19 @@ public record LogSegment(
     }
 
     @Override
+    public Optional<RecordSummary> records() {
+        return blocks.isEmpty()
+                ? Optional.of(RecordSummary.NONE)
+                : blocks.stream().flatMap(block -> block.records().stream()).reduce(RecordSummary::plus);
+    }
+
+    /** Returns the format version of the segment's item. */
+    public long layout() {
+        boolean hasSummaries = !blocks.isEmpty() && blocks.get(0).records().isPresent();
+        return hasSummaries ? ItemFormatVersion.NEWEST : ItemFormatVersion.CURRENT;
+    }
+
+    @Override
     public Optional<Long> firstOffsetAbove(long timestampMs) {
         return blocks.stream()
                 .filter(block -> block.maxTimestampMs() > timestampMs)
@@ -143,6 +172,7 @@ public record LogSegment(
 
     public Item encode() {
         return new ItemBuilder()
+                .version(layout())
                 .set(LAST_OFFSET, ItemValue.of(lastOffset))
                 .set(MAX_TIMESTAMP, ItemValue.of(maxTimestampMs()))
                 .set(OBJECT, ItemValue.of(object.bytes()))
@@ -153,8 +183,8 @@ public record LogSegment(
     }
 
     public static LogSegment decode(ItemKey key, Item item) {
-        AttributeReader attributes =
-                ItemFormatVersion.read("segment " + key.sortKey() + " of " + key.partitionKey(), item);
+        AttributeReader attributes = ItemFormatVersion.read(
+                "segment " + key.sortKey() + " of " + key.partitionKey(), item, ItemFormatVersion.NEWEST);
         long beginOffset = Long.parseLong(key.sortKey().substring(PREFIX.length()));
         try {
             return new LogSegment(
@@ -171,7 +201,8 @@ public record LogSegment(
 
     /**
      * Encodes the blocks. Stores the offset, position and timestamp of each block as differences from the previous
-     * block, which need fewer bytes.
+     * block, which need fewer bytes. In layout 3, the number of records follows. If it is not 0, two differences follow:
+     * from the block's largest timestamp down to that of its records, and from there down to their smallest.
      */
     private Bytes packBlocks() {
         ByteBuffer buffer = ByteBuffer.allocate(blocks.size() * BLOCK_PACKED_SIZE_BYTES);
@@ -180,21 +211,42 @@ public record LogSegment(
             Varints.putUnsigned(buffer, block.baseOffset() - before.baseOffset());
             Varints.putUnsigned(buffer, block.position() - before.position());
             Varints.putSigned(buffer, block.maxTimestampMs() - before.maxTimestampMs());
+            block.records().ifPresent(records -> pack(records, block.maxTimestampMs(), buffer));
             before = block;
         }
         return Bytes.copyOf(buffer.flip());
+    }
+
+    private static void pack(RecordSummary records, long maxTimestampMs, ByteBuffer buffer) {
+        Varints.putUnsigned(buffer, records.count());
+        if (records.count() > 0) {
+            Varints.putUnsigned(buffer, maxTimestampMs - records.maxTimestampMs());
+            Varints.putUnsigned(buffer, records.maxTimestampMs() - records.minTimestampMs());
+        }
+    }
+
+    private static RecordSummary unpackRecords(ByteBuffer buffer, long maxTimestampMs) {
+        long count = Varints.getUnsigned(buffer);
+        if (count == 0) {
+            return RecordSummary.NONE;
+        }
+        long maxMs = maxTimestampMs - Varints.getUnsigned(buffer);
+        return new RecordSummary(count, maxMs - Varints.getUnsigned(buffer), maxMs);
     }
 
     private static List<Block> unpackBlocks(AttributeReader attributes, long beginOffset) {
         ByteBuffer buffer = attributes.bytes(BLOCKS).asByteBuffer();
         List<Block> blocks = new ArrayList<>();
         Block before = new Block(beginOffset, 0, 0);
+        boolean hasSummaries = attributes.version() > ItemFormatVersion.CURRENT;
         try {
             while (buffer.hasRemaining()) {
-                before = new Block(
-                        before.baseOffset() + Varints.getUnsigned(buffer),
-                        before.position() + Varints.getUnsignedInt(buffer),
-                        before.maxTimestampMs() + Varints.getSigned(buffer));
+                long baseOffset = before.baseOffset() + Varints.getUnsigned(buffer);
+                int position = before.position() + Varints.getUnsignedInt(buffer);
+                long maxTimestampMs = before.maxTimestampMs() + Varints.getSigned(buffer);
+                Optional<RecordSummary> records =
+                        hasSummaries ? Optional.of(unpackRecords(buffer, maxTimestampMs)) : Optional.empty();
+                before = new Block(baseOffset, position, maxTimestampMs, records);
                 blocks.add(before);
             }
         } catch (BufferUnderflowException e) {

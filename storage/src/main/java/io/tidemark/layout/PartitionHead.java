@@ -5,6 +5,7 @@ import io.tidemark.producer.ProducerState;
 import io.tidemark.store.AttributePath;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;
+import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ItemValue;
 import io.tidemark.topic.PartitionId;
 import java.util.HashMap;
@@ -21,6 +22,8 @@ import java.util.Optional;
  * @param fencing values that an append checks, so that a stale append cannot commit
  * @param sizeBytes total size of all batches. Can be too high, because compaction does not reduce this value.
  * @param producers the state of each idempotent producer, by producer id
+ * @param layout the format version of the head. It is 3 from the partition's first {@link BatchReference.Run} on. New
+ *     segments of the partition get this layout.
  */
 public record PartitionHead(
         Offsets offsets,
@@ -29,7 +32,8 @@ public record PartitionHead(
         Fencing fencing,
         long sizeBytes,
         Map<Long, ProducerState> producers,
-        OpenTransactions transactions) {
+        OpenTransactions transactions,
+        long layout) {
     public static final AttributePath LOW = AttributePath.of("low");
     public static final AttributePath HIGH = AttributePath.of("high");
     public static final AttributePath SEALED = AttributePath.of("sealed");
@@ -109,6 +113,18 @@ public record PartitionHead(
         producers = Map.copyOf(producers);
     }
 
+    /** Creates a head with the oldest layout that can hold its tail. */
+    public PartitionHead(
+            Offsets offsets,
+            List<BatchReference> tail,
+            TimeIndexState timeIndex,
+            Fencing fencing,
+            long sizeBytes,
+            Map<Long, ProducerState> producers,
+            OpenTransactions transactions) {
+        this(offsets, tail, timeIndex, fencing, sizeBytes, producers, transactions, BatchReference.layoutOf(tail));
+    }
+
     /**
      * Returns the head of a new, empty partition.
      *
@@ -132,6 +148,21 @@ public record PartitionHead(
     /** Returns the partition whose head has this key. Returns empty if the key belongs to another kind of item. */
     public static Optional<PartitionId> partitionOf(ItemKey key) {
         return key.sortKey().equals(SORT_KEY) ? PartitionItemKeys.partitionOf(key.partitionKey()) : Optional.empty();
+    }
+
+    /**
+     * Makes an update append these references to the tail. If one of them is a run, the update also sets the version of
+     * the head to 3. A process that cannot read runs then fails the condition of its own append. Otherwise it would
+     * append, fail to decode the reply, and make its client send the batch again.
+     */
+    public static ItemUpdate.Builder appendToTail(
+            ItemUpdate.Builder update, List<? extends BatchReference> references) {
+        long layout = BatchReference.layoutOf(references);
+        if (layout > ItemFormatVersion.CURRENT) {
+            update.set(ItemFormatVersion.PATH, ItemValue.of(layout));
+        }
+        return update.append(
+                TAIL, references.stream().map(BatchReference::packed).toList());
     }
 
     public static AttributePath producer(long producerId) {
@@ -176,7 +207,7 @@ public record PartitionHead(
         OpenTransactions open = begun.map(transaction ->
                         transactions.with(transaction, state.newestOffset().orElseThrow()))
                 .orElse(transactions);
-        return new PartitionHead(offsets, tail, timeIndex, fencing, sizeBytes, states, open);
+        return new PartitionHead(offsets, tail, timeIndex, fencing, sizeBytes, states, open, layout);
     }
 
     /** Returns the largest record timestamp, or -1 if there is none. Can be too high after records were deleted. */
@@ -200,7 +231,7 @@ public record PartitionHead(
     public Item encode() {
         List<ItemValue> references =
                 tail.stream().map(reference -> ItemValue.of(reference.packed())).toList();
-        ItemBuilder item = new ItemBuilder();
+        ItemBuilder item = new ItemBuilder().version(layout);
         fencing.leaderToken().ifPresent(leaderToken -> item.set(LEADER_TOKEN, ItemValue.of(leaderToken)));
         return item.set(LOW, ItemValue.of(offsets.low()))
                 .set(HIGH, ItemValue.of(offsets.high()))
@@ -223,7 +254,8 @@ public record PartitionHead(
     }
 
     public static PartitionHead decode(ItemKey key, Item item) {
-        AttributeReader attributes = ItemFormatVersion.read("head of " + key.partitionKey(), item);
+        AttributeReader attributes =
+                ItemFormatVersion.read("head of " + key.partitionKey(), item, ItemFormatVersion.NEWEST);
         PartitionHead head = new PartitionHead(
                 new Offsets(
                         attributes.number(LOW),
@@ -245,7 +277,9 @@ public record PartitionHead(
                         attributes.optionalText(LEADER_TOKEN)),
                 attributes.number(SIZE),
                 ProducerStateCodec.decode(attributes),
-                OpenTransactions.decode(attributes));
+                OpenTransactions.decode(attributes),
+                attributes.version());
+        attributes.requireVersionFor(TAIL.attribute(), head.tail);
         if (head.offsets.sealed() + BatchReference.offsetCount(head.tail) != head.offsets.high()) {
             throw attributes.damaged(TAIL.attribute(), "the batches from the sealed offset to the high watermark");
         }

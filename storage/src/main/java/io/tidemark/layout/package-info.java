@@ -3,7 +3,8 @@
  *
  * <p>All items are in one DynamoDB table, and all large objects are in one S3 bucket. The key of an item has two parts:
  * partition key and sort key. Numbers in sort keys have 20 digits, so that the keys sort in the order of the numbers.
- * Each item contains its format version in the attribute {@code v}. This release rejects items with another version.
+ * Each item contains its format version in the attribute {@code v}. Heads, pages and segments can have the
+ * versions 2 and 3, and all other items have version 2. This release rejects items with another version.
  *
  * <table>
  * <caption>Items ("same" means the partition key of the row above)</caption>
@@ -12,6 +13,7 @@
  * <tr><td>{@code N}</td><td>{@code purge#<topic id>}</td><td>{@link io.tidemark.layout.PendingTopicPurge}</td></tr>
  * <tr><td>same</td><td>{@code sweep}</td><td>{@link io.tidemark.layout.OrphanSweepCursor}</td></tr>
  * <tr><td>same</td><td>{@code run}</td><td>{@link io.tidemark.layout.LastMaintenanceRun}</td></tr>
+ * <tr><td>same</td><td>{@code layout}</td><td>{@link io.tidemark.layout.StoreLayout}</td></tr>
  * <tr><td>same</td><td>{@code producer-ids}</td><td>{@link io.tidemark.layout.ProducerIdBlock}</td></tr>
  * <tr><td>same</td><td>{@code server#<node id>}</td><td>{@link io.tidemark.layout.ServerRegistrationItem}</td></tr>
  * <tr><td>{@code N#<0..15>}</td><td>{@code due#<time>#<topic id>#<partition>}</td>
@@ -35,8 +37,8 @@
  * </table>
  *
  * <p>The object {@code data/<hex>/<ulid>} contains the batches of one produce request
- * ({@link io.tidemark.layout.ObjectId}). A {@link io.tidemark.layout.BatchReference} says where one batch is in this
- * object. A small object is stored as an item ({@link io.tidemark.layout.SmallObjectItem}).
+ * ({@link io.tidemark.layout.ObjectId}). A {@link io.tidemark.layout.BatchReference} says where one batch, or a run of
+ * batches, is in this object. A small object is stored as an item ({@link io.tidemark.layout.SmallObjectItem}).
  *
  * <p>The object {@code segments/<topic id>/<partition>/<ulid>/<base offset>.log} contains many batches of one
  * partition, one after the other ({@link io.tidemark.layout.LogSegment}).

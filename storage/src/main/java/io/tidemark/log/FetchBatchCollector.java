@@ -104,8 +104,9 @@ record FetchBatchCollector(FetchRequest request, PartitionSnapshot snapshot, Int
     }
 
     /**
-     * Chooses the byte ranges to read, up to the size limit of the fetch. Each range is a batch or a segment block. The
-     * first range is read in full, even above the limit, because the requested batch may be the last one in a block.
+     * Chooses the byte ranges to read, up to the size limit of the fetch. Each range is a batch, a run or a segment
+     * block. The first range is read in full, even above the limit, because the requested batch may be its last one. A
+     * run that crosses the limit is also read in full, because only a whole run can be checked.
      */
     private List<BatchByteRange> rangesToRead(long from, long end) {
         List<BatchByteRange> chosen = new ArrayList<>();
@@ -118,10 +119,11 @@ record FetchBatchCollector(FetchRequest request, PartitionSnapshot snapshot, Int
             }
             if (chosen.isEmpty()) {
                 chosen.add(range);
-                // Most of the first block may be before the requested offset, and that part is dropped. So do not count
-                // this block toward the size limit, or the response could be far too small.
-                left -= range.isBlock() ? 0 : range.sizeBytes();
-            } else if (range.isBlock() || range.sizeBytes() <= left) {
+                // Most of the first block or run may be before the requested offset, and that part is dropped. So do
+                // not count it toward the size limit, or the response could be far too small.
+                boolean isPartlyDropped = range.isBlock() || (range.isRun() && range.baseOffset() < from);
+                left -= isPartlyDropped ? 0 : range.sizeBytes();
+            } else if (range.isBlock() || range.isRun() || range.sizeBytes() <= left) {
                 chosen.add(range.cutTo(left));
                 left -= range.sizeBytes();
             } else {

@@ -154,14 +154,15 @@ final class MergePagesStep implements MaintenanceStep {
                 new SegmentWriter(objects, job.partition(), begin, pages.get(0).baseOffset(), object)) {
             for (List<BatchByteRange> chunk :
                     BatchLoader.chunks(job.partition(), pages, pages.get(0).baseOffset())) {
-                batches.load(chunk).forEach(writer::add);
+                writer.addAll(chunk, batches.load(chunk));
             }
             written = writer.commit(
                     pages.get(pages.size() - 1).lastOffset(),
                     pages.stream()
                             .mapToLong(BatchReferencePage::newestObjectMs)
                             .max()
-                            .orElseThrow());
+                            .orElseThrow(),
+                    job.head().layout());
         } catch (StalePartitionHeadException e) {
             throw new StoreUnavailableException(Effect.NONE, "a batch is missing, although a page refers to it", e);
         }

@@ -4,6 +4,7 @@ import io.tidemark.layout.BatchReference;
 import io.tidemark.layout.BatchReferencePage;
 import io.tidemark.layout.BatchReferenceWithOffset;
 import io.tidemark.layout.LogSegment;
+import io.tidemark.layout.RecordSummary;
 import io.tidemark.layout.SegmentOrPage;
 import io.tidemark.record.TransactionMarker;
 import io.tidemark.topic.PartitionId;
@@ -11,13 +12,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The smallest unit in which the log is read: a single batch, a block of batches in a segment, or a transaction marker.
+ * The smallest unit in which the log is read: a single batch, a run of batches, a block of batches in a segment, or a
+ * transaction marker.
  *
  * @param lastOffset end of the range, inclusive. Compaction may have removed the record at this offset.
+ * @param minTimestampMs lower bound for the record timestamps; -1 if it is not known
  * @param maxTimestampMs upper bound for the record timestamps, not always exact after compaction; -1 if no record has a
  *     timestamp
  */
-public record BatchByteRange(BatchSource source, int sizeBytes, long baseOffset, long lastOffset, long maxTimestampMs) {
+public record BatchByteRange(
+        BatchSource source, int sizeBytes, long baseOffset, long lastOffset, long minTimestampMs, long maxTimestampMs) {
 
     /** Where the bytes of a {@link BatchByteRange} come from. */
     public sealed interface BatchSource {
@@ -41,6 +45,9 @@ public record BatchByteRange(BatchSource source, int sizeBytes, long baseOffset,
          */
         BATCH,
 
+        /** Several batches without gaps between their offsets. Each of them is stored like a {@link #BATCH}. */
+        RUN,
+
         /** Consecutive batches of a segment, stored with their real base offsets. */
         BLOCK,
 
@@ -48,8 +55,8 @@ public record BatchByteRange(BatchSource source, int sizeBytes, long baseOffset,
         CUT_BLOCK
     }
 
-    /** Splits a segment into its blocks, or a page into its batches. Returns them in offset order. */
-    static List<BatchByteRange> of(PartitionId partition, SegmentOrPage part) {
+    /** Splits a segment into its blocks, or a page into its references. Returns them in offset order. */
+    public static List<BatchByteRange> of(PartitionId partition, SegmentOrPage part) {
         return part instanceof LogSegment segment ? of(partition, segment) : of((BatchReferencePage) part);
     }
 
@@ -61,18 +68,21 @@ public record BatchByteRange(BatchSource source, int sizeBytes, long baseOffset,
         return ranges;
     }
 
-    static BatchByteRange of(BatchReferenceWithOffset batch) {
+    public static BatchByteRange of(BatchReferenceWithOffset batch) {
         return new BatchByteRange(
                 source(batch.reference()),
                 batch.reference().sizeBytes(),
                 batch.baseOffset(),
                 batch.lastOffset(),
+                batch.reference().records().minTimestampMs(),
                 batch.maxTimestampMs());
     }
 
     private static BatchSource source(BatchReference reference) {
         if (reference instanceof BatchReference.InObject batch) {
-            return new BatchSource.Stored(batch.object().objectKey(), batch.position(), ContentKind.BATCH);
+            boolean isRun = batch instanceof BatchReference.Run run && run.hasSeveralBatches();
+            return new BatchSource.Stored(
+                    batch.object().objectKey(), batch.position(), isRun ? ContentKind.RUN : ContentKind.BATCH);
         }
         return new BatchSource.GeneratedMarker(((BatchReference.Marker) reference).content());
     }
@@ -90,6 +100,7 @@ public record BatchByteRange(BatchSource source, int sizeBytes, long baseOffset,
                     Math.toIntExact(end - block.position()),
                     block.baseOffset(),
                     lastOffset,
+                    block.records().map(RecordSummary::minTimestampMs).orElse(SegmentOrPage.NO_TIMESTAMP),
                     block.maxTimestampMs()));
         }
         return ranges;
@@ -97,7 +108,16 @@ public record BatchByteRange(BatchSource source, int sizeBytes, long baseOffset,
 
     /** Returns whether this range is a block of a segment, or the first part of such a block. */
     public boolean isBlock() {
-        return source instanceof BatchSource.Stored stored && stored.content() != ContentKind.BATCH;
+        return contains(ContentKind.BLOCK) || contains(ContentKind.CUT_BLOCK);
+    }
+
+    /** Returns whether this range is a run of several batches. */
+    public boolean isRun() {
+        return contains(ContentKind.RUN);
+    }
+
+    private boolean contains(ContentKind content) {
+        return source instanceof BatchSource.Stored stored && stored.content() == content;
     }
 
     /** Returns this block truncated to at most {@code maxSizeBytes}. If this is not a block, returns it unchanged. */
@@ -107,7 +127,7 @@ public record BatchByteRange(BatchSource source, int sizeBytes, long baseOffset,
         }
         BatchSource.Stored whole = (BatchSource.Stored) source;
         BatchSource cut = new BatchSource.Stored(whole.objectKey(), whole.position(), ContentKind.CUT_BLOCK);
-        return new BatchByteRange(cut, (int) maxSizeBytes, baseOffset, lastOffset, maxTimestampMs);
+        return new BatchByteRange(cut, (int) maxSizeBytes, baseOffset, lastOffset, minTimestampMs, maxTimestampMs);
     }
 
     /**

@@ -21,7 +21,7 @@ public final class BatchLoader {
     private static final int RANGE_SIZE_BYTES = 1 << 20;
 
     /**
-     * Maximum size of a chunk: a group of batches that are loaded into memory together. A single batch or segment block
+     * Maximum size of a chunk: a group of batches that are loaded into memory together. A single batch, run or segment block
      * is never split, so it may exceed this limit.
      */
     static final int CHUNK_SIZE_BYTES = 8 << 20;
@@ -155,13 +155,49 @@ public final class BatchLoader {
             if (bytes.limit() < position + range.sizeBytes()) {
                 throw damaged(range, "its object ends early");
             }
-            ByteBuffer own = bytes.slice(position, range.sizeBytes());
-            if (range.isBlock()) {
-                addBatches(batches, range, own);
-            } else {
-                batches.add(checked(range, StoredBatch.withOffsetInPlace(range.baseOffset(), own)));
-            }
+            addBatches(batches, range, bytes.slice(position, range.sizeBytes()));
             position += range.sizeBytes();
+        }
+    }
+
+    /**
+     * Splits the bytes of one range into its batches, and checks them like {@link #load}.
+     *
+     * @param bytes the bytes of the range, from the buffer's position to its limit. The real base offsets are written
+     *     into them, and the batches share them.
+     * @throws CorruptBatchException if a batch is damaged, or if the batches do not match the range
+     */
+    public static List<StoredBatch> split(BatchByteRange range, ByteBuffer bytes) {
+        List<StoredBatch> batches = new ArrayList<>();
+        addBatches(batches, List.of(range), bytes.slice());
+        return batches;
+    }
+
+    private static void addBatches(List<StoredBatch> batches, BatchByteRange range, ByteBuffer bytes) {
+        if (range.isBlock()) {
+            addBlock(batches, range, bytes);
+        } else if (range.isRun()) {
+            addRun(batches, range, bytes);
+        } else {
+            batches.add(checked(range, StoredBatch.withOffsetInPlace(range.baseOffset(), bytes)));
+        }
+    }
+
+    /**
+     * Parses a run, and adds its batches to {@code batches}. The offsets of a batch follow from the batches before it.
+     * So one damaged batch fails the whole run, and the batches must add up to the offsets of the reference.
+     */
+    private static void addRun(List<StoredBatch> batches, BatchByteRange range, ByteBuffer run) {
+        long next = range.baseOffset();
+        for (int position = 0; position < run.limit(); ) {
+            StoredBatch batch = StoredBatch.withOffsetInPlace(next, run.slice(position, run.limit() - position))
+                    .verified();
+            batches.add(batch);
+            next = batch.lastOffset() + 1;
+            position += batch.sizeBytes();
+        }
+        if (next - 1 != range.lastOffset()) {
+            throw damaged(range, "its run ends at offset " + (next - 1) + " instead of " + range.lastOffset());
         }
     }
 
@@ -169,7 +205,7 @@ public final class BatchLoader {
      * Parses one block of a segment, and adds its batches to {@code batches}. If only a part of the block was
      * requested, the bytes may end inside a batch. That incomplete batch is ignored.
      */
-    private static void addBatches(List<StoredBatch> batches, BatchByteRange range, ByteBuffer block) {
+    private static void addBlock(List<StoredBatch> batches, BatchByteRange range, ByteBuffer block) {
         boolean isCut = ((BatchSource.Stored) range.source()).content() == BatchByteRange.ContentKind.CUT_BLOCK;
         int position = 0;
         while (position < block.limit()) {

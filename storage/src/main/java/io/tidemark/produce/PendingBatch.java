@@ -172,7 +172,7 @@ final class PendingBatch {
     }
 
     void storedIn(ObjectId object, int position) {
-        reference = Optional.of(new BatchReference.InObject(
+        reference = Optional.of(new BatchReference.SingleBatch(
                 object,
                 content.transactional(),
                 position,

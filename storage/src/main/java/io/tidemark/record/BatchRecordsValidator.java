@@ -39,6 +39,7 @@ final class BatchRecordsValidator {
     private final long nowMs;
     private final Errors errors = new Errors();
     private int index;
+    private long minTimestampMs = Long.MAX_VALUE;
     private long maxTimestampMs = NO_TIMESTAMP;
     private long sizeBytes = SerializedBatch.HEADER_SIZE_BYTES;
 
@@ -64,6 +65,7 @@ final class BatchRecordsValidator {
             errors.add(
                     index, KafkaError.INVALID_RECORD, "the offset delta is " + record.offset() + ", expected " + index);
         }
+        minTimestampMs = Math.min(minTimestampMs, Math.max(NO_TIMESTAMP, timestampMs));
         maxTimestampMs = Math.max(maxTimestampMs, timestampMs);
         sizeBytes += record.sizeInBytes();
         index++;
@@ -120,6 +122,11 @@ final class BatchRecordsValidator {
      */
     long maxTimestampMs() {
         return rules.timestampType() == TimestampType.LOG_APPEND_TIME ? nowMs : maxTimestampMs;
+    }
+
+    /** Returns the smallest timestamp that a consumer will see in the batch, but at least -1. */
+    long minTimestampMs() {
+        return rules.timestampType() == TimestampType.LOG_APPEND_TIME ? nowMs : minTimestampMs;
     }
 
     /** Returns the approximate size that the whole batch has without compression. */

@@ -76,7 +76,7 @@ public final class BatchValidator {
             SerializedBatch stored = checked.changesCodec()
                     ? changeCodec(batch, rules, checked, nowMs, buffers)
                     : correctHeader(batch, rules, checked.maxTimestampMs());
-            return checkSize(stored, rules).map(valid -> prepared(valid, rules, nowMs));
+            return checkSize(stored, rules).map(valid -> prepared(valid, checked, rules, nowMs));
         }
     }
 
@@ -150,11 +150,13 @@ public final class BatchValidator {
         return ResultOrError.of(stored);
     }
 
-    private static ValidatedBatch prepared(SerializedBatch stored, BatchValidationSettings rules, long nowMs) {
+    private static ValidatedBatch prepared(
+            SerializedBatch stored, BatchRecordsValidator checked, BatchValidationSettings rules, long nowMs) {
         boolean isLogAppendTime = rules.timestampType() == TimestampType.LOG_APPEND_TIME;
         return new ValidatedBatch(
                 stored.bytes(),
                 stored.recordCount(),
+                checked.minTimestampMs(),
                 stored.kafka().maxTimestamp(),
                 isLogAppendTime ? Optional.of(nowMs) : Optional.empty(),
                 stored.producer(),

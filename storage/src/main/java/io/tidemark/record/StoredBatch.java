@@ -110,6 +110,26 @@ public final class StoredBatch {
         return batch.kafka().maxTimestamp();
     }
 
+    /** Returns the number of records, as the header states it. A transaction marker has one. */
+    public int recordCount() {
+        return batch.recordCount();
+    }
+
+    /**
+     * Reads all records and returns their smallest timestamp. A negative timestamp counts as -1.
+     *
+     * @throws CorruptBatchException for the same reasons as {@link #records}
+     */
+    public long findMinTimestampMs() {
+        long minMs = maxTimestampMs();
+        try (RecordReader reader = open()) {
+            while (reader.hasNext()) {
+                minMs = Math.min(minMs, reader.nextUpTo(SMALL_RECORD_BYTES).timestamp());
+            }
+        }
+        return Math.max(RecordBatch.NO_TIMESTAMP, minMs);
+    }
+
     public TimestampType timestampType() {
         return batch.kafka().timestampType() == TimestampType.LOG_APPEND_TIME.kafka()
                 ? TimestampType.LOG_APPEND_TIME

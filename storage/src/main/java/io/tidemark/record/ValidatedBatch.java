@@ -8,6 +8,7 @@ import java.util.Optional;
  *
  * @param bytes the record batch (format 2), with the correct maximum timestamp in its header
  * @param recordCount number of records, at least 1. The batch gets the same number of offsets.
+ * @param minTimestampMs the smallest record timestamp; a negative one counts as -1
  * @param maxTimestampMs the largest record timestamp, or -1 if all timestamps are negative
  * @param logAppendTimeMs the time of the append if the topic uses LogAppendTime; otherwise empty
  * @param producer the producer and the sequence of an idempotent batch; empty for other batches
@@ -16,6 +17,7 @@ import java.util.Optional;
 public record ValidatedBatch(
         Bytes bytes,
         int recordCount,
+        long minTimestampMs,
         long maxTimestampMs,
         Optional<Long> logAppendTimeMs,
         Optional<ProducerIdAndSequence> producer,

@@ -67,8 +67,8 @@ final class DamagedContentAuditTest extends AuditTestLog {
         BatchReference.InObject other = (BatchReference.InObject) references.get(3);
         references.set(
                 3,
-                new BatchReference.InObject(
-                        other.object(), other.transactional(), 0, other.sizeBytes(), other.lastOffsetDelta(), 1_042));
+                new BatchReference.SingleBatch(
+                        other.object(), false, 0, other.sizeBytes(), other.lastOffsetDelta(), 1_042));
         items.put(
                 BatchReferencePage.key(partition, MERGED),
                 new BatchReferencePage(MERGED, references).encode(),

@@ -71,10 +71,10 @@ final class BatchReferencePageTest {
 
     @Test
     void storedItemInNewerFormatVersionIsRejected() {
-        assertThatThrownBy(() -> BatchReferencePage.decode(GOLDEN.key(), GOLDEN.with("v", ItemValue.of(3))))
+        assertThatThrownBy(() -> BatchReferencePage.decode(GOLDEN.key(), GOLDEN.with("v", ItemValue.of(4))))
                 .isInstanceOf(UnreadableItemException.class)
                 .hasMessageContaining("page B#00000000000000000042 of P#0f8fad5b-d9cb-469f-a165-70867728950e#17")
-                .hasMessageContaining("layout version 3")
+                .hasMessageContaining("layout version 4")
                 .hasMessageContaining("Run the release that wrote it");
     }
 

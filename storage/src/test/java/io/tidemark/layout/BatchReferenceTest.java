@@ -3,7 +3,7 @@ package io.tidemark.layout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.layout.BatchReference.InObject;
+import io.tidemark.layout.BatchReference.SingleBatch;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.TimestampType;
@@ -16,7 +16,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 final class BatchReferenceTest {
-    static final InObject SMALL = new InObject(
+    static final SingleBatch SMALL = new SingleBatch(
             new ObjectId(StoredItemExample.bytes("018bcfe5687b0102030405060708090a")),
             false,
             0,
@@ -24,7 +24,7 @@ final class BatchReferenceTest {
             0,
             1_700_000_000_100L);
 
-    static final InObject LARGE = new InObject(
+    static final SingleBatch LARGE = new SingleBatch(
             new ObjectId(StoredItemExample.bytes("018bcfe569c8f6f7f8f9fafbfcfdfeff")),
             true,
             300,
@@ -32,7 +32,7 @@ final class BatchReferenceTest {
             999,
             1_700_000_005_456L);
 
-    static final InObject TIMELESS = new InObject(LARGE.object(), false, 20_300, 70, 2, -1);
+    static final SingleBatch TIMELESS = new SingleBatch(LARGE.object(), false, 20_300, 70, 2, -1);
 
     @Test
     void batchReferenceEncodingMatchesGoldenFile() {
@@ -91,7 +91,7 @@ final class BatchReferenceTest {
     void randomBatchReferenceSurvivesEncodingRoundTrip() {
         Random random = new Random(19);
         for (int i = 0; i < 5_000; i++) {
-            BatchReference reference = new InObject(
+            BatchReference reference = new SingleBatch(
                     ObjectId.create(Instant.ofEpochMilli(random.nextLong() >>> 16), random),
                     random.nextBoolean(),
                     random.nextInt() >>> (1 + random.nextInt(30)),
@@ -107,7 +107,7 @@ final class BatchReferenceTest {
     void typicalBatchReferenceHasAtMost30Bytes() {
         ObjectId id = ObjectId.create(Instant.ofEpochMilli(1_790_000_000_000L), new Random(1));
         // A typical batch: 1 MiB, 10,000 records, and stored one hour after its largest timestamp.
-        BatchReference usual = new InObject(id, false, 0, 1 << 20, 9_999, id.timeMs() - 3_600_000);
+        BatchReference usual = new SingleBatch(id, false, 0, 1 << 20, 9_999, id.timeMs() - 3_600_000);
 
         assertThat(usual.packed().size()).isLessThanOrEqualTo(30);
     }
@@ -115,8 +115,8 @@ final class BatchReferenceTest {
     @Test
     void encodedSizeOfLargestBatchReferenceEqualsTheDeclaredMaximum() {
         ObjectId newest = new ObjectId(StoredItemExample.bytes("ffffffffffff00000000000000000000"));
-        BatchReference largest =
-                new InObject(newest, true, Integer.MAX_VALUE, Integer.MAX_VALUE, Integer.MAX_VALUE, Long.MAX_VALUE);
+        BatchReference largest = new BatchReference.Run(
+                newest, true, Integer.MAX_VALUE, Integer.MAX_VALUE, Integer.MAX_VALUE, -1, Long.MAX_VALUE);
 
         assertThat(largest.packed().size()).isEqualTo(BatchReference.MAX_PACKED_SIZE_BYTES);
         assertThat(BatchReference.unpack(largest.packed())).isEqualTo(largest);
@@ -136,7 +136,7 @@ final class BatchReferenceTest {
         for (int size = 1; size < packed.size(); size++) {
             damaged.add(packed.slice(0, size));
         }
-        damaged.add(Bytes.concat(List.of(packed.slice(0, 16), StoredItemExample.bytes("06"), packed.slice(17, 9))));
+        damaged.add(Bytes.concat(List.of(packed.slice(0, 16), StoredItemExample.bytes("08"), packed.slice(17, 9))));
         damaged.add(Bytes.concat(List.of(packed, StoredItemExample.bytes("00"))));
         damaged.add(Bytes.concat(List.of(packed.slice(0, 17), StoredItemExample.bytes("00000000"))));
 
@@ -147,7 +147,7 @@ final class BatchReferenceTest {
         }
     }
 
-    private static InObject reference(int position, int sizeBytes, int lastOffsetDelta) {
-        return new InObject(LARGE.object(), false, position, sizeBytes, lastOffsetDelta, 5);
+    private static SingleBatch reference(int position, int sizeBytes, int lastOffsetDelta) {
+        return new SingleBatch(LARGE.object(), false, position, sizeBytes, lastOffsetDelta, 5);
     }
 }

@@ -21,7 +21,7 @@ final class PartitionHeadTest {
     private static final PartitionId PARTITION =
             new PartitionId(TopicId.parse("0f8fad5b-d9cb-469f-a165-70867728950e"), 17);
     private static final BatchReference TIMELESS =
-            new BatchReference.InObject(LARGE.object(), false, 20_300, 70, 1, -1);
+            new BatchReference.SingleBatch(LARGE.object(), false, 20_300, 70, 1, -1);
     private static final ProducerState ONE_BATCH = new ProducerState((short) 3, 2, 77, List.of(new Batch(2, 1_043)));
     private static final ProducerState THREE_BATCHES = new ProducerState(
             (short) 0, Integer.MAX_VALUE, 255, List.of(new Batch(7, 1_005), new Batch(5, 1_000), new Batch(300, 700)));
@@ -89,9 +89,9 @@ final class PartitionHeadTest {
 
     @Test
     void storedItemInNewerFormatVersionIsRejected() {
-        assertThatThrownBy(() -> PartitionHead.decode(GOLDEN.key(), GOLDEN.with("v", ItemValue.of(3))))
+        assertThatThrownBy(() -> PartitionHead.decode(GOLDEN.key(), GOLDEN.with("v", ItemValue.of(4))))
                 .isInstanceOf(UnreadableItemException.class)
-                .hasMessageContaining("head of P#0f8fad5b-d9cb-469f-a165-70867728950e#17 has layout version 3")
+                .hasMessageContaining("head of P#0f8fad5b-d9cb-469f-a165-70867728950e#17 has layout version 4")
                 .hasMessageContaining("Run the release that wrote it");
     }
 

@@ -102,7 +102,8 @@ final class LogWithStoreCallCounter {
         ObjectId object = ObjectId.create(env.now(), random);
         BatchReferencePage page = new BatchReferencePage(
                 begin(parts),
-                List.of(new BatchReference.InObject(object, false, 0, SIZE_BYTES, OFFSETS_PER_PART - 1, timestampMs)));
+                List.of(new BatchReference.SingleBatch(
+                        object, false, 0, SIZE_BYTES, OFFSETS_PER_PART - 1, timestampMs)));
         plain().put(BatchReferencePage.key(env.partition, page.baseOffset()), page.encode(), List.of());
         sealed(timestampMs);
         return page;

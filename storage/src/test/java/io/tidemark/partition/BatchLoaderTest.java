@@ -52,7 +52,7 @@ final class BatchLoaderTest {
     void batchThatIsShorterThanItsByteRangeIsReportedAsDamaged() {
         Bytes batch = RawBatchBuilder.plain("r", 1);
         BatchSource source = new BatchSource.Stored("object", 0, ContentKind.BATCH);
-        BatchByteRange tooLong = new BatchByteRange(source, batch.size() + 1, 0, 0, 1);
+        BatchByteRange tooLong = new BatchByteRange(source, batch.size() + 1, 0, 0, -1, 1);
         try (EmbeddedStore store = EmbeddedStore.inMemory()) {
             store.objects().putIfAbsent("object", Bytes.concat(List.of(batch, batch)));
 
@@ -78,7 +78,7 @@ final class BatchLoaderTest {
         return new BatchReferencePage(
                 baseOffset,
                 Arrays.stream(sizesBytes)
-                        .<BatchReference>mapToObj(size -> new BatchReference.InObject(object, false, 0, size, 0, 1))
+                        .<BatchReference>mapToObj(size -> new BatchReference.SingleBatch(object, false, 0, size, 0, 1))
                         .toList());
     }
 }

@@ -256,7 +256,7 @@ final class AppendTest {
                         PartitionHead.key(env.topic().partition(0)),
                         ItemUpdate.builder()
                                 .when(ItemFormatVersion.currentCondition())
-                                .set(AttributePath.of("v"), ItemValue.of(ItemFormatVersion.CURRENT + 1))
+                                .set(AttributePath.of("v"), ItemValue.of(ItemFormatVersion.NEWEST + 1))
                                 .build());
 
         assertRefused(produce(env.process(), 0, plain("a", 10)), KafkaError.KAFKA_STORAGE_ERROR);

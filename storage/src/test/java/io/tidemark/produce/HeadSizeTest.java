@@ -23,12 +23,13 @@ final class HeadSizeTest {
     private static final PartitionId PARTITION =
             new PartitionId(TopicId.parse("0f8fad5b-d9cb-469f-a165-70867728950e"), Integer.MAX_VALUE);
     private static final long FAR = Long.MAX_VALUE - AppendDecision.MAX_PRODUCERS;
-    private static final BatchReference.InObject LONGEST = new BatchReference.InObject(
+    private static final BatchReference.InObject LONGEST = new BatchReference.Run(
             new ObjectId(Bytes.wrap(new byte[ObjectId.SIZE_BYTES])),
             true,
             Integer.MAX_VALUE,
             Integer.MAX_VALUE,
             Integer.MAX_VALUE,
+            -1,
             Long.MAX_VALUE);
 
     @Test

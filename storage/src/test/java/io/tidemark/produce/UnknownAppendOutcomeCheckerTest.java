@@ -182,6 +182,6 @@ final class UnknownAppendOutcomeCheckerTest {
     }
 
     private BatchReference.InObject reference(long seed) {
-        return new BatchReference.InObject(ObjectId.create(env.now(), new Random(seed)), false, 0, 70, 0, 9);
+        return new BatchReference.SingleBatch(ObjectId.create(env.now(), new Random(seed)), false, 0, 70, 0, 9);
     }
 }

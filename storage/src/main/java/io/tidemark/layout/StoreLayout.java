@@ -1,0 +1,105 @@
+package io.tidemark.layout;
+
+import io.tidemark.store.AttributePath;
+import io.tidemark.store.ConditionalWriteResult;
+import io.tidemark.store.Item;
+import io.tidemark.store.ItemCondition;
+import io.tidemark.store.ItemKey;
+import io.tidemark.store.ItemStore;
+import io.tidemark.store.ItemValue;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * The layout in which all processes of a store append, like Kafka's {@code metadata.version}. It only rises.
+ * Thread-safe.
+ *
+ * <p>The item has the partition key {@code N} and the sort key {@code layout}. Without the item, processes append in
+ * layout 2, so that they can run beside processes that read nothing newer. Readers never need the item.
+ */
+public final class StoreLayout {
+    /** A process notices after at most this time that the layout was raised. */
+    public static final Duration MAX_AGE = Duration.ofMinutes(1);
+
+    private static final ItemKey KEY = new ItemKey("N", "layout");
+    private static final AttributePath LAYOUT = AttributePath.of("layout");
+
+    private final ItemStore items;
+    private final Clock clock;
+    private volatile boolean isNewest;
+    private volatile Instant nextRead = Instant.MIN;
+
+    public StoreLayout(ItemStore items, Clock clock) {
+        this.items = items;
+        this.clock = clock;
+    }
+
+    /**
+     * Returns whether appends use {@link BatchReference.Run}s. Reads the item at most once per {@link #MAX_AGE}, and
+     * never again after it has named layout 3. Throws like {@link #read}.
+     */
+    public boolean allowsRuns() {
+        if (!isNewest && !clock.instant().isBefore(nextRead)) {
+            read();
+        }
+        return isNewest;
+    }
+
+    /**
+     * Returns the layout that the store names now.
+     *
+     * @throws UnreadableItemException if that layout is newer than this release, or if the item is damaged
+     * @throws io.tidemark.store.StoreUnavailableException if the store does not answer
+     */
+    public long read() {
+        Instant now = clock.instant();
+        long layout = items.get(KEY).map(StoreLayout::decode).orElse(ItemFormatVersion.CURRENT);
+        if (layout == ItemFormatVersion.NEWEST) {
+            isNewest = true;
+        }
+        nextRead = now.plus(MAX_AGE);
+        return layout;
+    }
+
+    /**
+     * Raises the layout to the newest one. Call this only if every process of the store can read that layout. It is
+     * safe to repeat the call. Throws like {@link #read}.
+     *
+     * @return false if the store already had the newest layout
+     */
+    public boolean raise() {
+        boolean raised = putIf(ItemFormatVersion.absentCondition())
+                || (read() < ItemFormatVersion.NEWEST
+                        && putIf(ItemCondition.atMost(LAYOUT, ItemFormatVersion.NEWEST - 1)));
+        isNewest = true;
+        return raised;
+    }
+
+    private boolean putIf(ItemCondition condition) {
+        return items.put(KEY, encode(ItemFormatVersion.NEWEST), List.of(condition))
+                instanceof ConditionalWriteResult.Applied<Item>;
+    }
+
+    public static ItemKey key() {
+        return KEY;
+    }
+
+    public static Item encode(long layout) {
+        return new ItemBuilder().set(LAYOUT, ItemValue.of(layout)).build();
+    }
+
+    /** @throws UnreadableItemException if the item names a layout that is newer than this release, or is damaged */
+    public static long decode(Item item) {
+        AttributeReader attributes = ItemFormatVersion.read("the item that names the layout", item);
+        long layout = attributes.number(LAYOUT);
+        if (layout > ItemFormatVersion.NEWEST) {
+            throw ItemFormatVersion.tooNew("the store", layout, ItemFormatVersion.NEWEST);
+        }
+        if (layout < ItemFormatVersion.CURRENT) {
+            throw attributes.damaged(LAYOUT.attribute(), "at least " + ItemFormatVersion.CURRENT);
+        }
+        return layout;
+    }
+}
