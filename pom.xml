@@ -55,6 +55,7 @@
     <version.metrics-core>2.2.0</version.metrics-core>
     <version.nullaway>0.13.4</version.nullaway>
     <version.palantir-java-format>2.103.0</version.palantir-java-format>
+    <version.picocli>4.7.7</version.picocli>
     <version.powertools>2.9.0</version.powertools>
     <version.prometheus>1.10.0</version.prometheus>
     <version.quarkus>3.33.2</version.quarkus>
@@ -97,6 +98,11 @@
         <groupId>com.yammer.metrics</groupId>
         <artifactId>metrics-core</artifactId>
         <version>${version.metrics-core}</version>
+      </dependency>
+      <dependency>
+        <groupId>info.picocli</groupId>
+        <artifactId>picocli</artifactId>
+        <version>${version.picocli}</version>
       </dependency>
       <dependency>
         <groupId>io.prometheus</groupId>

@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The item store and the object store that a command has opened. They must be closed when the command ends. */
-record ItemAndObjectStores(ObjectStore objects, ItemStore items, Runnable closing) implements AutoCloseable {
+public record ItemAndObjectStores(ObjectStore objects, ItemStore items, Runnable closing) implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ItemAndObjectStores.class);
 
     private static final ItemKey ANY_ITEM = new ItemKey("T", "-");
@@ -27,7 +27,8 @@ record ItemAndObjectStores(ObjectStore objects, ItemStore items, Runnable closin
      *
      * @throws StartupException if the data directory, or the table and the bucket, cannot be used
      */
-    static ItemAndObjectStores open(StorageBackend location, RuntimeEnvironment environment) throws StartupException {
+    public static ItemAndObjectStores open(StorageBackend location, RuntimeEnvironment environment)
+            throws StartupException {
         if (location instanceof StorageBackend.Endpoint endpoint) {
             return onAws(endpoint.settings(), environment);
         }

@@ -3,6 +3,7 @@ package io.tidemark.server;
 import io.tidemark.Tidemark;
 import io.tidemark.TidemarkSettings;
 import io.tidemark.api.ProductionRuntimeEnvironment;
+import io.tidemark.cli.Main;
 import io.tidemark.server.groups.GroupHttpApiAndLagMetric;
 import io.tidemark.server.http.HttpListener;
 import io.tidemark.server.http.HttpRequestDispatcher;
@@ -14,13 +15,10 @@ import io.tidemark.server.lambda.LocalApiGateway;
 import io.tidemark.server.lambda.ScheduledFunctionInvoker;
 import io.tidemark.store.RuntimeEnvironment;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Duration;
-import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -28,10 +26,9 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The command {@code tidemark local}: one process that serves the HTTP API and Kafka clients. */
+/** The server of {@code tidemark local}: it serves the HTTP API and Kafka clients. */
 public final class LocalServer implements AutoCloseable {
-    private static final int STATUS_FAILED = 1;
-    private static final int STATUS_USAGE = 2;
+    private static final int USUAL_KAFKA_PORT = 9092;
 
     /** How long the server waits for running requests before it stops. */
     private static final Duration GRACE = Duration.ofSeconds(10);
@@ -68,57 +65,9 @@ public final class LocalServer implements AutoCloseable {
         this.background = background;
     }
 
+    /** Runs {@code tidemark local}. */
     public static void main(String[] arguments) {
-        int status = run(List.of(arguments));
-        if (status != 0) {
-            System.exit(status);
-        }
-    }
-
-    private static int run(List<String> arguments) {
-        Optional<ServerOptions> options;
-        try {
-            options = ServerOptions.parse(arguments);
-        } catch (IllegalArgumentException e) {
-            System.err.println("tidemark: " + e.getMessage());
-            System.err.print(ServerOptions.USAGE);
-            return STATUS_USAGE;
-        }
-        if (options.isEmpty()) {
-            System.out.print(ServerOptions.USAGE);
-            return 0;
-        }
-        return serve(options.get());
-    }
-
-    private static int serve(ServerOptions options) {
-        LoggingSetup.formatLines();
-        LoggingSetup.setLevel(options.logLevel());
-        try {
-            if (!options.isForThisMachineOnly()) {
-                LOG.warn(
-                        "there are no logins: everybody who can reach {} can read and write all data",
-                        options.access().host());
-            }
-            LocalServer server = start(options);
-            Runtime.getRuntime().addShutdownHook(new Thread(server::close, "stop"));
-            System.out.printf(
-                    Locale.ROOT,
-                    "Tidemark is ready at %s and, for Kafka clients, at %s after %.1f s%n",
-                    server.url(),
-                    server.kafka.bootstrapServers(),
-                    secondsSinceStart());
-            return 0;
-        } catch (StartupException e) {
-            System.err.println("tidemark: " + e.getMessage());
-            return STATUS_FAILED;
-        }
-    }
-
-    /** Returns how long the user has waited. This includes the time in which the start script built the server. */
-    private static double secondsSinceStart() {
-        return Integer.getInteger("tidemark.buildSeconds", 0)
-                + ManagementFactory.getRuntimeMXBean().getUptime() / 1_000.0;
+        Main.forward("local", arguments);
     }
 
     /**
@@ -126,7 +75,7 @@ public final class LocalServer implements AutoCloseable {
      *
      * @throws StartupException if the port or the stores cannot be used
      */
-    static LocalServer start(ServerOptions options) throws StartupException {
+    public static LocalServer start(ServerOptions options) throws StartupException {
         RuntimeEnvironment system = ProductionRuntimeEnvironment.create();
         ItemAndObjectStores stores = ItemAndObjectStores.open(options.location(), system);
         try {
@@ -161,13 +110,12 @@ public final class LocalServer implements AutoCloseable {
         LocalApiGateway gateway = new LocalApiGateway(functions, system.clock(), system.random());
         HttpRequestDispatcher dispatcher = new HttpRequestDispatcher(largeCalls, invoke, gateway);
         HttpListener listener =
-                open("--port", options.port(), () -> HttpListener.open(options.port(), options.access(), dispatcher));
+                open("--port", options.port(), port -> HttpListener.open(port, options.access(), dispatcher));
         try {
-            KafkaServer kafka = open(
-                    "--kafka-port",
-                    options.kafkaPort(),
-                    () -> KafkaServer.start(
-                            new InetSocketAddress(options.access().host(), options.kafkaPort()),
+            KafkaServer kafka = openKafkaPort(
+                    options,
+                    port -> KafkaServer.start(
+                            new InetSocketAddress(options.access().host(), port),
                             tidemark,
                             LocalFunctions.CLUSTER_ID,
                             settings));
@@ -190,12 +138,32 @@ public final class LocalServer implements AutoCloseable {
     /** Opens a port. */
     @FunctionalInterface
     private interface PortOpener<T> {
-        T open() throws IOException;
+        T open(int port) throws IOException;
+    }
+
+    /**
+     * Opens the port for Kafka clients. Takes a free port if the usual one is taken, and the user has named none. With
+     * an advertised address it does not: that address would send the clients to the other process.
+     */
+    private static <T> T openKafkaPort(ServerOptions options, PortOpener<T> opening) throws StartupException {
+        try {
+            return open("--kafka-port", options.kafkaPort().orElse(USUAL_KAFKA_PORT), opening);
+        } catch (StartupException e) {
+            if (options.kafkaPort().isPresent()
+                    || options.advertised().isPresent()
+                    || !(e.getCause() instanceof BindException)) {
+                throw e;
+            }
+            T opened = open("--kafka-port", 0, opening);
+            LOG.warn(
+                    "port {} is taken, so Kafka clients get a free one: choose it with --kafka-port", USUAL_KAFKA_PORT);
+            return opened;
+        }
     }
 
     private static <T> T open(String option, int port, PortOpener<T> opening) throws StartupException {
         try {
-            return opening.open();
+            return opening.open(port);
         } catch (IOException e) {
             throw new StartupException(portProblem(option, port, e), e);
         }
@@ -220,12 +188,12 @@ public final class LocalServer implements AutoCloseable {
     }
 
     /** Returns the URL of the HTTP API. */
-    URI url() {
+    public URI url() {
         return listener.url();
     }
 
     /** Returns the address for Kafka clients. */
-    String kafkaAddress() {
+    public String kafkaAddress() {
         return kafka.bootstrapServers();
     }
 

@@ -6,13 +6,13 @@ import java.util.Optional;
 import java.util.logging.Level;
 
 /** The log levels that a user can choose, and their equivalents in java.util.logging. */
-enum LogLevel {
+public enum LogLevel {
     ERROR,
     WARN,
     INFO,
     DEBUG;
 
-    static Optional<LogLevel> of(String label) {
+    public static Optional<LogLevel> of(String label) {
         return Arrays.stream(values())
                 .filter(level -> level.name().toLowerCase(Locale.ROOT).equals(label))
                 .findFirst();

@@ -4,7 +4,7 @@ import java.util.logging.Handler;
 import java.util.logging.Logger;
 
 /** Configures the log that commands write to standard error. */
-final class LoggingSetup {
+public final class LoggingSetup {
     private static final Logger ROOT = Logger.getLogger("");
 
     /** Strong reference to the logger. If the logger were garbage-collected, its log level would be lost. */
@@ -13,7 +13,7 @@ final class LoggingSetup {
     private LoggingSetup() {}
 
     /** Sets the log level of Tidemark's own classes. Libraries stay limited to warnings and errors. */
-    static void setLevel(LogLevel level) {
+    public static void setLevel(LogLevel level) {
         for (Handler handler : ROOT.getHandlers()) {
             handler.setLevel(level.level());
         }
@@ -22,7 +22,7 @@ final class LoggingSetup {
     }
 
     /** Sets the format of log lines. Must be called before the first line is logged. */
-    static void formatLines() {
+    public static void formatLines() {
         System.setProperty("java.util.logging.SimpleFormatter.format", "%1$tFT%1$tT.%1$tL%1$tz %4$s %3$s %5$s%6$s%n");
     }
 }

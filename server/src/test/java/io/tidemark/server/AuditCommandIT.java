@@ -2,9 +2,8 @@ package io.tidemark.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.ByteArrayOutputStream;
+import io.tidemark.cli.CommandResult;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,8 +26,6 @@ class AuditCommandIT {
     private Path directory;
 
     private Path data;
-
-    private record AuditOutput(int status, String out, String err) {}
 
     /**
      * Creates two topics, each with one record. The record's value repeats the topic name, so tests can find the
@@ -66,15 +63,15 @@ class AuditCommandIT {
 
     @Test
     void auditOfIntactDataExitsWithStatus0() {
-        assertThat(audit("--data", data.toString())).isEqualTo(new AuditOutput(0, INTACT, ""));
-        assertThat(audit("--data", data.toString(), "--deep")).isEqualTo(new AuditOutput(0, INTACT, ""));
+        assertThat(audit("--data", data.toString())).isEqualTo(new CommandResult(0, INTACT, ""));
+        assertThat(audit("--data", data.toString(), "--deep")).isEqualTo(new CommandResult(0, INTACT, ""));
     }
 
     @Test
     void auditReportsMissingObjectAndSaysWhatToDo() throws Exception {
         Files.delete(objectOf("orders"));
 
-        AuditOutput ended = audit("--data", data.toString());
+        CommandResult ended = audit("--data", data.toString());
 
         assertThat(ended.status()).isEqualTo(1);
         assertThat(ended.out())
@@ -93,7 +90,7 @@ class AuditCommandIT {
         Files.write(object, content);
 
         assertThat(audit("--data", data.toString()).status()).isZero();
-        AuditOutput deep = audit("--data", data.toString(), "--deep");
+        CommandResult deep = audit("--data", data.toString(), "--deep");
         assertThat(deep.status()).isEqualTo(1);
         assertThat(deep.out()).startsWith("BATCH_IS_VALID").contains("\n  - payments-0 offset 0: ");
 
@@ -106,15 +103,14 @@ class AuditCommandIT {
     void auditThatCannotRunExitsWithStatus2() throws Exception {
         Path missing = directory.resolve("missing");
         assertThat(audit("--data", missing.toString()))
-                .isEqualTo(
-                        new AuditOutput(2, "", "tidemark: not audited: there is no data directory " + missing + "\n"));
+                .isEqualTo(new CommandResult(
+                        2, "", "tidemark: not audited: there is no data directory " + missing + "\n"));
         assertThat(missing).doesNotExist();
 
         assertThat(audit("--data", data.toString(), "--topic", "returns"))
-                .isEqualTo(new AuditOutput(2, "", "tidemark: not audited: there is no topic returns\n"));
+                .isEqualTo(new CommandResult(2, "", "tidemark: not audited: there is no topic returns\n"));
         assertThat(audit("--depth").err()).startsWith("tidemark: unknown option --depth\nusage: tidemark audit");
         assertThat(audit("--depth").status()).isEqualTo(2);
-        assertThat(audit("--help")).isEqualTo(new AuditOutput(0, AuditOptions.USAGE, ""));
     }
 
     @Test
@@ -124,7 +120,7 @@ class AuditCommandIT {
             HttpApiClient api = new HttpApiClient(server.url());
 
             assertThat(audit("--data", data.toString()))
-                    .isEqualTo(new AuditOutput(
+                    .isEqualTo(new CommandResult(
                             2,
                             "",
                             "tidemark: not audited: data directory " + data.toRealPath()
@@ -150,13 +146,7 @@ class AuditCommandIT {
         throw new AssertionError("no object of " + topic);
     }
 
-    private static AuditOutput audit(String... arguments) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        ByteArrayOutputStream err = new ByteArrayOutputStream();
-        int status = AuditCommand.run(
-                List.of(arguments),
-                new PrintStream(out, true, StandardCharsets.UTF_8),
-                new PrintStream(err, true, StandardCharsets.UTF_8));
-        return new AuditOutput(status, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
+    private static CommandResult audit(String... arguments) {
+        return CommandResult.of("audit", arguments);
     }
 }

@@ -3,13 +3,17 @@ package io.tidemark.server;
 import static org.assertj.core.api.Assertions.as;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.cli.CommandResult;
 import io.tidemark.server.http.RawHttpClient;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -64,6 +68,30 @@ class LocalServerIT {
     }
 
     @Test
+    void takenUsualKafkaPortGivesAWarningAndAFreePortUnlessTheUserNamedIt() throws Exception {
+        try (ServerSocket usual = new ServerSocket()) {
+            try {
+                usual.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 9092));
+            } catch (BindException e) {
+                // Another process has taken the port, which serves as well.
+            }
+            try (ServerProcess server = ServerProcess.start("--port", "0", "--in-memory")) {
+                String address = server.line().orElseThrow().replaceFirst(".* clients, at (\\S+) .*", "$1");
+
+                assertThat(address).startsWith("127.0.0.1:").doesNotEndWith(":9092");
+                assertThat(server.errors()).hasLineCount(1).contains("WARNING", "port 9092 is taken", "--kafka-port");
+                try (Admin admin = Admin.create(Map.of("bootstrap.servers", address))) {
+                    assertThat(admin.describeCluster().nodes().get())
+                            .extracting(node -> node.host() + ":" + node.port())
+                            .containsExactly(address);
+                }
+            }
+            assertStartFails("port 9092 is taken", "--port", "0", "--in-memory", "--kafka-port", "9092");
+            assertStartFails("port 9092 is taken", "--port", "0", "--in-memory", "--advertise", "localhost:9092");
+        }
+    }
+
+    @Test
     void serverReportsMissingAwsCredentialsInOneLine() throws Exception {
         String[] options = {
             "--port", "0", "--kafka-port", "0", "--endpoint", "http://127.0.0.1:1", "--table", "t", "--bucket", "b"
@@ -95,7 +123,8 @@ class LocalServerIT {
     @Test
     void serverPrintsUsageForHelpOrUnknownOption() throws Exception {
         try (ServerProcess help = ServerProcess.start("--help")) {
-            for (String expected : ServerOptions.USAGE.lines().toList()) {
+            for (String expected :
+                    CommandResult.of("local", "--help").out().lines().toList()) {
                 assertThat(help.line()).contains(expected);
             }
             assertThat(help.line()).isEmpty();

@@ -1,18 +1,22 @@
 package io.tidemark.server.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.contentOf;
 
 import io.tidemark.server.ServerProcess;
 import io.tidemark.server.http.RawHttpClient;
+import io.tidemark.store.ConditionWaiter;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import javax.xml.xpath.XPathFactory;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.xml.sax.InputSource;
 
 /**
  * Tests the start script {@code tidemark}. It must find its own directory and Java, and must compile the server if
@@ -21,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 class StartScriptIT {
     private static final Path SCRIPT =
             Path.of("..", "tidemark").toAbsolutePath().normalize();
+    private static final String JAVA = System.getProperty("java.home");
     private static final Path BUILT = Path.of("target", "local");
 
     @TempDir
@@ -31,13 +36,12 @@ class StartScriptIT {
     /** Runs the script once to compile the server, so that no test has to wait for the build. */
     @BeforeAll
     static void scriptRunsTheServer(@TempDir Path elsewhere) throws Exception {
-        ScriptResult ended =
-                run(List.of(SCRIPT.toString(), "local", "--help"), elsewhere, System.getProperty("java.home"));
+        ScriptResult ended = run(List.of(SCRIPT.toString(), "local", "--help"), elsewhere, JAVA);
 
         assertThat(ended.status()).as(ended.out()).isZero();
         assertThat(ended.out()).contains("usage: tidemark local");
 
-        ScriptResult audit = run(List.of(SCRIPT.toString(), "audit"), elsewhere, System.getProperty("java.home"));
+        ScriptResult audit = run(List.of(SCRIPT.toString(), "audit"), elsewhere, JAVA);
 
         assertThat(audit)
                 .isEqualTo(new ScriptResult(2, "tidemark: not audited: there is no data directory .tidemark\n"));
@@ -50,10 +54,10 @@ class StartScriptIT {
 
     @Test
     void startScriptWithoutCommandPrintsItsUsage() throws Exception {
-        assertThat(run(List.of(SCRIPT.toString()), "").out()).startsWith("usage: tidemark COMMAND");
-        assertThat(run(List.of(SCRIPT.toString()), "").status()).isEqualTo(2);
-        assertThat(run(List.of(SCRIPT.toString(), "--help"), "").status()).isZero();
-        assertThat(run(List.of(SCRIPT.toString(), "remote"), ""))
+        assertThat(run(List.of(SCRIPT.toString()), JAVA).out()).startsWith("usage: tidemark COMMAND");
+        assertThat(run(List.of(SCRIPT.toString()), JAVA).status()).isEqualTo(2);
+        assertThat(run(List.of(SCRIPT.toString(), "--help"), JAVA).status()).isZero();
+        assertThat(run(List.of(SCRIPT.toString(), "remote"), JAVA))
                 .satisfies(ended -> assertThat(ended.status()).isEqualTo(2))
                 .satisfies(ended -> assertThat(ended.out()).startsWith("tidemark: unknown command remote\nusage:"));
     }
@@ -70,7 +74,7 @@ class StartScriptIT {
         assertThat(link).isSymbolicLink();
         assertThat(ended.out().lines())
                 .startsWith("in " + directory.toRealPath())
-                .endsWith("[io.tidemark.server.LocalServer]", "[--data]", "[my data]")
+                .endsWith("[io.tidemark.cli.Main]", "[local]", "[--data]", "[my data]")
                 .contains("[" + BUILT.toRealPath() + "/server.jar:" + BUILT.toRealPath() + "/lib/*]");
     }
 
@@ -92,15 +96,7 @@ class StartScriptIT {
 
     @Test
     void nextStartRecompilesIfSourceChangedDuringTheBuild() throws Exception {
-        Path root = Files.createDirectory(directory.resolve("my clone"));
-        for (String module : List.of("storage", "api", "functions", "server")) {
-            Files.createDirectories(root.resolve(module).resolve("src/main/java"));
-        }
-        Files.createDirectories(root.resolve("server/src/main/resources"));
-        Files.createFile(root.resolve("pom.xml"));
-        Files.createFile(root.resolve("server/libraries.xml"));
-        Path script = Files.copy(SCRIPT, root.resolve("tidemark"), StandardCopyOption.COPY_ATTRIBUTES);
-        executable(root.resolve("mvnw"), "echo BUILD SUCCESS");
+        Path script = fakeClone();
         String editing = java("17.0.1", compiler("sleep 1; touch storage/src/main/java/Source.java; sleep 1"))
                 .toString();
         String idle = java("17.0.1", compiler("true")).toString();
@@ -112,6 +108,46 @@ class StartScriptIT {
                 .doesNotContain("getting the libraries")
                 .contains("compiling the server", "served");
         assertThat(run(List.of(script.toString(), "local"), idle).out()).isEqualTo("served\n");
+    }
+
+    @Test
+    void secondCommandWaitsForTheBuildOfTheFirstAndUsesIt() throws Exception {
+        Path script = fakeClone();
+        Path java = java("17.0.1", compiler("until [ -f finish ]; do sleep 0.1; done"));
+        try {
+            Path first = startInBackground(script, java, "compiling the server");
+            Path second = startInBackground(script, java, "waiting for the build of another command");
+
+            Files.createFile(script.resolveSibling("finish"));
+
+            awaitText(first, "served");
+            awaitText(second, "served");
+            assertThat(second).content().doesNotContain("getting the libraries", "compiling");
+        } finally {
+            Files.writeString(script.resolveSibling("finish"), "");
+        }
+    }
+
+    @Test
+    void buildThatWasKilledDoesNotBlockTheNext() throws Exception {
+        Path script = fakeClone();
+        String killing = java("17.0.1", compiler("kill -9 $PPID")).toString();
+        String idle = java("17.0.1", compiler("true")).toString();
+
+        assertThat(run(List.of(script.toString(), "local"), killing).status()).isEqualTo(1);
+        assertThat(run(List.of(script.toString(), "local"), idle).out())
+                .contains("compiling the server", "served")
+                .doesNotContain("waiting");
+    }
+
+    @Test
+    void versionIsThatOfThePom() throws Exception {
+        String version = XPathFactory.newInstance()
+                .newXPath()
+                .evaluate("/*/*[local-name()='version']", new InputSource("../pom.xml"));
+
+        assertThat(run(List.of(SCRIPT.toString(), "--version"), JAVA))
+                .isEqualTo(new ScriptResult(0, "tidemark " + version + "\n"));
     }
 
     @Test
@@ -165,6 +201,34 @@ class StartScriptIT {
         assertThat(ended.status()).isEqualTo(1);
         assertThat(ended.out())
                 .endsWith("no route to host\ntidemark: Maven cannot get the libraries; its messages are above\n");
+    }
+
+    /** Starts the script, and waits until it prints the text. Returns the file with its output. */
+    private Path startInBackground(Path script, Path javaHome, String text) throws Exception {
+        Path out = Files.createTempFile(directory, "script", ".out");
+        ProcessBuilder builder = new ProcessBuilder(script.toString(), "local");
+        builder.environment().put("JAVA_HOME", javaHome.toString());
+        builder.redirectErrorStream(true).redirectOutput(out.toFile()).start();
+        awaitText(out, text);
+        return out;
+    }
+
+    private static void awaitText(Path file, String text) throws Exception {
+        ConditionWaiter.holds(text, () -> contentOf(file.toFile()).contains(text));
+    }
+
+    /** Creates a clone without sources, whose Maven does nothing. Returns its start script. */
+    private Path fakeClone() throws IOException {
+        Path root = Files.createDirectory(directory.resolve("my clone"));
+        for (String module : List.of("storage", "api", "functions", "server")) {
+            Files.createDirectories(root.resolve(module).resolve("src/main/java"));
+        }
+        Files.createDirectories(root.resolve("server/src/main/resources"));
+        Files.createFile(root.resolve("pom.xml"));
+        Files.createFile(root.resolve("server/libraries.xml"));
+        Path script = Files.copy(SCRIPT, root.resolve("tidemark"), StandardCopyOption.COPY_ATTRIBUTES);
+        executable(root.resolve("mvnw"), "echo BUILD SUCCESS");
+        return script;
     }
 
     /** Returns shell code for a fake {@code java}. When asked to compile, it runs {@code commands} instead. */

@@ -1,23 +1,24 @@
-package io.tidemark.server;
+package io.tidemark.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.tidemark.audit.AuditScope;
+import io.tidemark.server.StorageBackend;
 import io.tidemark.topic.TopicName;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-class AuditOptionsTest {
+class AuditCommandTest {
+    private record AuditOptions(StorageBackend location, AuditScope scope) {}
+
     @Test
     void auditWithoutArgumentsChecksTheDefaultDirectory() {
         assertThat(parse())
-                .contains(new AuditOptions(
+                .isEqualTo(new AuditOptions(
                         new StorageBackend.Directory(Path.of(".tidemark")), new AuditScope(false, Duration.ofDays(2))));
     }
 
@@ -33,7 +34,7 @@ class AuditOptionsTest {
                         "payments",
                         "--garbage-days",
                         "3"))
-                .contains(new AuditOptions(
+                .isEqualTo(new AuditOptions(
                         new StorageBackend.Directory(Path.of("some dir")),
                         new AuditScope(
                                 true, Duration.ofDays(3), Set.of(new TopicName("orders"), new TopicName("payments")))));
@@ -42,16 +43,11 @@ class AuditOptionsTest {
     @Test
     void tableAndBucketOptionsAreParsedWithOrWithoutEndpoint() {
         assertThat(parse("--table", "t", "--bucket", "b"))
-                .contains(new AuditOptions(new StorageBackend.Aws("t", "b", Optional.empty()), AuditScope.quick()));
+                .isEqualTo(new AuditOptions(new StorageBackend.Aws("t", "b", Optional.empty()), AuditScope.quick()));
         assertThat(parse("--endpoint", "http://127.0.0.1:4566", "--table", "t", "--bucket", "b"))
-                .contains(new AuditOptions(
+                .isEqualTo(new AuditOptions(
                         new StorageBackend.Endpoint(URI.create("http://127.0.0.1:4566"), "t", "b", Optional.empty()),
                         AuditScope.quick()));
-    }
-
-    @Test
-    void helpOptionIgnoresAllOtherArguments() {
-        assertThat(parse("--nonsense", "--help")).isEmpty();
     }
 
     @Test
@@ -69,11 +65,12 @@ class AuditOptionsTest {
                 "--table and --bucket must be given together", "--endpoint", "http://127.0.0.1:4566", "--bucket", "b");
     }
 
-    private static Optional<AuditOptions> parse(String... arguments) {
-        return AuditOptions.parse(List.of(arguments));
+    private static AuditOptions parse(String... arguments) {
+        AuditCommand command = CommandResult.parse("audit", arguments);
+        return new AuditOptions(command.storage.location(), command.scope());
     }
 
     private static void assertRejected(String reason, String... arguments) {
-        assertThatIllegalArgumentException().isThrownBy(() -> parse(arguments)).withMessage(reason);
+        CommandResult.assertRejected(reason, "audit", arguments);
     }
 }

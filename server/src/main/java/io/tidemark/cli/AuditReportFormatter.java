@@ -1,4 +1,4 @@
-package io.tidemark.server;
+package io.tidemark.cli;
 
 import io.tidemark.audit.AuditFinding;
 import io.tidemark.audit.AuditReport;

@@ -1,9 +1,11 @@
-package io.tidemark.server;
+package io.tidemark.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.server.LogLevel;
+import io.tidemark.server.ServerOptions;
+import io.tidemark.server.StorageBackend;
 import io.tidemark.server.http.HttpAccessSettings;
 import io.tidemark.server.kafka.admin.BrokerSettings;
 import java.net.InetSocketAddress;
@@ -13,16 +15,17 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-class ServerOptionsTest {
+class LocalCommandTest {
     @Test
     void serverWithoutArgumentsUsesDefaultOptions() {
         assertThat(parse())
-                .contains(new ServerOptions(
+                .isEqualTo(new ServerOptions(
                         8080,
-                        9092,
+                        OptionalInt.empty(),
                         new StorageBackend.Directory(Path.of(".tidemark")),
                         Optional.empty(),
                         Duration.ofMinutes(15),
@@ -35,12 +38,12 @@ class ServerOptionsTest {
     void advertiseOptionIsAcceptedWithAwsOrLocalStorage() {
         InetSocketAddress address = InetSocketAddress.createUnresolved("10.0.0.5", 9092);
         assertThat(parse("--table", "t", "--bucket", "b", "--advertise", "10.0.0.5:9092", "--host", "0.0.0.0"))
-                .map(options -> options.brokerSettings().advertised())
-                .contains(Optional.of(address));
+                .extracting(options -> options.brokerSettings().advertised())
+                .isEqualTo(Optional.of(address));
 
         assertThat(parse("--advertise", "10.0.0.5:9092", "--host", "0.0.0.0"))
-                .map(ServerOptions::brokerSettings)
-                .contains(new BrokerSettings(true, Duration.ofMinutes(15), Map.of(), true, Optional.of(address)));
+                .extracting(ServerOptions::brokerSettings)
+                .isEqualTo(new BrokerSettings(true, Duration.ofMinutes(15), Map.of(), true, Optional.of(address)));
         assertThatThrownBy(() -> parse("--table", "t", "--bucket", "b", "--advertise", "10.0.0.5:9092"))
                 .hasMessageContaining("--advertise 10.0.0.5 is an address for other machines. Add --host 0.0.0.0");
         for (String wrong : List.of("10.0.0.5", ":9092", "host:0", "host:port")) {
@@ -52,7 +55,7 @@ class ServerOptionsTest {
     @Test
     void serverOptionsAreAcceptedInAnyOrder() {
         assertThat(parse("--log-level", "debug", "--data", "some dir", "--port", "17"))
-                .contains(ServerOptions.DEFAULT
+                .isEqualTo(ServerOptions.DEFAULT
                         .withPort(17)
                         .withLocation(new StorageBackend.Directory(Path.of("some dir")))
                         .withLogLevel(LogLevel.DEBUG));
@@ -60,23 +63,21 @@ class ServerOptionsTest {
 
     @Test
     void storageOptionsSelectMemoryAwsOrAnEmulator() {
-        assertThat(parse("--in-memory")).contains(ServerOptions.DEFAULT.withLocation(new StorageBackend.Memory()));
+        assertThat(parse("--in-memory")).isEqualTo(ServerOptions.DEFAULT.withLocation(new StorageBackend.Memory()));
         ServerOptions onAws = ServerOptions.DEFAULT.withLocation(new StorageBackend.Aws("t", "b", Optional.empty()));
-        assertThat(parse("--table", "t", "--bucket", "b")).contains(onAws.withMaintenanceInterval(Optional.empty()));
+        assertThat(parse("--table", "t", "--bucket", "b")).isEqualTo(onAws.withMaintenanceInterval(Optional.empty()));
         assertThat(parse("--table", "t", "--bucket", "b", "--maintenance-interval", "30"))
-                .contains(onAws);
+                .isEqualTo(onAws);
         assertThat(parse("--endpoint", "http://127.0.0.1:4566", "--table", "t", "--bucket", "b"))
-                .contains(ServerOptions.DEFAULT.withLocation(
+                .isEqualTo(ServerOptions.DEFAULT.withLocation(
                         new StorageBackend.Endpoint(URI.create("http://127.0.0.1:4566"), "t", "b", Optional.empty())));
     }
 
     @Test
     void regionOptionAppliesToAwsAndToEmulators() {
-        ServerOptions aws =
-                parse("--table", "t", "--bucket", "b", "--region", "eu-north-1").orElseThrow();
-        ServerOptions emulator = parse(
-                        "--table", "t", "--bucket", "b", "--region", "eu-north-1", "--endpoint", "http://x")
-                .orElseThrow();
+        ServerOptions aws = parse("--table", "t", "--bucket", "b", "--region", "eu-north-1");
+        ServerOptions emulator =
+                parse("--table", "t", "--bucket", "b", "--region", "eu-north-1", "--endpoint", "http://x");
 
         assertThat(((StorageBackend.Aws) aws.location()).settings().region()).contains("eu-north-1");
         assertThat(((StorageBackend.Endpoint) emulator.location()).settings().region())
@@ -87,9 +88,9 @@ class ServerOptionsTest {
     @Test
     void maintenanceIntervalIsANumberOfSecondsOrOff() {
         assertThat(parse("--maintenance-interval", "1"))
-                .contains(ServerOptions.DEFAULT.withMaintenanceInterval(Optional.of(Duration.ofSeconds(1))));
+                .isEqualTo(ServerOptions.DEFAULT.withMaintenanceInterval(Optional.of(Duration.ofSeconds(1))));
         assertThat(parse("--maintenance-interval", "off"))
-                .contains(ServerOptions.DEFAULT.withMaintenanceInterval(Optional.empty()));
+                .isEqualTo(ServerOptions.DEFAULT.withMaintenanceInterval(Optional.empty()));
         String expected = " is neither off nor a number of seconds of 1 or more";
         assertRejected("--maintenance-interval 0" + expected, "--maintenance-interval", "0");
         assertRejected("--maintenance-interval soon" + expected, "--maintenance-interval", "soon");
@@ -97,8 +98,8 @@ class ServerOptionsTest {
 
     @Test
     void kafkaOptionsSetPortAndMaxTransactionTimeout() {
-        assertThat(parse("--kafka-port", "19092")).contains(ServerOptions.DEFAULT.withKafkaPort(19_092));
-        assertThat(parse("--max-transaction-timeout", "3600").orElseThrow().brokerSettings())
+        assertThat(parse("--kafka-port", "19092")).isEqualTo(ServerOptions.DEFAULT.withKafkaPort(19_092));
+        assertThat(parse("--max-transaction-timeout", "3600").brokerSettings())
                 .isEqualTo(new BrokerSettings(true, Duration.ofHours(1), Map.of()));
         assertRejected(
                 "--max-transaction-timeout 0 is not a number from 1 to 2000000", "--max-transaction-timeout", "0");
@@ -106,33 +107,35 @@ class ServerOptionsTest {
 
     @Test
     void topicsAreCreatedAutomaticallyExceptOnAws() {
-        assertThat(parse("--in-memory").orElseThrow().brokerSettings().createsTopics())
-                .isTrue();
-        assertThat(parse("--table", "t", "--bucket", "b")
-                        .orElseThrow()
-                        .brokerSettings()
-                        .createsTopics())
+        assertThat(parse("--in-memory").brokerSettings().createsTopics()).isTrue();
+        assertThat(parse("--table", "t", "--bucket", "b").brokerSettings().createsTopics())
                 .isFalse();
     }
 
     @Test
     void httpAccessOptionsAreParsed() {
         assertThat(parse("--host", "0.0.0.0", "--allow-host", "a", "--allow-origin", "https://b", "--allow-host", "c"))
-                .contains(ServerOptions.DEFAULT.withAccess(
+                .isEqualTo(ServerOptions.DEFAULT.withAccess(
                         new HttpAccessSettings("0.0.0.0", Set.of("a", "c"), Set.of("https://b"))));
         assertRejected("--allow-origin b.com is not an origin such as https://example.com", "--allow-origin", "b.com");
     }
 
     @Test
-    void helpOptionIgnoresAllOtherArguments() {
-        assertThat(parse("--nonsense", "--help")).isEmpty();
-        assertThat(parse("-h")).isEmpty();
+    void valueCanFollowAnEqualsSignAndTheLastOneCounts() {
+        assertThat(parse("--port", "1", "--port=8081")).isEqualTo(ServerOptions.DEFAULT.withPort(8081));
+    }
+
+    @Test
+    void valueIsTakenAsItIs() {
+        for (String name : List.of("@pom.xml", "-here", "--port", "audit", "a=b", "${user.home}")) {
+            assertThat(parse("--data", name).location()).isEqualTo(new StorageBackend.Directory(Path.of(name)));
+        }
     }
 
     @Test
     void portMustBeANumberFrom0To65535() {
-        assertThat(parse("--port", "65535")).contains(ServerOptions.DEFAULT.withPort(65_535));
-        assertThat(parse("--port", "0")).contains(ServerOptions.DEFAULT.withPort(0));
+        assertThat(parse("--port", "65535")).isEqualTo(ServerOptions.DEFAULT.withPort(65_535));
+        assertThat(parse("--port", "0")).isEqualTo(ServerOptions.DEFAULT.withPort(0));
         assertRejected("--port 65536 is not a number from 0 to 65535", "--port", "65536");
         assertRejected("--port -1 is not a number from 0 to 65535", "--port", "-1");
         assertRejected("--port x is not a number from 0 to 65535", "--port", "x");
@@ -143,6 +146,7 @@ class ServerOptionsTest {
         assertRejected("unknown option --endpoints", "--endpoints", "http://x");
         assertRejected("unknown option 8080", "8080");
         assertRejected("--port needs a value", "--port");
+        assertRejected("--port needs a value", "--port=");
         assertRejected("--data needs a value", "--data", "");
         assertRejected("--log-level loud is not error, warn, info or debug", "--log-level", "loud");
     }
@@ -163,11 +167,11 @@ class ServerOptionsTest {
         assertRejected("--data cannot be combined with --in-memory", "--in-memory", "--data", "x");
     }
 
-    private static Optional<ServerOptions> parse(String... arguments) {
-        return ServerOptions.parse(List.of(arguments));
+    private static ServerOptions parse(String... arguments) {
+        return CommandResult.<LocalCommand>parse("local", arguments).options();
     }
 
     private static void assertRejected(String reason, String... arguments) {
-        assertThatIllegalArgumentException().isThrownBy(() -> parse(arguments)).withMessage(reason);
+        CommandResult.assertRejected(reason, "local", arguments);
     }
 }

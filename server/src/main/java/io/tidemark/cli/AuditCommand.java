@@ -1,0 +1,120 @@
+package io.tidemark.cli;
+
+import io.tidemark.api.ProductionRuntimeEnvironment;
+import io.tidemark.audit.AuditReport;
+import io.tidemark.audit.AuditScope;
+import io.tidemark.audit.DataIntegrityAudit;
+import io.tidemark.server.ItemAndObjectStores;
+import io.tidemark.server.LogLevel;
+import io.tidemark.server.LoggingSetup;
+import io.tidemark.server.StartupException;
+import io.tidemark.server.StorageBackend;
+import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.store.embedded.EmbeddedStore;
+import io.tidemark.topic.TopicName;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** The command {@code tidemark audit}: checks the stored data and prints what is wrong. */
+@Command(
+        name = "audit",
+        description = "check the stored data for errors, and change nothing",
+        footer = "Exit status: 0 if no errors were found, 1 if errors were found, 2 if the check failed.")
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+final class AuditCommand implements Callable<Integer> {
+    private static final int STATUS_ERRORS_FOUND = 1;
+    private static final int STATUS_CHECK_FAILED = 2;
+
+    @Spec
+    CommandSpec spec;
+
+    @Mixin
+    StorageOptions storage;
+
+    @Option(
+            names = "--deep",
+            description = "read every byte of every batch; otherwise only check that its object exists")
+    boolean deep;
+
+    @Option(names = "--topic", paramLabel = "TOPIC", description = "check only this topic; may be repeated")
+    List<String> topics = new ArrayList<>();
+
+    @Option(
+            names = "--garbage-days",
+            paramLabel = "N",
+            converter = Days.class,
+            description = "report orphan objects older than N days if no sweep has started in that time (default 2)")
+    Optional<Integer> garbageDays = Optional.empty();
+
+    /**
+     * Checks the data, prints the report and returns the exit status. If the check cannot be completed, prints one line
+     * with the reason instead.
+     */
+    @Override
+    public Integer call() {
+        AuditScope scope = scope();
+        StorageBackend location = storage.location();
+        LoggingSetup.formatLines();
+        LoggingSetup.setLevel(LogLevel.ERROR);
+        try {
+            AuditReport report = audit(location, scope);
+            spec.commandLine().getOut().print(AuditReportFormatter.of(report));
+            return report.findings().isEmpty() ? ExitCode.OK : STATUS_ERRORS_FOUND;
+        } catch (StartupException | RuntimeException e) {
+            spec.commandLine()
+                    .getErr()
+                    .println("tidemark: not audited: "
+                            + Optional.ofNullable(e.getMessage()).orElse(e.toString()));
+            return STATUS_CHECK_FAILED;
+        }
+    }
+
+    AuditScope scope() {
+        try {
+            return new AuditScope(
+                    deep,
+                    garbageDays.map(Duration::ofDays).orElse(AuditScope.DEFAULT_MAX_ORPHAN_AGE),
+                    topics.stream().map(TopicName::new).collect(Collectors.toSet()));
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(spec.commandLine(), e.getMessage(), e);
+        }
+    }
+
+    private static AuditReport audit(StorageBackend location, AuditScope scope) throws StartupException {
+        if (location instanceof StorageBackend.Directory directory) {
+            checkExists(directory.path());
+        }
+        RuntimeEnvironment environment = ProductionRuntimeEnvironment.create();
+        try (ItemAndObjectStores stores = ItemAndObjectStores.open(location, environment)) {
+            return new DataIntegrityAudit(stores.objects(), stores.items(), environment.clock()).run(scope);
+        }
+    }
+
+    /**
+     * Throws an exception if the data directory does not exist. Without this check, opening the store would create an
+     * empty one.
+     */
+    private static void checkExists(Path directory) throws StartupException {
+        if (!EmbeddedStore.isIn(directory)) {
+            throw new StartupException("there is no data directory " + directory);
+        }
+    }
+
+    static final class Days extends NumberInRange {
+        Days() {
+            super(1, 365);
+        }
+    }
+}

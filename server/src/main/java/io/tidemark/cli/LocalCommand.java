@@ -1,0 +1,238 @@
+package io.tidemark.cli;
+
+import io.tidemark.server.LocalServer;
+import io.tidemark.server.LogLevel;
+import io.tidemark.server.LoggingSetup;
+import io.tidemark.server.ServerOptions;
+import io.tidemark.server.StartupException;
+import io.tidemark.server.StorageBackend;
+import io.tidemark.server.http.HttpAccessSettings;
+import java.lang.management.ManagementFactory;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
+
+/** The command {@code tidemark local}: starts the server. The defaults are in {@link ServerOptions#DEFAULT}. */
+@Command(
+        name = "local",
+        aliases = "server",
+        description = "serve the web page, the HTTP API and Kafka clients",
+        footer = "When the server is ready, it prints one line with both addresses. Stop it with SIGTERM or Ctrl-C.")
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+final class LocalCommand implements Callable<Integer> {
+    private static final int MAX_PORT = 65_535;
+
+    @Spec
+    CommandSpec spec;
+
+    @Option(
+            names = "--port",
+            paramLabel = "PORT",
+            converter = Port.class,
+            description = "port for the web page and the HTTP API, 0 for a free one (default 8080)")
+    Optional<Integer> port = Optional.empty();
+
+    @Option(
+            names = "--kafka-port",
+            paramLabel = "PORT",
+            converter = Port.class,
+            description = "port for Kafka clients, 0 for a free one (default 9092, or a free one if that is taken)")
+    Optional<Integer> kafkaPort = Optional.empty();
+
+    @Option(
+            names = "--host",
+            paramLabel = "HOST",
+            description = "address on which both ports listen (default 127.0.0.1); 0.0.0.0 for all. There are no"
+                    + " logins: everybody who can reach it can read and write all data")
+    Optional<String> host = Optional.empty();
+
+    @Option(
+            names = "--allow-host",
+            paramLabel = "NAME",
+            description = "another name of this server in URLs, besides localhost and IP addresses")
+    Set<String> allowedHosts = new HashSet<>();
+
+    @Option(
+            names = "--allow-origin",
+            paramLabel = "URL",
+            converter = Origin.class,
+            description = "web pages from this address can use the API, such as https://example.com")
+    Set<String> allowedOrigins = new HashSet<>();
+
+    @Option(names = StorageOptions.IN_MEMORY, description = "keep the data in memory; it is lost when the server stops")
+    boolean inMemory;
+
+    @Mixin
+    StorageOptions storage;
+
+    @Option(
+            names = "--advertise",
+            paramLabel = "HOST:PORT",
+            converter = Address.class,
+            description = "address at which Kafka clients, and the server itself, reach the Kafka port (default: the"
+                    + " address of --host, or 127.0.0.1 for 0.0.0.0). With --table, servers with this option share"
+                    + " the consumer groups; without it, they have no groups")
+    Optional<InetSocketAddress> advertised = Optional.empty();
+
+    @Option(
+            names = "--maintenance-interval",
+            paramLabel = "SECONDS",
+            converter = IntervalOrOff.class,
+            description = "time between two maintenance runs, or off (default 30; off for a deployment on AWS, which"
+                    + " runs its own)")
+    Optional<Duration> maintenanceInterval = Optional.empty();
+
+    @Option(
+            names = "--max-transaction-timeout",
+            paramLabel = "SECONDS",
+            converter = TransactionSeconds.class,
+            description = "longest timeout that a producer can request (default 900)")
+    Optional<Integer> maxTransactionSeconds = Optional.empty();
+
+    @Option(
+            names = "--log-level",
+            paramLabel = "LEVEL",
+            converter = Level.class,
+            description = "error, warn, info or debug; the log goes to standard error (default warn). The levels info"
+                    + " and debug log each HTTP request")
+    Optional<LogLevel> logLevel = Optional.empty();
+
+    @Override
+    public Integer call() throws StartupException {
+        ServerOptions options = options();
+        LoggingSetup.formatLines();
+        LoggingSetup.setLevel(options.logLevel());
+        if (!options.isForThisMachineOnly()) {
+            LoggerFactory.getLogger(LocalServer.class)
+                    .warn(
+                            "there are no logins: everybody who can reach {} can read and write all data",
+                            options.access().host());
+        }
+        LocalServer server = LocalServer.start(options);
+        Runtime.getRuntime().addShutdownHook(new Thread(server::close, "stop"));
+        spec.commandLine()
+                .getOut()
+                .printf(
+                        Locale.ROOT,
+                        "Tidemark is ready at %s and, for Kafka clients, at %s after %.1f s%n",
+                        server.url(),
+                        server.kafkaAddress(),
+                        secondsSinceStart());
+        return ExitCode.OK;
+    }
+
+    /**
+     * Returns the default options, changed by the arguments.
+     *
+     * @throws ParameterException if the arguments do not fit together
+     */
+    ServerOptions options() {
+        ServerOptions options = ServerOptions.DEFAULT.withLocation(storage.location());
+        options = options.withAccess(
+                new HttpAccessSettings(host.orElse(options.access().host()), allowedHosts, allowedOrigins));
+        options = port.map(options::withPort).orElse(options);
+        options = kafkaPort.map(options::withKafkaPort).orElse(options);
+        options = advertised.map(options::withAdvertised).orElse(options);
+        options = logLevel.map(options::withLogLevel).orElse(options);
+        options = maxTransactionSeconds
+                .map(Duration::ofSeconds)
+                .map(options::withMaxTransactionTimeout)
+                .orElse(options);
+        // A deployment on AWS runs maintenance itself. So this server does it only if the user sets an interval.
+        if (maintenanceInterval.isPresent() || options.location() instanceof StorageBackend.Aws) {
+            options = options.withMaintenanceInterval(maintenanceInterval.filter(interval -> !interval.isZero()));
+        }
+        if (options.isAdvertisedToOtherMachines() && options.isForThisMachineOnly()) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--advertise " + advertised.orElseThrow().getHostString()
+                            + " is an address for other machines. Add --host 0.0.0.0, so that they can reach this server");
+        }
+        return options;
+    }
+
+    /** Returns how long the user has waited. This includes the time in which the start script built the server. */
+    private static double secondsSinceStart() {
+        return Integer.getInteger("tidemark.buildSeconds", 0)
+                + ManagementFactory.getRuntimeMXBean().getUptime() / 1_000.0;
+    }
+
+    static final class Port extends NumberInRange {
+        Port() {
+            super(0, MAX_PORT);
+        }
+    }
+
+    static final class TransactionSeconds extends NumberInRange {
+        TransactionSeconds() {
+            super(1, 2_000_000);
+        }
+    }
+
+    static final class Address implements ITypeConverter<InetSocketAddress> {
+        @Override
+        public InetSocketAddress convert(String text) {
+            int colon = text.lastIndexOf(':');
+            try {
+                int port = Integer.parseInt(text.substring(colon + 1));
+                if (colon > 0 && port > 0 && port <= MAX_PORT) {
+                    return InetSocketAddress.createUnresolved(text.substring(0, colon), port);
+                }
+            } catch (NumberFormatException e) {
+                // The port is not a number. The exception below reports the invalid address.
+            }
+            throw new TypeConversionException(text + " is not an address such as 10.0.0.5:9092");
+        }
+    }
+
+    /** Reads a number of seconds. Returns zero for {@code off}. */
+    static final class IntervalOrOff implements ITypeConverter<Duration> {
+        @Override
+        public Duration convert(String text) {
+            if (text.equals("off")) {
+                return Duration.ZERO;
+            }
+            try {
+                int seconds = Integer.parseInt(text);
+                if (seconds >= 1) {
+                    return Duration.ofSeconds(seconds);
+                }
+            } catch (NumberFormatException e) {
+                // The value is not a number. The exception below tells the user.
+            }
+            throw new TypeConversionException(text + " is neither off nor a number of seconds of 1 or more");
+        }
+    }
+
+    static final class Origin implements ITypeConverter<String> {
+        @Override
+        public String convert(String text) {
+            if (text.matches("https?://[^/]+")) {
+                return text;
+            }
+            throw new TypeConversionException(text + " is not an origin such as https://example.com");
+        }
+    }
+
+    static final class Level implements ITypeConverter<LogLevel> {
+        @Override
+        public LogLevel convert(String text) {
+            return LogLevel.of(text)
+                    .orElseThrow(() -> new TypeConversionException(text + " is not error, warn, info or debug"));
+        }
+    }
+}

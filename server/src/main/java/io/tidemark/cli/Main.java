@@ -1,0 +1,171 @@
+package io.tidemark.cli;
+
+import io.tidemark.server.StartupException;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.RunLast;
+import picocli.CommandLine.ScopeType;
+
+/**
+ * The command {@code tidemark}. It runs the command that the first argument names.
+ *
+ * <p>A command is a {@code Callable} that returns its exit status. It throws {@link ParameterException} for wrong
+ * arguments (status 2, with the usage), and {@link StartupException} for other problems that the user can fix (status
+ * 1, one line).
+ */
+@Command(
+        name = "tidemark",
+        customSynopsis = "tidemark COMMAND [OPTION...]",
+        versionProvider = Version.class,
+        footer = {
+            "\"tidemark COMMAND --help\" lists the options of a command.",
+            "",
+            "It needs Java 17 or later: the one in JAVA_HOME, or else the first on the PATH. In a clone of the"
+                    + " repository, this must be a JDK. TIDEMARK_JAVA_OPTIONS can contain options for Java, such as"
+                    + " -Xmx4g for more memory."
+        })
+public final class Main {
+    private static final List<Class<?>> COMMANDS = List.of(
+            // in the order of the help
+            LocalCommand.class, AuditCommand.class, CompletionCommand.class);
+
+    private static final int HELP_WIDTH = 100;
+
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            scope = ScopeType.INHERIT,
+            order = Integer.MAX_VALUE,
+            description = "print this and exit")
+    boolean help;
+
+    @Option(names = "--version", versionHelp = true, description = "print the version and exit")
+    boolean version;
+
+    private Main() {}
+
+    @SuppressWarnings("DefaultCharset") // the output has the encoding of the terminal
+    public static void main(String[] arguments) {
+        int status = run(List.of(arguments), new PrintWriter(System.out, true), new PrintWriter(System.err, true));
+        // The command "local" returns when the server is ready. The server's threads must go on.
+        if (status != ExitCode.OK) {
+            System.exit(status);
+        }
+    }
+
+    /** Does what {@code tidemark COMMAND ARGUMENTS} does. */
+    public static void forward(String command, String[] arguments) {
+        main(Stream.concat(Stream.of(command), Stream.of(arguments)).toArray(String[]::new));
+    }
+
+    /** Runs a command, and returns its exit status. */
+    public static int run(List<String> arguments, PrintWriter out, PrintWriter err) {
+        CommandLine parser = parserFor(arguments).setOut(out).setErr(err);
+        try {
+            if (asksForHelp(arguments)) {
+                namedCommand(parser, arguments).usage(out);
+                return ExitCode.OK;
+            }
+            return parser.execute(arguments.toArray(String[]::new));
+        } finally {
+            out.flush();
+            err.flush();
+        }
+    }
+
+    /** Returns a parser that knows all commands. */
+    static CommandLine parser() {
+        return parser(COMMANDS);
+    }
+
+    /** Leaves out the commands that do not run, because picocli loads the types in all their fields and methods. */
+    private static CommandLine parserFor(List<String> arguments) {
+        Optional<Class<?>> named = COMMANDS.stream()
+                .filter(command -> !arguments.isEmpty() && hasName(command, arguments.get(0)))
+                .findFirst();
+        return parser(named.isPresent() ? List.of(named.get()) : COMMANDS);
+    }
+
+    private static boolean hasName(Class<?> type, String name) {
+        Command command = type.getAnnotation(Command.class);
+        return command.name().equals(name) || List.of(command.aliases()).contains(name);
+    }
+
+    private static CommandLine parser(List<Class<?>> commands) {
+        CommandLine parser = new CommandLine(new Main());
+        commands.forEach(parser::addSubcommand);
+        layOutHelp(parser);
+        // The word after an option is its value, whatever it looks like. Of a repeated option, the last value counts.
+        return parser.setExpandAtFiles(false)
+                .setAllowOptionsAsOptionParameters(true)
+                .setAllowSubcommandsAsOptionParameters(true)
+                .setOverwrittenOptionsAllowed(true)
+                .setExecutionStrategy(Main::execute)
+                .setParameterExceptionHandler((problem, arguments) -> UsageErrors.report(problem))
+                .setExecutionExceptionHandler(Main::reportFailure);
+    }
+
+    private static void layOutHelp(CommandLine command) {
+        command.getCommandSpec()
+                .usageMessage()
+                .width(HELP_WIDTH)
+                .longOptionsMaxWidth(HELP_WIDTH / 3)
+                .sortOptions(false)
+                .abbreviateSynopsis(true)
+                .synopsisHeading("usage: ")
+                .descriptionHeading("%n")
+                .optionListHeading("%n")
+                .commandListHeading("%n")
+                .footerHeading("%n");
+        command.getSubcommands().values().forEach(Main::layOutHelp);
+    }
+
+    /** A user who asks for help gets it, even if other arguments are wrong. */
+    private static boolean asksForHelp(List<String> arguments) {
+        return arguments.indexOf("help") == 0
+                || arguments.stream()
+                        .takeWhile(word -> !word.equals("--"))
+                        .anyMatch(word -> word.equals("--help") || word.equals("-h"));
+    }
+
+    private static CommandLine namedCommand(CommandLine parser, List<String> arguments) {
+        CommandLine command = parser;
+        for (String word : arguments) {
+            command = command.getSubcommands().getOrDefault(word, command);
+        }
+        return command;
+    }
+
+    private static int execute(ParseResult parsed) {
+        if (!parsed.hasSubcommand() && !parsed.isVersionHelpRequested()) {
+            CommandLine parser = parsed.commandSpec().commandLine();
+            parser.usage(parser.getErr());
+            return ExitCode.USAGE;
+        }
+        for (CommandLine command : parsed.asCommandLineList()) {
+            for (ArgSpec option : command.getParseResult().matchedOptions()) {
+                if (option.originalStringValues().stream().anyMatch(String::isBlank)) {
+                    throw new ParameterException(command, "blank value", option, "");
+                }
+            }
+        }
+        return new RunLast().execute(parsed);
+    }
+
+    private static int reportFailure(Exception failure, CommandLine command, ParseResult parsed) throws Exception {
+        if (!(failure instanceof StartupException)) {
+            throw failure;
+        }
+        command.getErr().println("tidemark: " + failure.getMessage());
+        return ExitCode.SOFTWARE;
+    }
+}

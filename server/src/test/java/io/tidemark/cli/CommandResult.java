@@ -1,0 +1,42 @@
+package io.tidemark.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The exit status and the output of a command of {@code tidemark} that ran in this process. */
+public record CommandResult(int status, String out, String err) {
+    /** Runs {@code tidemark COMMAND ARGUMENTS}. */
+    public static CommandResult of(String command, String... arguments) {
+        StringWriter out = new StringWriter();
+        StringWriter err = new StringWriter();
+        int status = Main.run(List.of(words(command, arguments)), new PrintWriter(out), new PrintWriter(err));
+        return new CommandResult(status, out.toString(), err.toString());
+    }
+
+    /** Returns the command with its fields set from the arguments. Does not run it. */
+    @SuppressWarnings("TypeParameterUnusedInFormals")
+    static <T> T parse(String command, String... arguments) {
+        return Main.parser()
+                .parseArgs(words(command, arguments))
+                .subcommand()
+                .commandSpec()
+                .commandLine()
+                .getCommand();
+    }
+
+    static void assertRejected(String reason, String command, String... arguments) {
+        assertThat(of(command, arguments))
+                .isEqualTo(new CommandResult(
+                        2,
+                        "",
+                        "tidemark: " + reason + "\n" + of(command, "--help").out()));
+    }
+
+    private static String[] words(String command, String... arguments) {
+        return Stream.concat(Stream.of(command), Stream.of(arguments)).toArray(String[]::new);
+    }
+}
