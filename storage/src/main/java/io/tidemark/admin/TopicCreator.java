@@ -4,6 +4,7 @@ import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.PendingTopicPurge;
 import io.tidemark.layout.PendingTopicPurge.Cause;
+import io.tidemark.layout.StoreLayout;
 import io.tidemark.layout.TopicItem;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
@@ -81,6 +82,7 @@ final class TopicCreator {
     }
 
     private ResultOrError<Topic> create(Topic topic) {
+        new StoreLayout(items, environment.clock()).startIfNoTopicExists();
         PendingTopicPurge entry = new PendingTopicPurge(
                 topic.id(), topic.name(), topic.partitionCount(), Cause.CREATING, topic.createdAt());
         items.put(PendingTopicPurge.key(topic.id()), entry.encode(), List.of());

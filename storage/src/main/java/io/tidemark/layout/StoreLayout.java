@@ -11,6 +11,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The layout in which all processes of a store append, like Kafka's {@code metadata.version}. It only rises.
@@ -75,6 +76,16 @@ public final class StoreLayout {
                         && putIf(ItemCondition.atMost(LAYOUT, ItemFormatVersion.NEWEST - 1)));
         isNewest = true;
         return raised;
+    }
+
+    /**
+     * Gives a store without topics the newest layout, unless it already names one. Such a store has no records that an
+     * older process could need. Call this before creating a topic.
+     */
+    public void startIfNoTopicExists() {
+        if (items.query(TopicItem.range(Optional.empty(), 1)).entries().isEmpty()) {
+            putIf(ItemFormatVersion.absentCondition());
+        }
     }
 
     private boolean putIf(ItemCondition condition) {

@@ -72,7 +72,7 @@ final class TopicCreatorTest {
 
     private ResultOrError<Topic> createThatTakes(Duration time) {
         FaultInjector faults = new FaultInjector().afterEach(call -> {
-            if (call.key().startsWith("N ") && env.stored("orders").isEmpty()) {
+            if (call.key().startsWith("N purge#") && env.stored("orders").isEmpty()) {
                 env.passes(time);
             }
         });

@@ -30,7 +30,11 @@ import java.util.Objects;
  */
 record StoredItemExample(ItemKey key, Item item) {
     static StoredItemExample read(String name) {
-        List<String> lines = text(name).lines().toList();
+        return read(2, name);
+    }
+
+    static StoredItemExample read(int layout, String name) {
+        List<String> lines = text(layout, name).lines().toList();
         Map<String, ItemValue> attributes = new HashMap<>();
         for (String line : lines.subList(2, lines.size())) {
             String[] parts = line.split(" ", 3);
@@ -98,7 +102,11 @@ record StoredItemExample(ItemKey key, Item item) {
     }
 
     static String text(String name) {
-        try (InputStream file = StoredItemExample.class.getResourceAsStream("/layout/v2/" + name)) {
+        return text(2, name);
+    }
+
+    static String text(int layout, String name) {
+        try (InputStream file = StoredItemExample.class.getResourceAsStream("/layout/v" + layout + "/" + name)) {
             return new String(Objects.requireNonNull(file).readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -10,6 +10,7 @@ import io.tidemark.audit.AuditScope;
 import io.tidemark.audit.DataIntegrityAudit;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.PartitionItemKeys;
+import io.tidemark.layout.StoreLayout;
 import io.tidemark.log.DeleteRecordsRequest;
 import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchResult;
@@ -150,6 +151,11 @@ public class TestEnvironment {
 
     public final Topic create(String name, int partitions, Map<String, String> configs) {
         return value(process().topics().createInternal(new NewTopic(name, Optional.of(partitions), configs)));
+    }
+
+    /** Makes the processes that start from now on append in layout 2, as in a store that was not migrated. */
+    public final void keepLayout2() {
+        items.put(StoreLayout.key(), StoreLayout.encode(2), List.of());
     }
 
     /** Reads the head of a partition from the item store. */

@@ -142,7 +142,7 @@ final class DeletedTopicPurgeTest {
      */
     @Test
     void partitionsOfAHalfCreatedTopicAreDeletedAfterOneHour() {
-        FaultInjector stopping = new FaultInjector().stopAt(6, Stop.BEFORE);
+        FaultInjector stopping = new FaultInjector().stopAt(8, Stop.BEFORE);
         try {
             env.process(stopping).topics().create(new NewTopic("orders", Optional.of(2), Map.of()));
         } catch (StoreUnavailableException stopped) {
