@@ -61,7 +61,8 @@ class ArchitectureTest {
             .toList();
 
     /** Production classes that may read the clock, use random numbers or sleep. Maps each class name to the reason. */
-    private static final Map<String, String> UNPREDICTABLE_BY_DESIGN = Map.of();
+    private static final Map<String, String> UNPREDICTABLE_BY_DESIGN =
+            Map.of(ROOT + ".store.aws.ThreadSleeper", "AWS runs in real time, and no simulation uses its adapter");
 
     /**
      * Methods that read the clock, use random numbers or sleep. If an entry ends with {@code ()}, it means only the

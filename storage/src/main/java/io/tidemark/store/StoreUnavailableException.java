@@ -72,6 +72,11 @@ public final class StoreUnavailableException extends RuntimeException {
         this(effect, Kind.OUTAGE, message);
     }
 
+    /** Returns whether this failure only means that the store has too many requests. */
+    public static boolean isThrottling(RuntimeException failure) {
+        return failure instanceof StoreUnavailableException unavailable && unavailable.kind == Kind.THROTTLED;
+    }
+
     public Effect effect() {
         return effect;
     }

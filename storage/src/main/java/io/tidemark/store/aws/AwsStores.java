@@ -75,7 +75,7 @@ public final class AwsStores implements AutoCloseable {
                         .build())
                 .build();
         AwsRequestSender calls = new AwsRequestSender(limits.calls(), limits.call());
-        this.items = new DynamoItemStore(dynamo, retryingDynamo, settings.table(), calls);
+        this.items = new DynamoItemStore(dynamo, retryingDynamo, settings.table(), calls, new ThreadSleeper(), random);
         this.objects = new S3ObjectStore(new S3Bucket(settings.bucket(), s3, calls, settings.checksums()), random);
     }
 

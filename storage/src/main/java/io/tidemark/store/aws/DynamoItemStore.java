@@ -1,5 +1,6 @@
 package io.tidemark.store.aws;
 
+import io.tidemark.store.Backoff;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;
@@ -9,11 +10,13 @@ import io.tidemark.store.ItemRangeQuery;
 import io.tidemark.store.ItemSize;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ItemUpdate;
+import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoreUnavailableException.Effect;
 import io.tidemark.store.StoreUnavailableException.Kind;
 import io.tidemark.store.aws.AwsRequestSender.AwsCall;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.util.HashMap;
@@ -22,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import software.amazon.awssdk.awscore.AwsRequest;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
@@ -52,18 +56,31 @@ final class DynamoItemStore implements ItemStore {
     /** Maximum number of BatchGetItem requests for one call of {@link #getAll}, including retries. */
     private static final int MAX_BATCH_READS = 10;
 
+    /** The pauses before unprocessed keys are read again. Together they last 2.4 seconds at most. */
+    private static final Backoff UNPROCESSED_KEYS = new Backoff(Duration.ofMillis(25), Duration.ofMillis(400));
+
     private static final ItemKey CLOCK = new ItemKey("N", "clock");
 
     private final DynamoDbClient client;
     private final DynamoDbClient retryingClient;
     private final String table;
     private final AwsRequestSender calls;
+    private final RuntimeEnvironment.Sleeper sleeper;
+    private final RandomGenerator random;
 
-    DynamoItemStore(DynamoDbClient client, DynamoDbClient retryingClient, String table, AwsRequestSender calls) {
+    DynamoItemStore(
+            DynamoDbClient client,
+            DynamoDbClient retryingClient,
+            String table,
+            AwsRequestSender calls,
+            RuntimeEnvironment.Sleeper sleeper,
+            RandomGenerator random) {
         this.client = client;
         this.retryingClient = retryingClient;
         this.table = table;
         this.calls = calls;
+        this.sleeper = sleeper;
+        this.random = random;
     }
 
     @Override
@@ -78,7 +95,7 @@ final class DynamoItemStore implements ItemStore {
     }
 
     /**
-     * Reads several items with BatchGetItem. Retries the keys that DynamoDB leaves unprocessed because of throttling or
+     * Reads several items with BatchGetItem. After a pause, retries the keys that DynamoDB leaves unprocessed because of throttling or
      * the response size limit.
      */
     @Override
@@ -91,6 +108,9 @@ final class DynamoItemStore implements ItemStore {
             if (reads == MAX_BATCH_READS) {
                 throw new StoreUnavailableException(
                         Effect.NONE, Kind.THROTTLED, "table " + table + " did not return " + left.size() + " items");
+            }
+            if (reads > 0) {
+                sleeper.sleep(UNPROCESSED_KEYS.pause(reads, random));
             }
             BatchGetItemResponse response = getBatch(left);
             for (Map<String, AttributeValue> item : response.responses().getOrDefault(table, List.of())) {
