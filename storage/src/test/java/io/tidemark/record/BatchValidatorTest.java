@@ -37,6 +37,19 @@ class BatchValidatorTest {
     }
 
     @Test
+    void smallestTimestampIsTheOneThatConsumersSeeButAtLeastMinusOne() {
+        Bytes mixed =
+                HandmadeBatchBuilder.at(CompressionCodec.GZIP, 200, 100, 300).build();
+        Bytes negative = HandmadeBatchBuilder.at(RAW, 200, -7).build();
+
+        assertThat(lenient().accepts(mixed).minTimestampMs()).isEqualTo(100);
+        assertThat(lenient().accepts(negative).minTimestampMs()).isEqualTo(-1);
+        assertThat(lenient().logAppendTime().accepts(mixed).minTimestampMs()).isEqualTo(NOW_MS);
+        assertThat(StoredBatch.at(0, mixed).findMinTimestampMs()).isEqualTo(100);
+        assertThat(StoredBatch.at(0, negative).findMinTimestampMs()).isEqualTo(-1);
+    }
+
+    @Test
     void validationDoesNotChangeTheBytesOfTheRequest() {
         Bytes raw = HandmadeBatchBuilder.at(RAW, 100).set(MAX_TIMESTAMP, 999L).build();
         byte[] before = raw.toByteArray();
