@@ -1437,7 +1437,7 @@ components:
           type: [integer, "null"]
           format: int32
         replication_factor:
-          description: accepted and ignored, because the stores replicate all data
+          description: stored and reported, but without effect, because the stores replicate all data
           type: [integer, "null"]
         validate_only:
           description: true to check the request without creating the topic

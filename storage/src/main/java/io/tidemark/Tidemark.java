@@ -97,7 +97,7 @@ public final class Tidemark {
         // Local objects need no cache. They are in memory, or the operating system caches their files.
         ObjectStore cached = objects.isLocal() ? objects : new RecentObjectCache(objects, settings.cacheBytes());
         PartitionReader partitionReader = new PartitionReader(heads, cached);
-        this.topics = new TopicAdmin(items, environment, topicCache);
+        this.topics = new TopicAdmin(items, environment, topicCache, settings.topicDefaults());
         this.tails = new TailWriter(heads, environment, settings.sealsInBackground());
         this.transactions = new TransactionCoordinator(
                 items,

@@ -9,6 +9,7 @@ import io.tidemark.store.ItemStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicConfigChange;
+import io.tidemark.topic.TopicDefaults;
 import io.tidemark.topic.TopicId;
 import io.tidemark.topic.TopicName;
 import java.util.Collection;
@@ -31,19 +32,31 @@ public final class TopicAdmin {
     private final PartitionCreator growth;
     private final TopicByIdFinder byIdFinder;
     private final TopicCache cache;
+    private final TopicDefaults defaults;
 
     /**
      * @param cache the topic cache of this process. When a method changes a topic, it removes the topic from this
      *     cache. Other processes may use the old configs for up to {@link TopicCache#MAX_AGE}.
      */
     public TopicAdmin(ItemStore items, RuntimeEnvironment environment, TopicCache cache) {
+        this(items, environment, cache, TopicDefaults.KAFKA);
+    }
+
+    /** @param defaults what a new topic gets if its creator does not choose */
+    public TopicAdmin(ItemStore items, RuntimeEnvironment environment, TopicCache cache, TopicDefaults defaults) {
+        this.defaults = defaults;
         this.store = new UncachedTopicReader(items, environment.executor());
-        this.creation = new TopicCreator(items, environment);
+        this.creation = new TopicCreator(items, environment, defaults);
         this.deletion = new TopicDeleter(items, environment);
         this.alteration = new TopicConfigUpdater(items, environment);
         this.growth = new PartitionCreator(items, environment);
         this.byIdFinder = new TopicByIdFinder(store, cache, environment.clock());
         this.cache = cache;
+    }
+
+    /** Returns what a new topic gets if its creator does not choose. */
+    public TopicDefaults defaults() {
+        return defaults;
     }
 
     /**
@@ -201,6 +214,21 @@ public final class TopicAdmin {
     public ResultOrError<Topic> alterConfigs(
             TopicName name, Function<Topic, ResultOrError<List<TopicConfigChange>>> changes) {
         ResultOrError<Topic> answer = changeable(name).then(valid -> alteration.alter(valid, changes));
+        cache.forget(name);
+        return answer;
+    }
+
+    /**
+     * Changes {@link Topic#replicationFactor}. Moves no data.
+     *
+     * @return the changed topic, or UNKNOWN_TOPIC_OR_PARTITION, INVALID_REQUEST if the factor is below 1
+     */
+    public ResultOrError<Topic> setReplicationFactor(TopicName name, int factor) {
+        if (factor < 1) {
+            return ResultOrError.failure(
+                    KafkaError.INVALID_REQUEST, "The replication factor is " + factor + ", but must be 1 or more.");
+        }
+        ResultOrError<Topic> answer = changeable(name).then(valid -> alteration.setReplicationFactor(valid, factor));
         cache.forget(name);
         return answer;
     }

@@ -5,9 +5,11 @@ import io.tidemark.layout.TopicItem;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.store.ConditionalWriteResult;
+import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ItemUpdate;
+import io.tidemark.store.ItemValue;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicConfig;
@@ -78,8 +80,21 @@ final class TopicConfigUpdater {
     private boolean commit(TopicItem expected, TopicConfig config) {
         ItemUpdate.Builder update = ItemUpdate.builder();
         expected.unchangedConditions().forEach(update::when);
-        update.set(TopicItem.CONFIGS, TopicItem.encode(config)).add(TopicItem.REVISION, 1);
+        TopicItem.setConfig(update, config);
+        update.add(TopicItem.REVISION, 1);
         ItemKey key = TopicItem.key(expected.topic().name());
         return items.update(key, update.build()) instanceof ConditionalWriteResult.Applied;
+    }
+
+    ResultOrError<Topic> setReplicationFactor(TopicName name, int factor) {
+        return topics.findLive(name).then(found -> {
+            ItemUpdate.Builder update = ItemUpdate.builder();
+            TopicItem.sameTopicConditions(found.topic().id()).forEach(update::when);
+            update.set(TopicItem.REPLICAS, ItemValue.of(factor));
+            ItemKey key = TopicItem.key(name);
+            return items.update(key, update.build()) instanceof ConditionalWriteResult.Applied<Item> applied
+                    ? ResultOrError.of(TopicItem.decode(key, applied.item()).topic())
+                    : UncachedTopicReader.unknown(name);
+        });
     }
 }

@@ -17,6 +17,7 @@ import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoreUnavailableException.Effect;
 import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicDefaults;
 import io.tidemark.topic.TopicId;
 import io.tidemark.topic.TopicName;
 import java.time.Duration;
@@ -55,8 +56,10 @@ final class TopicCreator {
     private final RuntimeEnvironment environment;
     private final UncachedTopicReader topics;
     private final TopicDeleter deletion;
+    private final TopicDefaults defaults;
 
-    TopicCreator(ItemStore items, RuntimeEnvironment environment) {
+    TopicCreator(ItemStore items, RuntimeEnvironment environment, TopicDefaults defaults) {
+        this.defaults = defaults;
         this.items = items;
         this.environment = environment;
         this.topics = new UncachedTopicReader(items, environment.executor());
@@ -78,7 +81,8 @@ final class TopicCreator {
             return UncachedTopicReader.nameTaken(name, existing.get());
         }
         Instant now = items.now(environment.clock()).truncatedTo(ChronoUnit.MILLIS);
-        return request.topic(name, TopicId.random(environment.random()), now);
+        return request.topic(
+                name, TopicId.random(environment.random()), now, name.isInternal() ? TopicDefaults.KAFKA : defaults);
     }
 
     private ResultOrError<Topic> create(Topic topic) {

@@ -8,6 +8,7 @@ import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemRangeQuery;
+import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ItemValue;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicConfig;
@@ -28,11 +29,14 @@ import java.util.Optional;
  */
 public record TopicItem(Topic topic, long revision) {
     public static final AttributePath CONFIGS = AttributePath.of("configs");
+    public static final AttributePath REPLICAS = AttributePath.of("replicas");
     public static final AttributePath REVISION = AttributePath.of("revision");
     public static final AttributePath DELETING = AttributePath.of("deleting");
     public static final AttributePath PARTITIONS = AttributePath.of("partitions");
 
     private static final AttributePath ID = AttributePath.of("id");
+    private static final AttributePath DEFAULTS = AttributePath.of("defaults");
+    private static final AttributePath INHERITED = AttributePath.of("inherited");
     private static final String PARTITION_KEY = "T";
     private static final String HIGHEST_SORT_KEY = "~";
     private static final String NAME = "name";
@@ -79,16 +83,38 @@ public record TopicItem(Topic topic, long revision) {
                 .set(NAME, ItemValue.of(topic.name().value()))
                 .set(ID, value(topic.id()))
                 .set(PARTITIONS, ItemValue.of(topic.partitionCount()))
-                .set(CONFIGS, encode(topic.config()))
                 .set(CREATED, ItemValue.of(topic.createdAt().toEpochMilli()))
                 .set(REVISION, ItemValue.of(revision));
+        configAttributes(topic.config()).forEach(item::set);
+        topic.requestedReplicas().ifPresent(factor -> item.set(REPLICAS, ItemValue.of(factor)));
         return topic.deleting() ? item.set(DELETING, ItemValue.of(1)).build() : item.build();
     }
 
-    /** Encodes the config values that were set for the topic. Default values are not stored. */
-    public static ItemValue encode(TopicConfig config) {
-        return new ItemValue.Dictionary(config.overrides().entrySet().stream()
-                .collect(toMap(Map.Entry::getKey, e -> ItemValue.of(e.getValue()))));
+    /** Adds the actions that store these configs to an update of the topic item. */
+    public static void setConfig(ItemUpdate.Builder update, TopicConfig config) {
+        configAttributes(config).forEach(update::set);
+    }
+
+    /**
+     * Encodes the configs. Kafka's default values are not stored.
+     *
+     * <p>{@link #CONFIGS} has every value that applies, also one that comes from {@link #DEFAULTS}. So a release that
+     * reads only this attribute keeps records equally long. {@link #INHERITED} has the values that no client has set.
+     */
+    private static Map<AttributePath, ItemValue> configAttributes(TopicConfig config) {
+        if (config.defaults().isEmpty()) {
+            return Map.of(CONFIGS, texts(config.overrides()));
+        }
+        Map<String, String> inherited = new HashMap<>(config.defaults());
+        inherited.keySet().removeAll(config.overrides().keySet());
+        Map<String, String> applied = new HashMap<>(inherited);
+        applied.putAll(config.overrides());
+        return Map.of(CONFIGS, texts(applied), DEFAULTS, texts(config.defaults()), INHERITED, texts(inherited));
+    }
+
+    private static ItemValue texts(Map<String, String> values) {
+        return new ItemValue.Dictionary(
+                values.entrySet().stream().collect(toMap(Map.Entry::getKey, e -> ItemValue.of(e.getValue()))));
     }
 
     public static TopicItem decode(ItemKey key, Item item) {
@@ -99,24 +125,35 @@ public record TopicItem(Topic topic, long revision) {
                 Math.toIntExact(attributes.number(PARTITIONS.attribute())),
                 decodeConfig(attributes),
                 Instant.ofEpochMilli(attributes.number(CREATED)),
-                item.attribute(DELETING.attribute()).isPresent());
+                item.attribute(DELETING.attribute()).isPresent(),
+                item.attribute(REPLICAS.attribute()).map(present -> Math.toIntExact(attributes.number(REPLICAS))));
         return new TopicItem(topic, attributes.number(REVISION));
     }
 
     private static TopicConfig decodeConfig(AttributeReader attributes) {
-        Map<String, String> overrides = new HashMap<>();
-        attributes.map(CONFIGS.attribute()).forEach((name, value) -> {
-            if (!(value instanceof ItemValue.Text text)) {
-                throw attributes.damaged(CONFIGS.attribute(), "a map of texts");
-            }
-            overrides.put(name, text.value());
-        });
-        ResultOrError<TopicConfig> config = TopicConfig.of(overrides);
+        Map<String, String> overrides = decodeTexts(attributes, CONFIGS);
+        Map<String, String> defaults = Map.of();
+        if (attributes.item().attribute(DEFAULTS.attribute()).isPresent()) {
+            defaults = decodeTexts(attributes, DEFAULTS);
+            overrides.entrySet().removeAll(decodeTexts(attributes, INHERITED).entrySet());
+        }
+        ResultOrError<TopicConfig> config = TopicConfig.of(overrides, defaults);
         if (config instanceof ResultOrError.Failure<TopicConfig> refused) {
             throw attributes.damaged(
                     CONFIGS.attribute(), "valid: " + refused.details().message());
         }
         return ((ResultOrError.Success<TopicConfig>) config).value();
+    }
+
+    private static Map<String, String> decodeTexts(AttributeReader attributes, AttributePath path) {
+        Map<String, String> texts = new HashMap<>();
+        attributes.map(path.attribute()).forEach((name, value) -> {
+            if (!(value instanceof ItemValue.Text text)) {
+                throw attributes.damaged(path.attribute(), "a map of texts");
+            }
+            texts.put(name, text.value());
+        });
+        return texts;
     }
 
     private static ItemValue value(TopicId id) {

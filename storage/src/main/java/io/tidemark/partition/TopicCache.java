@@ -49,6 +49,15 @@ public final class TopicCache {
         return topic;
     }
 
+    /** Removes a cached topic that has the name of this topic, but is an earlier or a later one. */
+    public void forgetNamesake(Topic topic) {
+        if (topics.get(topic.name())
+                .filter(cached -> !cached.topic().id().equals(topic.id()))
+                .isPresent()) {
+            forget(topic.name());
+        }
+    }
+
     /** Removes the topic from the cache. */
     public void forget(TopicName name) {
         topics.remove(name);

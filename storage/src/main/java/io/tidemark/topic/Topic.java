@@ -1,6 +1,7 @@
 package io.tidemark.topic;
 
 import java.time.Instant;
+import java.util.Optional;
 
 /**
  * A topic with its configs.
@@ -9,21 +10,47 @@ import java.time.Instant;
  * @param createdAt when the topic was created, with millisecond precision
  * @param deleting true if the deletion has started. Then clients cannot use the topic any more, and cannot create a new
  *     topic with the same name yet.
+ * @param requestedReplicas the replication factor that a client has chosen, if any; see {@link #replicationFactor}
  */
 public record Topic(
-        TopicName name, TopicId id, int partitionCount, TopicConfig config, Instant createdAt, boolean deleting) {
+        TopicName name,
+        TopicId id,
+        int partitionCount,
+        TopicConfig config,
+        Instant createdAt,
+        boolean deleting,
+        Optional<Integer> requestedReplicas) {
+    /** A higher replication factor is reported as this one. Each replica makes Kafka's Metadata response larger. */
+    public static final int MAX_REPLICATION_FACTOR = 16;
+
     public Topic {
         if (partitionCount < 1) {
             throw new IllegalArgumentException("a topic cannot have " + partitionCount + " partitions");
         }
     }
 
+    /** Creates a topic for which no client has chosen a replication factor. */
+    public Topic(
+            TopicName name, TopicId id, int partitionCount, TopicConfig config, Instant createdAt, boolean deleting) {
+        this(name, id, partitionCount, config, createdAt, deleting, Optional.empty());
+    }
+
     public Topic withConfig(TopicConfig changed) {
-        return new Topic(name, id, partitionCount, changed, createdAt, deleting);
+        return new Topic(name, id, partitionCount, changed, createdAt, deleting, requestedReplicas);
     }
 
     public Topic withPartitions(int count) {
-        return new Topic(name, id, count, config, createdAt, deleting);
+        return new Topic(name, id, count, config, createdAt, deleting, requestedReplicas);
+    }
+
+    /**
+     * Returns the replication factor that clients see. It has no effect, because the stores replicate all data. But a
+     * tool that reads back another factor than it has asked for may delete the topic to create it again.
+     *
+     * <p>If no client has chosen a factor, it is {@code min.insync.replicas}, so that the topic shows as healthy.
+     */
+    public int replicationFactor() {
+        return Math.min(requestedReplicas.orElseGet(config::minInSyncReplicas), MAX_REPLICATION_FACTOR);
     }
 
     /** Returns whether the topic has a partition with this number. Returns false for negative numbers. */

@@ -19,7 +19,8 @@ import java.util.TreeMap;
 
 /**
  * The configs of a topic. A value that was set for this topic is called an override. Configs without an override have
- * Kafka's default value. Immutable. Two objects are equal if their overrides have the same text.
+ * their default value: the one from {@link TopicDefaults} when the topic was created, or else Kafka's. Immutable. Two
+ * objects are equal if their overrides and defaults have the same text.
  *
  * <p>Kafka's class for this is {@code org.apache.kafka.storage.internals.log.LogConfig}.
  */
@@ -30,13 +31,15 @@ public final class TopicConfig {
     /** Maximum total length of all values that are set for one topic. This limit keeps the topic item small. */
     public static final int MAX_OVERRIDES_CHARS = 65_536;
 
-    public static final TopicConfig DEFAULTS = new TopicConfig(Map.of(), Map.of());
+    public static final TopicConfig DEFAULTS = new TopicConfig(Map.of(), Map.of(), Map.of());
 
     private final Map<String, String> overrides;
+    private final Map<String, String> defaults;
     private final Map<String, String> normalized;
     private final BatchValidationSettings batchRules;
 
-    private TopicConfig(Map<String, String> overrides, Map<String, String> normalized) {
+    private TopicConfig(Map<String, String> overrides, Map<String, String> defaults, Map<String, String> normalized) {
+        this.defaults = Map.copyOf(defaults);
         this.overrides = Map.copyOf(overrides);
         this.normalized = Map.copyOf(normalized);
         this.batchRules = parseBatchRules();
@@ -47,9 +50,16 @@ public final class TopicConfig {
      * is not valid; the error message says what is expected.
      */
     public static ResultOrError<TopicConfig> of(Map<String, String> overrides) {
+        return of(overrides, Map.of());
+    }
+
+    /** Works like {@link #of(Map)}. The values in {@code defaults} replace Kafka's defaults. */
+    public static ResultOrError<TopicConfig> of(Map<String, String> overrides, Map<String, String> defaults) {
+        Map<String, String> given = new TreeMap<>(defaults);
+        given.putAll(overrides);
         Map<String, String> normalized = new HashMap<>();
         int chars = 0;
-        for (Map.Entry<String, String> override : new TreeMap<>(overrides).entrySet()) {
+        for (Map.Entry<String, String> override : given.entrySet()) {
             ResultOrError<String> value = normalize(override.getKey(), override.getValue());
             if (value instanceof ResultOrError.Failure<String> refused) {
                 return ResultOrError.failure(refused.details());
@@ -61,7 +71,7 @@ public final class TopicConfig {
             return invalid("All config values of a topic together may have at most " + MAX_OVERRIDES_CHARS
                     + " characters, but these have " + chars + ".");
         }
-        return consistent(new TopicConfig(overrides, normalized));
+        return consistent(new TopicConfig(overrides, defaults, normalized));
     }
 
     /**
@@ -103,12 +113,17 @@ public final class TopicConfig {
                 altered.remove(change.name());
             }
         }
-        return of(altered);
+        return of(altered, defaults);
     }
 
     /** Returns the values that were set for this topic, exactly as the client sent them. */
     public Map<String, String> overrides() {
         return overrides;
+    }
+
+    /** Returns the default values of this topic that replace those of Kafka. */
+    public Map<String, String> defaults() {
+        return defaults;
     }
 
     /** Returns all configs with their current values, sorted by name. */
@@ -204,6 +219,10 @@ public final class TopicConfig {
         return Double.parseDouble(value(TopicConfigKeys.MIN_CLEANABLE_DIRTY_RATIO));
     }
 
+    int minInSyncReplicas() {
+        return (int) number(TopicConfigKeys.MIN_INSYNC_REPLICAS);
+    }
+
     public TimestampType timestampType() {
         String value = value(TopicConfigKeys.MESSAGE_TIMESTAMP_TYPE);
         return Arrays.stream(TimestampType.values())
@@ -214,7 +233,7 @@ public final class TopicConfig {
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof TopicConfig that && overrides.equals(that.overrides);
+        return other instanceof TopicConfig that && overrides.equals(that.overrides) && defaults.equals(that.defaults);
     }
 
     @Override

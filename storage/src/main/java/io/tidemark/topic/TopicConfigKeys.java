@@ -64,6 +64,8 @@ final class TopicConfigKeys {
      */
     static final TopicConfigKey REMOTE_STORAGE_ENABLE = ignored("remote.storage.enable", new Flag(), "false");
 
+    static final TopicConfigKey MIN_INSYNC_REPLICAS = ignored("min.insync.replicas", WholeNumber.int32(1), "1");
+
     static {
         ignored("file.delete.delay.ms", WholeNumber.int64(0), "60000");
         ignored("flush.messages", WholeNumber.int64(1), Long.toString(Long.MAX_VALUE));
@@ -73,7 +75,6 @@ final class TopicConfigKeys {
         ignored("leader.replication.throttled.replicas", new Replicas(), "");
         ignored("local.retention.bytes", WholeNumber.int64(-2), "-2");
         ignored("local.retention.ms", WholeNumber.int64(-2), "-2");
-        ignored("min.insync.replicas", WholeNumber.int32(1), "1");
         ignored("preallocate", new Flag(), "false");
         ignored("remote.log.copy.disable", new Flag(), "false");
         ignored("remote.log.delete.on.disable", new Flag(), "false");

@@ -12,7 +12,9 @@ import io.tidemark.topic.TopicId;
 import io.tidemark.topic.TopicName;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class TopicItemTest {
@@ -44,6 +46,41 @@ final class TopicItemTest {
     void itemsInGoldenFilesAreDecoded() {
         assertThat(decoded(StoredItemExample.read("topic-new.txt"))).isEqualTo(NEW);
         assertThat(decoded(StoredItemExample.read("topic-deleting.txt"))).isEqualTo(DELETING);
+    }
+
+    @Test
+    void replicationFactorAndDefaultsSurviveEncoding() {
+        for (Map<String, String> set :
+                List.of(Map.<String, String>of(), Map.of("retention.ms", "-1"), Map.of("retention.ms", "5"))) {
+            TopicItem item = withUnlimitedDefaultRetention(set);
+
+            assertThat(decoded(encoded(item))).isEqualTo(item);
+        }
+    }
+
+    @Test
+    void releaseThatReadsOnlyTheConfigsAppliesTheDefaultRetention() {
+        StoredItemExample stored = encoded(withUnlimitedDefaultRetention(Map.of()));
+
+        assertThat(stored.item().attribute("configs"))
+                .contains(new ItemValue.Dictionary(Map.of("retention.ms", ItemValue.of("-1"))));
+    }
+
+    @Test
+    void valueSetByAReleaseThatWritesOnlyTheConfigsIsAnOverride() {
+        StoredItemExample stored = encoded(withUnlimitedDefaultRetention(Map.of()));
+        Item changed = stored.with("configs", new ItemValue.Dictionary(Map.of("retention.ms", ItemValue.of("5"))));
+
+        assertThat(TopicItem.decode(stored.key(), changed).topic().config().overrides())
+                .isEqualTo(Map.of("retention.ms", "5"));
+    }
+
+    private static TopicItem withUnlimitedDefaultRetention(Map<String, String> overrides) {
+        Topic plain = NEW.topic();
+        TopicConfig config =
+                ((ResultOrError.Success<TopicConfig>) TopicConfig.of(overrides, Map.of("retention.ms", "-1"))).value();
+        return TopicItem.first(
+                new Topic(plain.name(), plain.id(), 1, config, plain.createdAt(), false, Optional.of(3)));
     }
 
     @Test

@@ -24,13 +24,14 @@ public final class TopicRequestJson {
      */
     public record Creation(NewTopic topic, boolean validateOnly) {}
 
-    /** Reads a request to create a topic. Ignores the replication factor, because the stores replicate all data. */
+    /** Reads a request to create a topic.  */
     public static Creation readCreation(String text) {
         JsonFieldReader body = JsonFieldReader.of(
                 "The body",
                 StrictJsonMapper.read(text),
                 List.of("topic_name", "partitions_count", "replication_factor", "configs", "validate_only"));
-        body.number("replication_factor", Short.MIN_VALUE, Short.MAX_VALUE);
+        Optional<Integer> replicationFactor = body.number("replication_factor", Short.MIN_VALUE, Short.MAX_VALUE)
+                .map(Long::intValue);
         String name = body.required("topic_name", body.text("topic_name"));
         Map<String, String> configs = new LinkedHashMap<>();
         for (JsonNode node : body.list("configs", HttpLimits.MAX_CONFIGS)) {
@@ -41,7 +42,7 @@ public final class TopicRequestJson {
                 throw config.invalid("name", "is the same as in an earlier config");
             }
         }
-        NewTopic topic = new NewTopic(name, partitionsCount(body), configs);
+        NewTopic topic = new NewTopic(name, partitionsCount(body), configs, replicationFactor);
         return new Creation(topic, body.flag("validate_only").orElse(false));
     }
 

@@ -1,0 +1,39 @@
+package io.tidemark.concurrent;
+
+/**
+ * How the queues, pools and caches of a process divide its heap. Each limit is a fixed part of the heap, so that
+ * {@code -Xmx} is the only setting.
+ */
+public enum HeapShare {
+    /** Requests above 8 KiB on Kafka's port, from their first byte to their response. */
+    KAFKA_LARGE_REQUESTS(12),
+    /** Smaller requests on Kafka's port. It also limits the connections. */
+    KAFKA_SMALL_REQUESTS(24),
+    /** The objects that Kafka's requests are parsed into. */
+    KAFKA_PARSED_REQUESTS(12),
+    /** Responses on Kafka's port that are not sent yet, except those to Fetch. */
+    KAFKA_RESPONSES(12),
+    /** Records in Fetch responses that are not sent yet. Most of them are outside the heap. */
+    KAFKA_FETCHED_RECORDS(8),
+    /** The committed offsets of all groups, which Kafka's coordinator keeps in memory. */
+    COMMITTED_OFFSETS(6),
+    /** Batches that were read for a fetch that is expected. */
+    PREFETCHED_BATCHES(24),
+    /** The newest batches, for consumers at the end of a partition. */
+    RECENT_BATCHES(12),
+    /** Cached heads of partitions. */
+    PARTITION_HEADS(32),
+    /** Each cache of small entries, such as topics or transactions. */
+    SMALL_CACHE(128);
+
+    private final int divisor;
+
+    HeapShare(int divisor) {
+        this.divisor = divisor;
+    }
+
+    /** Returns the limit in this process. */
+    public long bytes() {
+        return Runtime.getRuntime().maxMemory() / divisor;
+    }
+}

@@ -1,0 +1,32 @@
+package io.tidemark.topic;
+
+import io.tidemark.record.ResultOrError;
+import java.util.Map;
+
+/**
+ * What a new topic gets if its creator does not choose. A topic keeps the defaults that it was created with, so other
+ * defaults never delete the records of an existing topic.
+ *
+ * @param partitionCount the number of partitions, like Kafka's {@code num.partitions}
+ * @param configs values that replace Kafka's defaults, by the name of the topic config
+ */
+public record TopicDefaults(int partitionCount, Map<String, String> configs) {
+    /** The defaults of a Kafka broker. */
+    public static final TopicDefaults KAFKA = new TopicDefaults(1, Map.of());
+
+    /** @throws IllegalArgumentException if a topic cannot have these values */
+    public TopicDefaults {
+        configs = Map.copyOf(configs);
+        if (partitionCount < 1) {
+            throw new IllegalArgumentException("a topic cannot have " + partitionCount + " partitions");
+        }
+        if (TopicConfig.of(configs) instanceof ResultOrError.Failure<TopicConfig> refused) {
+            throw new IllegalArgumentException(refused.details().message());
+        }
+    }
+
+    /** Returns the configs of a new topic that sets none. */
+    public TopicConfig config() {
+        return ((ResultOrError.Success<TopicConfig>) TopicConfig.of(Map.of(), configs)).value();
+    }
+}
