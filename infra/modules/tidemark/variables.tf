@@ -130,13 +130,13 @@ variable "s3_object_version" {
 }
 
 variable "runtime" {
-  description = "Java runtime of the functions: java21 or java25. java25 needs version 6.20 or later of the AWS provider."
+  description = "Java runtime of the functions: java17, java21 or java25. java25 needs version 6.20 or later of the AWS provider."
   type        = string
   default     = "java21"
 
   validation {
-    condition     = contains(["java21", "java25"], var.runtime)
-    error_message = "runtime must be java21 or java25."
+    condition     = contains(["java17", "java21", "java25"], var.runtime)
+    error_message = "runtime must be java17, java21 or java25."
   }
 }
 
@@ -515,18 +515,25 @@ variable "alarm_topic_arns" {
 }
 
 variable "alarm_thresholds" {
-  description = "Thresholds of the alarms: 99th percentile of the duration in ms, API errors in five minutes, and minutes without maintenance."
+  description = "Thresholds of the alarms: 99th percentile of the duration in ms, API errors in five minutes, and minutes without maintenance. The keys without a default have no effect, and give a warning."
   type = object({
     produce_p99_ms              = optional(number, 3000)
     lookup_p99_ms               = optional(number, 3000)
     maintenance_p99_ms          = optional(number, 600000)
     api_server_errors           = optional(number, 5)
     maintenance_missing_minutes = optional(number, 30)
+    fetch_p99_ms                = optional(number)
+    admin_p99_ms                = optional(number)
+    transactions_p99_ms         = optional(number)
+    errors                      = optional(number)
+    throttles                   = optional(number)
+    maintenance_throttles       = optional(number)
+    table_throttles             = optional(number)
   })
   default = {}
 
   validation {
-    condition     = alltrue([for value in values(var.alarm_thresholds) : value > 0])
+    condition     = alltrue([for key, value in var.alarm_thresholds : value > 0 if !contains(local.thresholds_without_alarm, key)])
     error_message = "alarm_thresholds must all be above 0."
   }
 
@@ -537,7 +544,7 @@ variable "alarm_thresholds" {
       for key, ms in var.alarm_thresholds : ms < (key == "maintenance_p99_ms"
         ? 0.8 * min(840000, 900000 - try(tonumber(var.environment["TIDEMARK_MAINTENANCE_MARGIN_MS"]), 15000))
       : 25000)
-      if endswith(key, "_p99_ms")
+      if endswith(key, "_p99_ms") && !contains(local.thresholds_without_alarm, key)
     ])
     error_message = "alarm_thresholds: thresholds in ms must be below 25000, the timeout of the functions. For maintenance the limit is 672000, or less if TIDEMARK_MAINTENANCE_MARGIN_MS is above 60000. At that time a run with a backlog ends, so a higher threshold would never be reached."
   }

@@ -119,7 +119,7 @@ run "rejects_values_just_above_the_limit" {
     throttle             = { burst = 1.5 }
     route_throttles      = { createTopics = { rate_per_second = 1, burst = 1 } }
     maintenance_schedule = "rate(1 minutes)"
-    runtime              = "java17"
+    runtime              = "java11"
   }
 
   expect_failures = [
@@ -353,4 +353,17 @@ run "accepts_java25" {
   }
 
   expect_failures = [var.package_file]
+}
+
+run "accepts_java17" {
+  command = plan
+
+  variables {
+    runtime = "java17"
+  }
+
+  assert {
+    condition     = alltrue([for function in aws_lambda_function.this : function.runtime == "java17"])
+    error_message = "Every function must have the runtime java17."
+  }
 }

@@ -1,0 +1,49 @@
+#!/usr/bin/env bash
+# Applies the module of a release with a mock of AWS, and plans the upgrade to this module. Fails if the plan destroys a
+# resource, other than the alarms and the dashboard that the changelog names. Needs the git history.
+#
+#   infra/check-upgrade.sh COMMIT...
+set -euo pipefail
+cd "$(dirname "$0")"
+init=()
+# shellcheck source=/dev/null
+. ./offline.sh
+
+projects=$(mktemp -d)
+trap 'rm -rf "$projects"' EXIT
+
+for release in "$@"; do
+    project=$projects/$release
+    mkdir -p "$project/released"
+    cp -R modules/tidemark/*.tf modules/tidemark/routes.json "$project"
+    cp -R modules/tidemark/tests/mocks modules/tidemark/tests/function.zip "$project"
+    git -C .. archive "$release:infra/modules/tidemark" | tar -x -C "$project/released"
+    cat >"$project/upgrade.tftest.hcl" <<'END'
+mock_provider "aws" {
+  source = "./mocks"
+}
+
+variables {
+  package_file     = "./function.zip"
+  alarm_topic_arns = ["arn:aws:sns:eu-central-1:111122223333:alarms"]
+}
+
+run "release" {
+  state_key = "deployment"
+  module {
+    source = "./released"
+  }
+}
+
+run "upgrade" {
+  state_key = "deployment"
+  command   = plan
+}
+END
+    terraform -chdir="$project" "${init[@]}" >/dev/null
+    terraform -chdir="$project" test -json -verbose >"$project/events" || {
+        terraform -chdir="$project" test -no-color
+        exit 1
+    }
+    python3 -B policy/upgrade.py "$release" "$project/events"
+done

@@ -1,0 +1,33 @@
+"""Fails if the plan of an upgrade destroys a resource.
+
+usage: upgrade.py RELEASE EVENTS
+
+EVENTS is the output of terraform test -json -verbose, with one plan.
+"""
+
+import json
+import re
+import sys
+from pathlib import Path
+
+# The changelog names these resources of 23637b25 under "Changed".
+DROPPED = re.compile(
+    r"aws_cloudwatch_dashboard\.this\[0\]|aws_cloudwatch_metric_alarm\."
+    r'(function\[.*|table_errors|table_throttles|duration\["(admin|fetch|transactions)"\])'
+)
+
+
+def main(release: str, events_file: str) -> None:
+    events = map(json.loads, Path(events_file).read_text(encoding="utf-8").splitlines())
+    (plan,) = (event["test_plan"] for event in events if event["type"] == "test_plan")
+    actions = {change["address"]: change["change"]["actions"] for change in plan["resource_changes"]}
+    if "create" in actions["aws_dynamodb_table.log"]:
+        sys.exit(f"infra: the plan does not start from the state of {release}")
+    destroyed = [name for name, does in actions.items() if does == ["delete"] and not DROPPED.fullmatch(name)]
+    if destroyed:
+        sys.exit(f"infra: the upgrade from {release} destroys {', '.join(destroyed)}. Add moved blocks to upgrades.tf.")
+    print(f"infra: the upgrade from {release} keeps its resources")
+
+
+if __name__ == "__main__":
+    main(*sys.argv[1:])
