@@ -9,5 +9,8 @@ export async function handler(event) {
   request.body = JSON.stringify({ value: { type: "JSON", data: event } });
   const answer = await aws.fetch(env.TIDEMARK_API + "/topics/orders/records", request);
   if (!answer.ok) throw new Error(`status ${answer.status}: ${await answer.text()}`);
-  return answer.json();
+  // The status is 200 also if the record was refused.
+  const result = await answer.json();
+  if (result.error_code !== 200) throw new Error(`record refused with ${result.error_code}: ${result.message}`);
+  return result;
 }

@@ -9,4 +9,8 @@ def lambda_handler(event, context):
     record = json.dumps({"value": {"type": "JSON", "data": event}})
     signed = AWSRequest("POST", url, {"Content-Type": "application/json"}, record)
     SigV4Auth(Session().get_credentials(), "execute-api", os.environ["AWS_REGION"]).add_auth(signed)
-    return json.load(urllib.request.urlopen(urllib.request.Request(url, record.encode(), dict(signed.headers))))
+    result = json.load(urllib.request.urlopen(urllib.request.Request(url, record.encode(), dict(signed.headers))))
+    # The status is 200 also if the record was refused.
+    if result["error_code"] != 200:
+        raise RuntimeError(f"record refused with {result['error_code']}: {result['message']}")
+    return result
