@@ -4,7 +4,7 @@
 help: ## Print this list
 	@awk -F ':.*## ' '/^[a-z]+:.*## / { printf "%-10s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
-verify: ## Everything CI checks
+verify: ## Tests and checks of the Java code; .ci/run has the rest of CI
 	./mvnw -B verify
 
 test: ## Unit tests only
