@@ -222,6 +222,17 @@ public final class Tidemark {
         return listOffsets.listAllowingDuplicates(request);
     }
 
+    /**
+     * Finds where a reader must start to get every record from a time on: the offset that {@link #listOffsets} finds,
+     * or the end of the log if no record matches. Asking for the end with a second call could skip a record that is
+     * appended between the two calls.
+     *
+     * @return one offset for each entry, in the order of the request
+     */
+    public List<ResultOrError<Long>> findOffsetsOrEnd(ListOffsetsRequest request) {
+        return listOffsets.findOffsetsOrEnd(request);
+    }
+
     /** Reads complete batches of one partition. The first batch may begin before the requested offset. */
     public FetchResult fetch(FetchRequest request) {
         return fetch.fetch(request);

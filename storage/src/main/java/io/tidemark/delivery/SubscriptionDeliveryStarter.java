@@ -17,6 +17,7 @@ import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.SubscriptionAndPartition;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -55,12 +56,33 @@ final class SubscriptionDeliveryStarter {
      * @param start starts one delivery asynchronously
      */
     void wake(List<PartitionId> changed, Consumer<SubscriptionAndPartition> start) {
-        heads.readAll(changed)
-                .forEach((partition, head) -> subscriptions.cursors(partition).forEach((id, cursor) -> {
-                    if (isBehind(cursor, head)) {
-                        startUnlessBusy(id, cursor, start);
-                    }
-                }));
+        heads.readAll(changed).forEach((partition, head) -> wake(partition, head, start));
+    }
+
+    /**
+     * Works like {@link #wake(List, Consumer)} for partitions that may not have changed. A partition that fails does not
+     * stop the others; the next check tries it again.
+     */
+    void check(List<PartitionId> partitions, Consumer<SubscriptionAndPartition> start) {
+        List<Map.Entry<PartitionId, PartitionHead>> found =
+                List.copyOf(heads.readAll(partitions).entrySet());
+        ParallelTaskRunner.map(environment.executor(), PARALLEL, found, entry -> {
+            try {
+                wake(entry.getKey(), entry.getValue(), start);
+                return true;
+            } catch (StoreUnavailableException | UnreadableItemException e) {
+                LOG.warn("cannot check for undelivered records, partition={} reason={}", entry.getKey(), e.toString());
+                return false;
+            }
+        });
+    }
+
+    private void wake(PartitionId partition, PartitionHead head, Consumer<SubscriptionAndPartition> start) {
+        subscriptions.cursors(partition).forEach((id, cursor) -> {
+            if (isBehind(cursor, head)) {
+                startUnlessBusy(id, cursor, start);
+            }
+        });
     }
 
     private void startUnlessBusy(

@@ -32,6 +32,8 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -300,18 +302,29 @@ public final class SubscriptionService {
     /** Starts to deliver the undelivered records of all subscriptions. Call this at startup to catch up. */
     public void wakeAll(Consumer<SubscriptionAndPartition> start) {
         List<PartitionId> partitions = store.list(Optional.empty()).stream()
-                .flatMap(subscription -> topics.find(subscription.topicId())
+                .filter(subscription -> !subscription.paused())
+                .flatMap(subscription -> topics.find(subscription.topic(), List.of())
                                 instanceof ResultOrError.Success<Topic> topic
                         ? IntStream.range(0, topic.value().partitionCount()).mapToObj(topic.value()::partition)
                         : Stream.<PartitionId>empty())
                 .distinct()
                 .toList();
-        starter.wake(partitions, start);
+        starter.check(partitions, start);
     }
 
-    /** Restarts deliveries that crashed, never started, or have finished their retry delay. Call this every minute. */
+    /**
+     * Restarts deliveries that crashed, never started, or have finished their retry delay. Also starts those for which
+     * {@link #wake} was never called, because the notice of a change was lost. Call this every minute.
+     */
     public void wakeDue(Consumer<SubscriptionAndPartition> start) {
-        starter.wakeDue(start);
+        Set<SubscriptionAndPartition> started = ConcurrentHashMap.newKeySet();
+        Consumer<SubscriptionAndPartition> once = partition -> {
+            if (started.add(partition)) {
+                start.accept(partition);
+            }
+        };
+        starter.wakeDue(once);
+        wakeAll(once);
     }
 
     /**

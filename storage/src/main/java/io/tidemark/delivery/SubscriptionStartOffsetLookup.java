@@ -4,7 +4,6 @@ import io.tidemark.layout.Subscription.Settings;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.log.ListOffsetsRequest;
 import io.tidemark.log.ListOffsetsService;
-import io.tidemark.log.OffsetLookupResult;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoreUnavailableException.Effect;
@@ -25,24 +24,13 @@ record SubscriptionStartOffsetLookup(ListOffsetsService listOffsets) {
      */
     long find(Topic topic, int partition, long start) {
         TopicPartition name = new TopicPartition(topic.name(), partition);
-        if (start < 0) {
-            return ask(name, start).orElseThrow();
-        }
-        // Read the end offset before the timestamp search. In the opposite order, the subscription could skip a record
-        // that is appended between the two calls.
-        long end = ask(name, Settings.LATEST).orElseThrow();
-        return ask(name, start).orElse(end);
-    }
-
-    private Optional<Long> ask(TopicPartition partition, long timestamp) {
-        ListOffsetsRequest.OffsetQuery entry =
-                new ListOffsetsRequest.OffsetQuery(partition, timestamp, Optional.empty());
-        ResultOrError<OffsetLookupResult> answer = listOffsets
-                .list(new ListOffsetsRequest(IsolationLevel.READ_COMMITTED, false, List.of(entry)))
+        ListOffsetsRequest.OffsetQuery entry = new ListOffsetsRequest.OffsetQuery(name, start, Optional.empty());
+        ResultOrError<Long> answer = listOffsets
+                .findOffsetsOrEnd(new ListOffsetsRequest(IsolationLevel.READ_COMMITTED, false, List.of(entry)))
                 .get(0);
-        if (answer instanceof ResultOrError.Failure<OffsetLookupResult> refused) {
+        if (answer instanceof ResultOrError.Failure<Long> refused) {
             throw new StoreUnavailableException(Effect.NONE, refused.details().message());
         }
-        return ((ResultOrError.Success<OffsetLookupResult>) answer).value().offset();
+        return ((ResultOrError.Success<Long>) answer).value();
     }
 }

@@ -18,6 +18,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 
 /**
  * Finds offsets by timestamp, or special offsets such as the earliest and the latest, like Kafka's ListOffsets.
@@ -73,24 +75,35 @@ public final class ListOffsetsService {
                 request,
                 DuplicatePartitionInRequestCheck.of(request.partitions().stream()
                         .map(OffsetQuery::partition)
-                        .toList()));
+                        .toList()),
+                Query::find);
     }
 
     /** Like {@link #list}, but answers every entry, instead of rejecting a partition that is named twice. */
     public List<ResultOrError<OffsetLookupResult>> listAllowingDuplicates(ListOffsetsRequest request) {
-        return list(request, Set.of());
+        return list(request, Set.of(), Query::find);
     }
 
-    private List<ResultOrError<OffsetLookupResult>> list(ListOffsetsRequest request, Set<TopicPartition> duplicates) {
+    /**
+     * Returns the offset at which a reader must start: the one that {@link #listAllowingDuplicates} finds, or else the
+     * end of the log. Both come from one snapshot, so a record that is appended meanwhile is never before the answer.
+     */
+    public List<ResultOrError<Long>> findOffsetsOrEnd(ListOffsetsRequest request) {
+        return list(request, Set.of(), Query::findOrEnd);
+    }
+
+    private <T> List<ResultOrError<T>> list(
+            ListOffsetsRequest request, Set<TopicPartition> duplicates, BiFunction<Query, Long, T> search) {
         return ParallelTaskRunner.map(executor, MAX_AT_ONCE, request.partitions(), entry -> {
             if (duplicates.contains(entry.partition())) {
                 return DuplicatePartitionInRequestCheck.refuse(entry.partition());
             }
-            return PartitionErrorConverter.guard(entry.partition(), () -> list(request, entry));
+            return PartitionErrorConverter.guard(entry.partition(), () -> list(request, entry, search));
         });
     }
 
-    private ResultOrError<OffsetLookupResult> list(ListOffsetsRequest request, OffsetQuery entry) {
+    private <T> ResultOrError<T> list(
+            ListOffsetsRequest request, OffsetQuery entry, BiFunction<Query, Long, T> search) {
         if (entry.timestamp() < EARLIEST_PENDING_UPLOAD) {
             return ResultOrError.failure(
                     KafkaError.UNSUPPORTED_VERSION,
@@ -101,17 +114,22 @@ public final class ListOffsetsService {
         return partitions
                 .find(entry.partition())
                 .then(found -> LeaderEpochValidator.check(entry.currentLeaderEpoch())
-                        .then(epoch -> find(request, found, entry.timestamp())));
+                        .then(epoch -> read(
+                                found, snapshot -> search.apply(new Query(request, snapshot), entry.timestamp()))));
     }
 
-    private ResultOrError<OffsetLookupResult> find(
-            ListOffsetsRequest request, ResolvedPartition found, long timestamp) {
-        return reader.read(found.id(), snapshot -> ResultOrError.of(new Query(request, snapshot).find(timestamp)))
+    private <T> ResultOrError<T> read(ResolvedPartition found, Function<PartitionSnapshot, T> search) {
+        return reader.read(found.id(), search)
+                .map(ResultOrError::of)
                 .orElseGet(() -> ResultOrError.failure(partitions.missingHead(found.topic())));
     }
 
     /** Finds the offset for one entry of the request. Uses one snapshot of the partition. */
     private record Query(ListOffsetsRequest request, PartitionSnapshot snapshot) {
+
+        long findOrEnd(long timestamp) {
+            return find(timestamp).offset().orElseGet(this::end);
+        }
 
         OffsetLookupResult find(long timestamp) {
             if (timestamp >= 0) {

@@ -43,8 +43,8 @@ final class DeliveryCostTest {
                 .isEqualTo(new ItemReads(6, 2, 7, 8));
         assertThat(retryTimer.itemWrites()).isEqualTo(new ItemWrites(0, 0, 1, 0, 1));
         assertThat(retryTimer.itemReads())
-                .as("one query a minute, the cursor and the head")
-                .isEqualTo(new ItemReads(2, 3, 3, 5));
+                .as("three idle minutes, the cursor and the head")
+                .isEqualTo(new ItemReads(8, 9, 15, 17));
     }
 
     @Test
@@ -62,7 +62,7 @@ final class DeliveryCostTest {
     }
 
     @Test
-    void idleSubscriptionCostsOneQueryPerMinute() {
+    void idleSubscriptionCostsFiveReadUnitsPerMinute() {
         env.subscribe();
         env.append(0, "first");
         env.deliver();
@@ -71,7 +71,9 @@ final class DeliveryCostTest {
         StoreUsage idle = cost(() -> env.passes(Duration.ofMinutes(60)));
 
         assertThat(idle.itemWrites().requests()).isZero();
-        assertThat(idle.itemReads()).isEqualTo(new ItemReads(0, 60, 0, 60));
+        assertThat(idle.itemReads())
+                .as("timers, subscriptions, topic, head and cursors")
+                .isEqualTo(new ItemReads(120, 180, 240, 300));
         assertThat(idle.objectReads().gets()).isZero();
     }
 

@@ -132,6 +132,11 @@ final class DeliveryEnvironment {
         changed.clear();
     }
 
+    /** Simulates that Lambda discards the events of the DynamoDB stream, so that Tidemark never gets them. */
+    void discardStreamEvents() {
+        changed.clear();
+    }
+
     /** Advances the clock minute by minute, and runs the deliveries that are scheduled for each minute. */
     void passes(Duration time) {
         for (long minute = 0; minute < time.toMinutes(); minute++) {

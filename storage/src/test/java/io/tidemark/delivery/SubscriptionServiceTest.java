@@ -18,8 +18,10 @@ import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.store.StoreUnavailableException;
+import io.tidemark.topic.SubscriptionAndPartition;
 import io.tidemark.topic.TopicName;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -42,6 +44,32 @@ final class SubscriptionServiceTest {
 
         assertThat(env.status()).isEqualTo(before);
         assertThat(env.calls).hasSize(1);
+    }
+
+    @Test
+    void recordWhoseStreamEventWasDiscardedIsDeliveredAfterAMinute() {
+        env.subscribe();
+        env.deliver();
+        env.passes(Duration.ofMinutes(5));
+        env.append(0, "a");
+        env.discardStreamEvents();
+
+        env.passes(Duration.ofMinutes(1));
+
+        assertThat(env.calls).containsExactly(List.of("a"));
+    }
+
+    @Test
+    void scheduleStartsALostDeliveryOnlyOnce() {
+        env.subscribe();
+        env.append(0, "a");
+        env.loseStarts();
+        env.log.passes(Duration.ofMinutes(2));
+        List<SubscriptionAndPartition> starts = new ArrayList<>();
+
+        subscriptions.wakeDue(starts::add);
+
+        assertThat(starts).hasSize(1);
     }
 
     @Test

@@ -55,6 +55,42 @@ final class ListOffsetsTest {
     }
 
     @Test
+    void offsetOrEndNeverSkipsARecordThatIsAppendedMeanwhile() {
+        value(produce(process, 0, plain("old", 10)));
+        FaultInjector writer = new FaultInjector().afterEach(call -> value(produce(process, 0, plain("old", 10))));
+        long[] endWhenTheHeadWasRead = {-1};
+        writer.beforeFirst(
+                call -> call.key().endsWith(" H"),
+                () -> endWhenTheHeadWasRead[0] = env.head(0).offsets().high());
+
+        long start = offsetOrEnd(env.process(writer), 11, IsolationLevel.READ_UNCOMMITTED);
+
+        assertThat(start)
+                .isEqualTo(endWhenTheHeadWasRead[0])
+                .isLessThan(env.head(0).offsets().high());
+    }
+
+    @Test
+    void offsetOrEndIsTheMatchOrTheEndThatTheReaderMaySee() {
+        value(produce(process, 0, plain("stable", -1)));
+        value(new TransactionWritingProcess(env).write(0, new ProducerEpoch(7, (short) 0), 0));
+
+        assertThat(offsetOrEnd(process, 0, IsolationLevel.READ_UNCOMMITTED)).isEqualTo(1);
+        assertThat(offsetOrEnd(process, Long.MAX_VALUE, IsolationLevel.READ_UNCOMMITTED))
+                .isEqualTo(2);
+        assertThat(offsetOrEnd(process, Long.MAX_VALUE, IsolationLevel.READ_COMMITTED))
+                .isEqualTo(1);
+        assertThat(offsetOrEnd(process, EARLIEST, IsolationLevel.READ_COMMITTED))
+                .isZero();
+    }
+
+    private static long offsetOrEnd(Tidemark process, long timestamp, IsolationLevel isolation) {
+        OffsetQuery query = new OffsetQuery(TopicEnvironment.partition(0), timestamp, Optional.empty());
+        return value(process.findOffsetsOrEnd(new ListOffsetsRequest(isolation, false, List.of(query)))
+                .get(0));
+    }
+
+    @Test
     void readCommittedLookupIgnoresRecordOfOpenTransaction() {
         value(produce(process, 0, plain("stable", -1)));
         value(new TransactionWritingProcess(env).write(0, new ProducerEpoch(7, (short) 0), 0));

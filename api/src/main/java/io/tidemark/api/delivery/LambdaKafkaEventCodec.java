@@ -84,25 +84,20 @@ public final class LambdaKafkaEventCodec {
         json.writeEndObject();
     }
 
+    /** Writes a key or value. Leaves out a missing one, as Lambda's Kafka trigger does. */
     private static void write(JsonGenerator json, String name, Optional<Bytes> payload) throws IOException {
-        if (payload.isEmpty()) {
-            json.writeNullField(name);
-        } else {
+        if (payload.isPresent()) {
             json.writeBinaryField(name, payload.get().toByteArray());
         }
     }
 
     /**
      * Writes the value of a record header as an array with one signed number for each byte. Lambda's Kafka trigger uses
-     * the same format.
+     * the same format. A missing value becomes an empty array, because parsers of this event reject null.
      */
     private static void writeNumbers(JsonGenerator json, Optional<Bytes> value) throws IOException {
-        if (value.isEmpty()) {
-            json.writeNull();
-            return;
-        }
         json.writeStartArray();
-        for (byte each : value.get().toByteArray()) {
+        for (byte each : value.orElse(Bytes.EMPTY).toByteArray()) {
             json.writeNumber((int) each);
         }
         json.writeEndArray();

@@ -31,7 +31,7 @@ class LambdaKafkaEventCodecTest {
                     Optional.of("k"),
                     Optional.of("{\"item\":\"tea\"}"),
                     List.of(new RecordHeader("name", Optional.of(Bytes.wrap(new byte[] {104, 101, -61}))))),
-            record(16, Optional.empty(), Optional.empty(), List.of()),
+            record(16, Optional.empty(), Optional.empty(), List.of(new RecordHeader("flag", Optional.empty()))),
             record(18, Optional.empty(), Optional.of("{\"item\":\"milk\"}"), List.of()));
 
     /** The type into which a user's function converts the value of a record. */
@@ -56,7 +56,7 @@ class LambdaKafkaEventCodecTest {
                         + "\"timestampType\":\"CREATE_TIME\",\"key\":\"aw==\",\"value\":\"eyJpdGVtIjoidGVhIn0=\","
                         + "\"headers\":[{\"name\":[104,101,-61]}]},"
                         + "{\"topic\":\"orders\",\"partition\":0,\"offset\":16,\"timestamp\":1545084650987,"
-                        + "\"timestampType\":\"CREATE_TIME\",\"key\":null,\"value\":null,\"headers\":[]}]}}");
+                        + "\"timestampType\":\"CREATE_TIME\",\"headers\":[{\"flag\":[]}]}]}}");
     }
 
     @Test

@@ -11,7 +11,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
 /**
@@ -46,7 +45,11 @@ final class DynamoExpressions {
                 removes.add(path(remove.path()));
             } else if (action instanceof ItemUpdateAction.RemoveFirst first) {
                 String list = path(first.path());
-                IntStream.range(0, first.count()).forEach(i -> removes.add(list + "[" + i + "]"));
+                // DynamoDB applies all indexes to the old list. Other implementations remove one element after the
+                // other. In descending order, both give the same result.
+                for (int i = first.count() - 1; i >= 0; i--) {
+                    removes.add(list + "[" + i + "]");
+                }
             } else {
                 sets.add(path(action.path()) + " = " + rightSide(action));
             }

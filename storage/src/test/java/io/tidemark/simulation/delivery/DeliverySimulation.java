@@ -110,13 +110,12 @@ final class DeliverySimulation {
     }
 
     /**
-     * Delivers the remaining records, as if all invocations triggered by DynamoDB Streams were lost. Only Tidemark's
+     * Delivers the remaining records, as if all events of DynamoDB Streams were discarded. Only Tidemark's
      * periodic check of subscriptions, which runs once a minute, starts these deliveries.
      */
     private void deliverTheRest() {
         Tidemark process = env.process();
         value(process.subscriptions().resume(TopicEnvironment.TOPIC, NAME));
-        process.subscriptions().wake(List.copyOf(new HashSet<>(stream)), lost -> {});
         for (int minutes = 0; !isCaughtUp(process); minutes++) {
             assertThat(minutes).as("minutes of delivery: %s", status(process)).isLessThan(MAX_MINUTES);
             env.passes(Duration.ofMinutes(1));

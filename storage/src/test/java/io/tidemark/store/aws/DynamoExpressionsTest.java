@@ -44,7 +44,7 @@ class DynamoExpressionsTest {
                 List.of(ItemUpdate.builder().set(PRODUCER, ItemValue.of(3)), "SET #0.#1 = :0"),
                 List.of(ItemUpdate.builder().setFrom(PRODUCER, HIGH, 4), "SET #0.#1 = #2 + :0"),
                 List.of(ItemUpdate.builder().remove(PRODUCER), "REMOVE #0.#1"),
-                List.of(ItemUpdate.builder().removeFirst(TAIL, 3), "REMOVE #0[0], #0[1], #0[2]"));
+                List.of(ItemUpdate.builder().removeFirst(TAIL, 3), "REMOVE #0[2], #0[1], #0[0]"));
     }
 
     @ParameterizedTest
@@ -69,7 +69,7 @@ class DynamoExpressionsTest {
                 .build();
         assertThat(expressions.actions(update.actions()))
                 .isEqualTo(
-                        "SET #0 = #0 + :0, #1 = list_append(#1, :1), #3.#4 = #0 + :0" + " REMOVE #2[0], #2[1], #5.#4");
+                        "SET #0 = #0 + :0, #1 = list_append(#1, :1), #3.#4 = #0 + :0" + " REMOVE #2[1], #2[0], #5.#4");
         assertThat(expressions.conditions(update.conditions()))
                 .contains("#6 = :0 AND attribute_type(#1, :2) AND size(#1) < :3 AND attribute_not_exists(#7.#4)");
         assertThat(expressions.names())
