@@ -110,13 +110,13 @@ class BackgroundHandlersTest {
     }
 
     @Test
-    void scheduledCheckRestartsDeliveryThatDidNotBeginWithinTwoMinutes() throws IOException {
-        wake.handleRequest(event(STREAM_EVENT.formatted(topic.id())), left(60));
-        started.clear();
-
-        assertThat(wake.handleRequest(Map.of(), left(60))).isEqualTo(Map.of("started", 0));
+    void scheduledCheckStartsADeliveryWithoutStreamEventUntilItHasRun() {
+        assertThat(wake.handleRequest(Map.of(), left(60))).isEqualTo(Map.of("started", 1));
         clock.advance(Duration.ofMinutes(2));
         assertThat(wake.handleRequest(Map.of("source", "aws.events"), left(60))).isEqualTo(Map.of("started", 1));
+
+        deliver.handleRequest(startEvent(), left(900));
+        assertThat(wake.handleRequest(Map.of(), left(60))).isEqualTo(Map.of("started", 0));
     }
 
     @Test
