@@ -12,11 +12,13 @@ import io.tidemark.log.FetchResult;
 import io.tidemark.log.ListOffsetsRequest;
 import io.tidemark.log.ListOffsetsService;
 import io.tidemark.log.MultiPartitionFetcher;
+import io.tidemark.log.NewRecordsWatcher;
 import io.tidemark.log.OffsetLookupResult;
 import io.tidemark.log.PartitionFetcher;
 import io.tidemark.log.PartitionOffsetsAndSize;
 import io.tidemark.log.PartitionOffsetsAndSizeReader;
 import io.tidemark.log.PartitionOffsetsAndSizeReader.ActiveProducer;
+import io.tidemark.log.RecentHeads;
 import io.tidemark.maintenance.MaintenanceReport;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.maintenance.MaintenanceRunner;
@@ -75,6 +77,7 @@ public final class Tidemark {
     private final RecordProduceService appendRecords;
     private final ListOffsetsService listOffsets;
     private final PartitionFetcher fetch;
+    private final NewRecordsWatcher newRecords;
     private final FetchPrefetcher prefetcher;
     private final MultiPartitionFetcher multiPartitionFetch;
     private final PartitionOffsetsAndSizeReader descriptions;
@@ -93,7 +96,7 @@ public final class Tidemark {
         ObjectStore objects = SizeRoutingObjectStore.of(bucket, items, environment.executor());
         TopicCache topicCache = new TopicCache(items, environment.clock());
         TopicAndPartitionFinder partitions = new TopicAndPartitionFinder(topicCache);
-        PartitionHeadStore heads = new PartitionHeadStore(items);
+        PartitionHeadStore heads = new PartitionHeadStore(items, environment.clock());
         // Local objects need no cache. They are in memory, or the operating system caches their files.
         ObjectStore cached = objects.isLocal() ? objects : new RecentObjectCache(objects, settings.cacheBytes());
         PartitionReader partitionReader = new PartitionReader(heads, cached);
@@ -109,6 +112,8 @@ public final class Tidemark {
         this.appendRecords = new RecordProduceService(append, partitions, partitionReader, environment);
         this.listOffsets = new ListOffsetsService(partitions, partitionReader, environment.executor());
         this.fetch = new PartitionFetcher(partitions, partitionReader, environment);
+        this.newRecords = new NewRecordsWatcher(partitions, heads, environment.clock());
+        heads.setListener(newRecords::see);
         this.descriptions = new PartitionOffsetsAndSizeReader(partitions, heads, environment.clock());
         this.prefetcher = new FetchPrefetcher(fetch, partitions, heads, environment, objects.isLocal());
         this.multiPartitionFetch = new MultiPartitionFetcher(prefetcher, descriptions, environment.executor());
@@ -120,7 +125,7 @@ public final class Tidemark {
                 new SubscriptionService.LogAccess(
                         topics, partitions, heads, partitionReader, fetch, listOffsets, this::produce),
                 environment);
-        this.maintenance = new MaintenanceRunner(objects, items, environment, settings.maintenance());
+        this.maintenance = new MaintenanceRunner(objects, heads.observedItems(), environment, settings.maintenance());
     }
 
     /** Returns the object that creates, deletes, describes, lists and configures topics. */
@@ -248,7 +253,22 @@ public final class Tidemark {
      * @return one result for each request, in the order of the requests
      */
     public List<FetchResult> fetch(List<FetchRequest> requests, int maxSizeBytes, IntFunction<ByteBuffer> buffers) {
-        return multiPartitionFetch.fetch(requests, maxSizeBytes, buffers);
+        return multiPartitionFetch.fetch(requests, maxSizeBytes, RecentHeads.NONE, buffers);
+    }
+
+    /**
+     * Works like {@link #fetch(List, int, IntFunction)}, but finds new records through heads that this instance has
+     * seen in the last half second. So the offsets in a result can be that old. Use it for a reader that goes on to
+     * wait with {@link #newRecords}.
+     */
+    public List<FetchResult> fetchRecent(
+            List<FetchRequest> requests, int maxSizeBytes, IntFunction<ByteBuffer> buffers) {
+        return multiPartitionFetch.fetch(requests, maxSizeBytes, newRecords::recentHead, buffers);
+    }
+
+    /** Returns the object that lets the readers of a server wait without a thread. It is internal, and may change. */
+    public NewRecordsWatcher newRecords() {
+        return newRecords;
     }
 
     /** Returns the object that reads batches in the background, for {@link #fetch(List, int, IntFunction)}. */

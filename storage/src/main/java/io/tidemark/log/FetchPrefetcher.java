@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * Reads the batches for an expected fetch in the background, while the consumer handles the previous response.
  * Thread-safe.
  *
- * <p>Prefetching does not change the responses. Each fetch still reads the head, to get the current offsets. Compacted
+ * <p>Prefetching does not change the responses. Each fetch still takes its offsets from the head. Compacted
  * topics are not prefetched, because their batches can change.
  */
 public final class FetchPrefetcher {
@@ -120,15 +120,15 @@ public final class FetchPrefetcher {
     }
 
     /**
-     * Answers a request like {@link PartitionFetcher#fetch(FetchRequest, IntFunction)}. Uses the prefetched batches if
+     * Answers a request like {@link PartitionFetcher#fetch(FetchRequest, RecentHeads, IntFunction)}. Uses the prefetched batches if
      * they are still valid.
      */
-    FetchResult fetch(FetchRequest request, IntFunction<ByteBuffer> buffers) {
+    FetchResult fetch(FetchRequest request, RecentHeads recent, IntFunction<ByteBuffer> buffers) {
         return PartitionErrorConverter.guard(
                 request.partition(),
                 () -> take(request)
-                        .flatMap(prefetch -> answer(request, prefetch))
-                        .orElseGet(() -> fetch.fetch(request, buffers)),
+                        .flatMap(prefetch -> answer(request, recent, prefetch))
+                        .orElseGet(() -> fetch.fetch(request, recent, buffers)),
                 FetchResult.FailedFetch::new);
     }
 
@@ -136,18 +136,19 @@ public final class FetchPrefetcher {
      * Returns the prefetched response, updated with the partition's current offsets, such as the high watermark.
      * Returns empty if the response cannot be used; the caller must then do a normal fetch.
      */
-    private Optional<FetchResult> answer(FetchRequest request, Prefetch prefetch) {
+    private Optional<FetchResult> answer(FetchRequest request, RecentHeads recent, Prefetch prefetch) {
         // Cancel a prefetch that has not started. Waiting for it could deadlock if all executor threads wait here.
         if (!prefetch.claimed().getAndSet(true)) {
             return Optional.empty();
         }
         // Read the head before waiting for the prefetch, so that both reads run in parallel.
         Optional<ResolvedPartition> partition = find(request);
-        Optional<PartitionHead> head = partition.flatMap(found -> heads.read(found.id()));
+        Optional<PartitionHead> head =
+                partition.flatMap(found -> recent.find(found.id(), request).or(() -> heads.read(found.id())));
         if (head.isEmpty() || head.get().offsets().low() > request.offset()) {
             return Optional.empty();
         }
-        PartitionOffsets offsets = PartitionOffsetsAndSize.of(head.get()).offsets();
+        PartitionOffsets offsets = PartitionOffsets.of(head.get());
         environment.sleeper().await(prefetch.result());
         return prefetch.result()
                 .join()

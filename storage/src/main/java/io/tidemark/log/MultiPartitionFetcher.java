@@ -32,7 +32,8 @@ public final class MultiPartitionFetcher {
      *     too large. If no space is left for a partition, its result has watermarks but no batches.
      * @param buffers allocates the buffers that batches are read into
      */
-    public List<FetchResult> fetch(List<FetchRequest> requests, int maxSizeBytes, IntFunction<ByteBuffer> buffers) {
+    public List<FetchResult> fetch(
+            List<FetchRequest> requests, int maxSizeBytes, RecentHeads recent, IntFunction<ByteBuffer> buffers) {
         List<FetchResult> answers = new ArrayList<>(requests.size());
         long left = Math.min(maxSizeBytes, PartitionFetcher.MAX_SIZE_BYTES);
         boolean isFirst = true;
@@ -45,7 +46,7 @@ public final class MultiPartitionFetcher {
             List<FetchRequest> group = rest.subList(0, countFitting(rest, left));
             int limit = (int) Math.max(left, 0);
             List<FetchResult> read = ParallelTaskRunner.map(
-                    executor, group, request -> prefetcher.fetch(limited(request, limit), buffers));
+                    executor, group, request -> prefetcher.fetch(limited(request, limit), recent, buffers));
             for (int i = 0; i < group.size(); i++) {
                 long allowed = Math.min(left, group.get(i).maxSizeBytes());
                 FetchResult answer = isFirst ? read.get(i) : withoutLargeBatch(group.get(i), read.get(i), allowed);

@@ -11,6 +11,7 @@ import io.tidemark.record.ResultOrError;
 import io.tidemark.store.RuntimeEnvironment;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 
 /**
@@ -27,7 +28,7 @@ public final class PartitionFetcher {
     /** A fetch waits at most this long for new records, even if the request allows a longer wait. */
     public static final Duration MAX_WAIT = Duration.ofSeconds(20);
 
-    /** How often a fetch reads the head again while it waits for new records. */
+    /** How often a function reads the head again while it waits. A server has {@link NewRecordsWatcher} instead. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     private final TopicAndPartitionFinder partitions;
@@ -46,47 +47,55 @@ public final class PartitionFetcher {
      * maximum wait of the request.
      */
     public FetchResult fetch(FetchRequest request) {
-        return fetch(request, ByteBuffer::allocate);
-    }
-
-    /** Works like {@link #fetch(FetchRequest)}, but reads the batches into a buffer from {@code buffers}. */
-    FetchResult fetch(FetchRequest request, IntFunction<ByteBuffer> buffers) {
-        return PartitionErrorConverter.guard(
-                request.partition(), () -> answer(request, buffers), FetchResult.FailedFetch::new);
-    }
-
-    /** Reads batches from a partition that the caller has already looked up. Does not wait for new records. */
-    public FetchResult fetch(FetchRequest request, ResolvedPartition found) {
-        return PartitionErrorConverter.guard(
-                request.partition(), () -> read(request, found, ByteBuffer::allocate), FetchResult.FailedFetch::new);
-    }
-
-    private FetchResult answer(FetchRequest request, IntFunction<ByteBuffer> buffers) {
-        ResultOrError<ResolvedPartition> found = LeaderEpochValidator.check(request.currentLeaderEpoch())
-                .then(current -> partitions.find(request.partition()));
-        return found instanceof ResultOrError.Success<ResolvedPartition> success
-                ? poll(request, success.value(), buffers)
-                : new FetchResult.FailedFetch(((ResultOrError.Failure<ResolvedPartition>) found).details());
-    }
-
-    private FetchResult poll(FetchRequest request, ResolvedPartition found, IntFunction<ByteBuffer> buffers) {
-        long waitMs = Math.min(request.maxWait().toMillis(), MAX_WAIT.toMillis());
-        long attempts = 1 + waitMs / POLL_INTERVAL.toMillis();
-        for (long attempt = 1; ; attempt++) {
-            FetchResult answer = read(request, found, buffers);
-            boolean isEmpty = answer instanceof FetchedBatches fetched && fetched.nextOffset() == request.offset();
-            if (!isEmpty || attempt >= attempts) {
+        Duration wait = request.maxWait().compareTo(MAX_WAIT) < 0 ? request.maxWait() : MAX_WAIT;
+        long endMs = environment.clock().millis() + wait.toMillis();
+        long leftMs = wait.toMillis();
+        while (true) {
+            FetchResult answer = fetch(request, RecentHeads.NONE, ByteBuffer::allocate);
+            leftMs = Math.min(leftMs, endMs - environment.clock().millis());
+            if (leftMs <= 0
+                    || !(answer instanceof FetchedBatches fetched)
+                    || fetched.nextOffset() != request.offset()) {
                 return answer;
             }
-            environment.sleeper().sleep(POLL_INTERVAL);
+            long pauseMs = Math.min(leftMs, POLL_INTERVAL.toMillis());
+            environment.sleeper().sleep(Duration.ofMillis(pauseMs));
+            // The pauses count too, so that the wait ends even if the clock is set back.
+            leftMs -= pauseMs;
             if (Thread.currentThread().isInterrupted()) {
                 return answer;
             }
         }
     }
 
-    private FetchResult read(FetchRequest request, ResolvedPartition found, IntFunction<ByteBuffer> buffers) {
-        return reader.read(found.id(), snapshot -> read(request, snapshot, buffers))
+    /** Reads batches into a buffer from {@code buffers}. Does not wait for new records. */
+    FetchResult fetch(FetchRequest request, RecentHeads recent, IntFunction<ByteBuffer> buffers) {
+        return PartitionErrorConverter.guard(
+                request.partition(), () -> answer(request, recent, buffers), FetchResult.FailedFetch::new);
+    }
+
+    /** Reads batches from a partition that the caller has already looked up. Does not wait for new records. */
+    public FetchResult fetch(FetchRequest request, ResolvedPartition found) {
+        return PartitionErrorConverter.guard(
+                request.partition(),
+                () -> read(request, found, RecentHeads.NONE, ByteBuffer::allocate),
+                FetchResult.FailedFetch::new);
+    }
+
+    private FetchResult answer(FetchRequest request, RecentHeads recent, IntFunction<ByteBuffer> buffers) {
+        ResultOrError<ResolvedPartition> found = LeaderEpochValidator.check(request.currentLeaderEpoch())
+                .then(current -> partitions.find(request.partition()));
+        return found instanceof ResultOrError.Success<ResolvedPartition> success
+                ? read(request, success.value(), recent, buffers)
+                : new FetchResult.FailedFetch(((ResultOrError.Failure<ResolvedPartition>) found).details());
+    }
+
+    private FetchResult read(
+            FetchRequest request, ResolvedPartition found, RecentHeads recent, IntFunction<ByteBuffer> buffers) {
+        Function<PartitionSnapshot, FetchResult> query = snapshot -> read(request, snapshot, buffers);
+        return recent.find(found.id(), request)
+                .map(cached -> reader.read(found.id(), cached, query))
+                .orElseGet(() -> reader.read(found.id(), query))
                 .orElseGet(() -> new FetchResult.FailedFetch(partitions.missingHead(found.topic())));
     }
 

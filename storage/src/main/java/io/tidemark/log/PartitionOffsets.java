@@ -1,11 +1,25 @@
 package io.tidemark.log;
 
+import io.tidemark.layout.PartitionHead;
+
 /**
  * Where the log of a partition begins and ends.
  *
  * @param highWatermark the offset that the next new record will get
  */
 public record PartitionOffsets(long logStartOffset, long lastStableOffset, long highWatermark) {
+
+    static PartitionOffsets of(PartitionHead head) {
+        return new PartitionOffsets(
+                head.offsets().low(), head.lastStableOffset(), head.offsets().high());
+    }
+
+    /** Returns whether these offsets are newer than others of the same partition. No offset ever decreases. */
+    boolean isAheadOf(PartitionOffsets other) {
+        return highWatermark > other.highWatermark
+                || lastStableOffset > other.lastStableOffset
+                || logStartOffset > other.logStartOffset;
+    }
 
     /** Returns the last stable offset for READ_COMMITTED, and the high watermark otherwise. */
     public long end(IsolationLevel isolation) {

@@ -10,8 +10,6 @@ import io.tidemark.layout.PartitionHead;
 public record PartitionOffsetsAndSize(PartitionOffsets offsets, long sizeBytes) {
 
     static PartitionOffsetsAndSize of(PartitionHead head) {
-        PartitionOffsets offsets = new PartitionOffsets(
-                head.offsets().low(), head.lastStableOffset(), head.offsets().high());
-        return new PartitionOffsetsAndSize(offsets, head.sizeBytes());
+        return new PartitionOffsetsAndSize(PartitionOffsets.of(head), head.sizeBytes());
     }
 }

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 
 /**
  * The aborted transactions that a READ_COMMITTED reader must skip, from a given offset on.
@@ -38,6 +39,10 @@ public record AbortedTransactionList(List<AbortedTransaction> transactions, long
 
     static AbortedTransactionList read(ItemStore items, PartitionId partition, PartitionHead head, long offset) {
         long lastStable = head.lastStableOffset();
+        // The marker of an aborted transaction follows its records, so the tail shows whether there is one.
+        if (offset >= head.offsets().sealed() && abortMarkersInTail(head).noneMatch(marker -> marker >= offset)) {
+            return new AbortedTransactionList(List.of(), lastStable);
+        }
         List<AbortedTransaction> found = new ArrayList<>();
         ItemIterator stored = new ItemIterator(items, AbortedTransaction.from(partition, offset, PER_QUERY));
         while (stored.hasNextPage()) {
@@ -71,14 +76,19 @@ public record AbortedTransactionList(List<AbortedTransaction> transactions, long
     private static void checkTail(PartitionHead head, List<AbortedTransaction> found, long from, long to) {
         Set<Long> known = found.stream().map(AbortedTransaction::markerOffset).collect(Collectors.toSet());
         known.addAll(head.transactions().aborting().values());
-        for (BatchReferenceWithOffset batch : head.tailWithOffsets()) {
-            long offset = batch.baseOffset();
-            boolean isAbort = batch.reference() instanceof BatchReference.Marker marker
-                    && marker.result() == TransactionResult.ABORT;
-            if (isAbort && from <= offset && offset <= to && !known.contains(offset)) {
-                throw new StalePartitionHeadException(
-                        "the aborted transaction of the marker at offset " + offset + " is missing");
-            }
-        }
+        abortMarkersInTail(head)
+                .filter(offset -> from <= offset && offset <= to && !known.contains(offset))
+                .findFirst()
+                .ifPresent(offset -> {
+                    throw new StalePartitionHeadException(
+                            "the aborted transaction of the marker at offset " + offset + " is missing");
+                });
+    }
+
+    private static LongStream abortMarkersInTail(PartitionHead head) {
+        return head.tailWithOffsets().stream()
+                .filter(batch -> batch.reference() instanceof BatchReference.Marker marker
+                        && marker.result() == TransactionResult.ABORT)
+                .mapToLong(BatchReferenceWithOffset::baseOffset);
     }
 }

@@ -1,19 +1,25 @@
 package io.tidemark.partition;
 
+import io.tidemark.concurrent.HeapShare;
 import io.tidemark.concurrent.LruCache;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.UnreadableItemException;
 import io.tidemark.store.ConditionalWriteResult;
+import io.tidemark.store.ForwardingItemStore;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ItemUpdate;
 import io.tidemark.topic.PartitionId;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -22,15 +28,56 @@ import java.util.stream.Collectors;
  * <p>A cached head may be stale. So an update needs a condition for each value of the cached head that it relies on.
  */
 public final class PartitionHeadStore {
-    private static final int MAX_CACHED = 1_000;
-
     private final ItemStore items;
-    private final LruCache<PartitionId, CachedHead> cache = new LruCache<>(MAX_CACHED);
+    private final InstantSource clock;
+    private final LruCache<PartitionId, Entry> cache =
+            new LruCache<>(HeapShare.PARTITION_HEADS.bytes(), Entry::heapBytes);
     private final AtomicLong logicalClock = new AtomicLong();
     private final AtomicLong highestObjectCutoffMs = new AtomicLong();
+    private volatile Listener listener = (partition, head, isOwnUpdate) -> {};
 
+    /** Creates a store for callers that do not ask for the age of a head. */
     public PartitionHeadStore(ItemStore items) {
+        this(items, InstantSource.fixed(Instant.EPOCH));
+    }
+
+    public PartitionHeadStore(ItemStore items, InstantSource clock) {
         this.items = items;
+        this.clock = clock;
+    }
+
+    /** Learns of each head that was read or updated, after the head is cached. Must be fast, and must not throw. */
+    @FunctionalInterface
+    public interface Listener {
+        /** @param head empty if the head is missing or damaged */
+        void see(PartitionId partition, Optional<SeenHead> head, boolean isOwnUpdate);
+    }
+
+    /** A head, and the time on this process's clock when it was requested from the store. */
+    public record SeenHead(PartitionHead head, long requestedAtMs) {}
+
+    /** The moment at which a request to the store began. */
+    private record Moment(long logicalTime, long timeMs) {}
+
+    private record Entry(PartitionHead head, Moment requested) {
+        CachedHead cached() {
+            return new CachedHead(head, requested.logicalTime());
+        }
+
+        SeenHead seen() {
+            return new SeenHead(head, requested.timeMs());
+        }
+
+        /** Returns an estimate of the heap that this entry takes. */
+        int heapBytes() {
+            return 600
+                    + 150 * (head.tail().size() + head.transactions().open().size())
+                    + 300 * head.producers().size();
+        }
+    }
+
+    public void setListener(Listener newListener) {
+        listener = newListener;
     }
 
     /**
@@ -77,7 +124,12 @@ public final class PartitionHeadStore {
     }
 
     public Optional<CachedHead> cached(PartitionId partition) {
-        return cache.get(partition);
+        return cache.get(partition).map(Entry::cached);
+    }
+
+    /** Returns the cached head with its time. */
+    public Optional<SeenHead> lastSeen(PartitionId partition) {
+        return cache.get(partition).map(Entry::seen);
     }
 
     /** Returns the cached head. Reads the head if none is cached. Returns empty if the partition has no head. */
@@ -93,11 +145,14 @@ public final class PartitionHeadStore {
 
     private Optional<CachedHead> readAndCache(PartitionId partition) {
         ItemKey key = PartitionHead.key(partition);
-        long logicalTime = nextLogicalTime();
-        Optional<CachedHead> read =
-                items.get(key).map(item -> new CachedHead(PartitionHead.decode(key, item), logicalTime));
-        cache(partition, read);
-        return read;
+        Moment requested = thisMoment();
+        Optional<PartitionHead> read = items.get(key).map(item -> PartitionHead.decode(key, item));
+        cache(partition, read, requested, false);
+        return read.map(head -> new CachedHead(head, requested.logicalTime()));
+    }
+
+    private Moment thisMoment() {
+        return new Moment(nextLogicalTime(), clock.millis());
     }
 
     /**
@@ -105,18 +160,32 @@ public final class PartitionHeadStore {
      * those whose head is damaged.
      */
     public Map<PartitionId, PartitionHead> readAll(List<PartitionId> partitions) {
+        Moment requested = thisMoment();
+        Map<PartitionId, PartitionHead> heads = readAll(partitions, items::getAll);
+        partitions.forEach(partition -> cache(partition, Optional.ofNullable(heads.get(partition)), requested, false));
+        return heads;
+    }
+
+    /**
+     * Works like {@link #readAll(List)} at half the price, but the heads may be old. They are not cached, because a
+     * cached head must include all writes that had completed before it was requested.
+     */
+    public Map<PartitionId, PartitionHead> pollAll(List<PartitionId> partitions) {
+        return readAll(partitions, items::getAllEventuallyConsistent);
+    }
+
+    private static Map<PartitionId, PartitionHead> readAll(
+            List<PartitionId> partitions, Function<Set<ItemKey>, Map<ItemKey, Item>> read) {
         Map<PartitionId, PartitionHead> heads = new HashMap<>();
         for (int from = 0; from < partitions.size(); from += ItemStore.MAX_KEYS) {
             List<PartitionId> some = partitions.subList(from, Math.min(from + ItemStore.MAX_KEYS, partitions.size()));
-            long logicalTime = nextLogicalTime();
             Map<ItemKey, Item> found =
-                    items.getAll(some.stream().map(PartitionHead::key).collect(Collectors.toUnmodifiableSet()));
+                    read.apply(some.stream().map(PartitionHead::key).collect(Collectors.toUnmodifiableSet()));
             for (PartitionId partition : some) {
                 ItemKey key = PartitionHead.key(partition);
-                Optional<PartitionHead> head =
-                        Optional.ofNullable(found.get(key)).flatMap(item -> decode(key, item));
-                cache(partition, head.map(seen -> new CachedHead(seen, logicalTime)));
-                head.ifPresent(seen -> heads.put(partition, seen));
+                Optional.ofNullable(found.get(key))
+                        .flatMap(item -> decode(key, item))
+                        .ifPresent(head -> heads.put(partition, head));
             }
         }
         return heads;
@@ -140,37 +209,63 @@ public final class PartitionHeadStore {
      */
     public ConditionalWriteResult<PartitionHead> update(PartitionId partition, ItemUpdate update) {
         ItemKey key = PartitionHead.key(partition);
-        long logicalTime = nextLogicalTime();
+        Moment requested = thisMoment();
         ConditionalWriteResult<PartitionHead> outcome =
                 items.update(key, update).map(item -> PartitionHead.decode(key, item));
         Optional<PartitionHead> head = outcome instanceof ConditionalWriteResult.Applied<PartitionHead> applied
                 ? Optional.of(applied.item())
                 : ((ConditionalWriteResult.ConditionFailed<PartitionHead>) outcome).current();
-        cache(partition, head.map(seen -> new CachedHead(seen, logicalTime)));
+        cache(partition, head, requested, outcome instanceof ConditionalWriteResult.Applied);
         return outcome;
     }
 
-    private void cache(PartitionId partition, Optional<CachedHead> seen) {
-        if (seen.isEmpty()) {
+    /**
+     * Returns the item store for the parts of this process that update heads without this object, such as maintenance.
+     * Their updates then reach the cache and the listener too.
+     */
+    public ItemStore observedItems() {
+        return new ForwardingItemStore(items) {
+            @Override
+            public ConditionalWriteResult<Item> update(ItemKey key, ItemUpdate update) {
+                Moment requested = thisMoment();
+                ConditionalWriteResult<Item> outcome = super.update(key, update);
+                if (outcome instanceof ConditionalWriteResult.Applied<Item> applied) {
+                    PartitionHead.partitionOf(key)
+                            .ifPresent(partition -> cache(partition, decode(key, applied.item()), requested, true));
+                }
+                return outcome;
+            }
+        };
+    }
+
+    private void cache(PartitionId partition, Optional<PartitionHead> head, Moment requested, boolean isOwnUpdate) {
+        Optional<Entry> received = head.map(seen -> new Entry(seen, requested));
+        if (received.isPresent()) {
+            highestObjectCutoffMs.accumulateAndGet(received.get().head().objectCutoffMs(), Math::max);
+            cache.merge(partition, received.get(), PartitionHeadStore::newer);
+        } else {
             cache.remove(partition);
-            return;
         }
-        highestObjectCutoffMs.accumulateAndGet(seen.get().head().objectCutoffMs(), Math::max);
-        cache.merge(partition, seen.get(), PartitionHeadStore::newer);
+        listener.see(partition, received.map(Entry::seen), isOwnUpdate);
     }
 
     /**
-     * Returns the newer of two heads. Replies of the store can arrive in the wrong order, so the received head can be
-     * older than the cached head.
+     * Returns the newer of two heads. Requests and replies overtake each other, so the head that was requested later
+     * can be the older one.
      */
-    private static CachedHead newer(CachedHead cached, CachedHead received) {
-        long cachedHigh = cached.head().offsets().high();
-        long receivedHigh = received.head().offsets().high();
-        if (cachedHigh == receivedHigh) {
-            return received.requestedAt() > cached.requestedAt() ? received : cached;
-        }
-        // The high watermark never decreases. So the head with the higher one is newer.
-        PartitionHead newer = receivedHigh > cachedHigh ? received.head() : cached.head();
-        return new CachedHead(newer, Math.max(cached.requestedAt(), received.requestedAt()));
+    private static Entry newer(Entry cached, Entry received) {
+        boolean isInOrder =
+                received.requested().logicalTime() > cached.requested().logicalTime();
+        Entry later = isInOrder ? received : cached;
+        PartitionHead earlier = isInOrder ? cached.head() : received.head();
+        return isAhead(earlier, later.head()) ? new Entry(earlier, later.requested()) : later;
+    }
+
+    /** Compares offsets that never decrease. */
+    private static boolean isAhead(PartitionHead head, PartitionHead other) {
+        return head.offsets().high() > other.offsets().high()
+                || head.offsets().low() > other.offsets().low()
+                || head.offsets().sealed() > other.offsets().sealed()
+                || head.lastStableOffset() > other.lastStableOffset();
     }
 }

@@ -1,6 +1,7 @@
 package io.tidemark.partition;
 
 import io.tidemark.layout.PartitionHead;
+import io.tidemark.record.CorruptBatchException;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoreUnavailableException.Effect;
@@ -22,6 +23,19 @@ public final class PartitionReader {
     public PartitionReader(PartitionHeadStore heads, ObjectStore objects) {
         this.loader = new BatchLoader(objects);
         this.heads = heads;
+    }
+
+    /**
+     * Works like {@link #read(PartitionId, Function)}, but first tries a head that the caller already has. If that
+     * fails, the current head decides, because the damaged or missing data may have been deleted since.
+     */
+    public <T> Optional<T> read(PartitionId partition, PartitionHead cached, Function<PartitionSnapshot, T> query) {
+        try {
+            return Optional.of(query.apply(new PartitionSnapshot(partition, cached, heads, loader)));
+        } catch (StalePartitionHeadException | CorruptBatchException e) {
+            LOG.debug("cannot read through the cached head, partition={} reason={}", partition, e.getMessage());
+            return read(partition, query);
+        }
     }
 
     /**

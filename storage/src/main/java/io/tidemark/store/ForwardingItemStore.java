@@ -29,6 +29,11 @@ public class ForwardingItemStore implements ItemStore {
     }
 
     @Override
+    public Map<ItemKey, Item> getAllEventuallyConsistent(Set<ItemKey> keys) {
+        return items.getAllEventuallyConsistent(keys);
+    }
+
+    @Override
     public Instant now(Clock processClock) {
         return items.now(processClock);
     }

@@ -31,6 +31,14 @@ public interface ItemStore {
     Map<ItemKey, Item> getAll(Set<ItemKey> keys);
 
     /**
+     * Works like {@link #getAll}, but may return older versions of the items, or miss a new item. Such a read costs
+     * half as much in DynamoDB. Use it only as a hint that something has changed.
+     */
+    default Map<ItemKey, Item> getAllEventuallyConsistent(Set<ItemKey> keys) {
+        return getAll(keys);
+    }
+
+    /**
      * Returns the first items of the range, like one DynamoDB Query. Stops at the range's limit or at
      * {@link ItemSize#MAX_PAGE_BYTES}. Use {@link ItemIterator} to read the whole range.
      */

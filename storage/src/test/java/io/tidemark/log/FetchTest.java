@@ -172,6 +172,16 @@ final class FetchTest {
     }
 
     @Test
+    void timeOfSlowReadsCountsTowardTheWait() {
+        List<Duration> pauses = new ArrayList<>();
+        FaultInjector slow = new FaultInjector().afterEach(call -> env.passes(Duration.ofMillis(400)));
+
+        fetch(env.process(slow, environment(pauses, Integer.MAX_VALUE)), 0, Duration.ofSeconds(2));
+
+        assertThat(slow.count()).as("reads of the topic and the head").isEqualTo(5);
+    }
+
+    @Test
     void fetchFailsAfterMaximumAttemptsIfObjectIsMissing() {
         append(1);
         env.objects().delete(List.of(firstReference().object().objectKey()));

@@ -7,6 +7,8 @@ import static io.tidemark.simulation.TransactionWritingProcess.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.log.FetchedBatches.AbortedRecords;
+import io.tidemark.partition.PartitionHeadStore;
+import io.tidemark.partition.TailSealer;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.simulation.FaultInjector;
@@ -152,6 +154,9 @@ final class ReadCommittedFetchTest {
     void fetchOmitsAbortedTransactionWhoseMarkerIsNoLongerInTheLog() {
         append("a");
         append("b");
+        // Only compaction removes a marker, and it never touches the tail.
+        new TailSealer(new PartitionHeadStore(env.items()), Runnable::run)
+                .seal(env.topic().partition(0), env.head(0));
         io.tidemark.layout.AbortedTransaction gone = new io.tidemark.layout.AbortedTransaction(1, 9, 0, 2);
         env.items()
                 .put(io.tidemark.layout.AbortedTransaction.key(env.topic().partition(0), 1), gone.encode(), List.of());

@@ -45,6 +45,17 @@ interface ItemBatchReadContract extends ItemStoreTestMethods {
         assertThat(items().getAll(Set.of(key("a"), key("b")))).isEmpty();
     }
 
+    @Test
+    default void eventuallyConsistentGetAllFindsAWrittenItemInTheEnd() {
+        Item written = item(Map.of("n", ItemValue.of(1)));
+        given(key("a"), written);
+
+        ConditionWaiter.holds(
+                "the item is found",
+                () -> items().getAllEventuallyConsistent(Set.of(key("a"), key("b")))
+                        .equals(Map.of(key("a"), written)));
+    }
+
     /** DynamoDB's BatchGetItem returns at most 16 MB per response. */
     @Test
     default void getAllReturnsAllItemsEvenIfTheirTotalSizeExceeds16Mb() {

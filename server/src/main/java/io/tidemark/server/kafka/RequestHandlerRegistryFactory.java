@@ -76,13 +76,13 @@ record RequestHandlerRegistryFactory(
      */
     RequestHandlerRegistry served(ScheduledExecutorService timer, Executor appenders, Clock clock) {
         RequestHandlerRegistry served = new RequestHandlerRegistry(workers, servers::isHeartbeatOverdue);
-        FetchApi fetch = new FetchApi(tidemark, workers, timer, clock);
+        FetchApi fetch = new FetchApi(tidemark, workers, timer);
         served.add(ApiKeys.API_VERSIONS, ApiVersionsRequest.class, new ApiVersionsApi(served)::handle);
         served.add(ApiKeys.PRODUCE, ProduceRequest.class, new ProduceApi(tidemark, appenders)::handle);
         served.add(ApiKeys.FETCH, FetchRequest.class, fetch::handle);
         addRecords(served);
         addTopics(served);
-        addTransactions(served, fetch, clock);
+        addTransactions(served, clock);
         new GroupRequestForwarder(groups, served, workers).addAll(tidemark);
         return served;
     }
@@ -133,7 +133,7 @@ record RequestHandlerRegistryFactory(
                         request.getErrorResponse(new SecurityDisabledException("This server has no ACLs.")));
     }
 
-    private void addTransactions(RequestHandlerRegistry served, FetchApi fetch, Clock clock) {
+    private void addTransactions(RequestHandlerRegistry served, Clock clock) {
         served.addTransactional(
                 ApiKeys.INIT_PRODUCER_ID, InitProducerIdRequest.class, new InitProducerIdApi(tidemark)::answer);
         served.addTransactional(
@@ -141,8 +141,7 @@ record RequestHandlerRegistryFactory(
                 AddPartitionsToTxnRequest.class,
                 new AddPartitionsToTxnApi(tidemark)::answer);
         served.limit(ApiKeys.ADD_PARTITIONS_TO_TXN, AddPartitionsToTxnApi.MAX_VERSION);
-        served.addTransactional(
-                ApiKeys.END_TXN, EndTxnRequest.class, new EndTxnApi(tidemark, fetch::transactionEnded)::answer);
+        served.addTransactional(ApiKeys.END_TXN, EndTxnRequest.class, new EndTxnApi(tidemark)::answer);
         served.addTransactional(
                 ApiKeys.ADD_OFFSETS_TO_TXN,
                 AddOffsetsToTxnRequest.class,

@@ -229,10 +229,10 @@ final class StoreCallsIT {
 
             assertThat(consumer.poll(Duration.ofSeconds(idleSeconds))).isEmpty();
         }
-        // Each poll reads all partitions with one GET_ALL call. The server polls once per second, plus 3 more times per
-        // second in the first 10 idle seconds. Counting began after 2 seconds, so 8 of these 10 seconds were left.
-        int expected = idleSeconds + 3 * Math.min(idleSeconds, 8);
-        assertThat(calls.count(CallType.GET_ALL)).isBetween(expected / 4 + 1, expected + 4);
+        // No other process writes, so the server polls every 2 seconds. One GET_ALL call reads all partitions, or two
+        // if
+        // they were first read at different times.
+        assertThat(calls.count(CallType.GET_ALL)).isBetween(1, idleSeconds + 2);
         assertThat(calls.count(CallType.GET)).isLessThan(10);
     }
 }

@@ -94,12 +94,21 @@ final class DynamoItemStore implements ItemStore {
         return response.hasItem() ? Optional.of(DynamoItemConverter.item(response.item())) : Optional.empty();
     }
 
+    @Override
+    public Map<ItemKey, Item> getAll(Set<ItemKey> keys) {
+        return getAll(keys, true);
+    }
+
+    @Override
+    public Map<ItemKey, Item> getAllEventuallyConsistent(Set<ItemKey> keys) {
+        return getAll(keys, false);
+    }
+
     /**
      * Reads several items with BatchGetItem. After a pause, retries the keys that DynamoDB leaves unprocessed because of throttling or
      * the response size limit.
      */
-    @Override
-    public Map<ItemKey, Item> getAll(Set<ItemKey> keys) {
+    private Map<ItemKey, Item> getAll(Set<ItemKey> keys, boolean isConsistent) {
         ItemStore.checkKeys(keys);
         Map<ItemKey, Item> found = new HashMap<>();
         List<Map<String, AttributeValue>> left =
@@ -112,7 +121,7 @@ final class DynamoItemStore implements ItemStore {
             if (reads > 0) {
                 sleeper.sleep(UNPROCESSED_KEYS.pause(reads, random));
             }
-            BatchGetItemResponse response = getBatch(left);
+            BatchGetItemResponse response = getBatch(left, isConsistent);
             for (Map<String, AttributeValue> item : response.responses().getOrDefault(table, List.of())) {
                 found.put(DynamoItemConverter.key(item), DynamoItemConverter.item(item));
             }
@@ -139,9 +148,11 @@ final class DynamoItemStore implements ItemStore {
                         Effect.NONE, "the reply of DynamoDB for table " + table + " has no Date header"));
     }
 
-    private BatchGetItemResponse getBatch(List<Map<String, AttributeValue>> keys) {
-        KeysAndAttributes wanted =
-                KeysAndAttributes.builder().keys(keys).consistentRead(true).build();
+    private BatchGetItemResponse getBatch(List<Map<String, AttributeValue>> keys, boolean isConsistent) {
+        KeysAndAttributes wanted = KeysAndAttributes.builder()
+                .keys(keys)
+                .consistentRead(isConsistent)
+                .build();
         BatchGetItemRequest.Builder request = BatchGetItemRequest.builder().requestItems(Map.of(table, wanted));
         return calls.call(awsCall("BatchGetItem", false), request, () -> retryingClient.batchGetItem(request.build()));
     }

@@ -25,7 +25,9 @@ import java.util.Set;
  * size from a cache, which can be stale. On a cache miss, only the new size counts.
  */
 public final class MeteredItemStore implements ItemStore {
-    private static final int MAX_REMEMBERED_SIZES = 100_000;
+    /** About 3 MB of heap. Only items above one write unit are remembered. */
+    private static final int MAX_REMEMBERED_SIZES = 10_000;
+
     private static final int READ_UNIT_BYTES = 4 * 1024;
     private static final int WRITE_UNIT_BYTES = 1024;
 
@@ -54,10 +56,21 @@ public final class MeteredItemStore implements ItemStore {
         return found;
     }
 
+    @Override
+    public Map<ItemKey, Item> getAllEventuallyConsistent(Set<ItemKey> keys) {
+        meter.add(Count.ITEM_GETS, 1);
+        Map<ItemKey, Item> found = items.getAllEventuallyConsistent(keys);
+        meter.add(Count.ITEMS_RETURNED, found.size());
+        for (ItemKey key : keys) {
+            meter.add(Count.HALF_READ_UNITS, units(bytes(key, Optional.ofNullable(found.get(key))), READ_UNIT_BYTES));
+        }
+        return found;
+    }
+
     /** Counts the read of one item. DynamoDB rounds each item up to whole read units, even in BatchGetItem. */
     private void countRead(ItemKey key, Optional<Item> item) {
         long bytes = bytes(key, item);
-        sizes.put(key, bytes);
+        remember(key, bytes);
         meter.add(Count.ITEMS_RETURNED, item.isPresent() ? 1 : 0);
         meter.add(Count.READ_UNITS, units(bytes, READ_UNIT_BYTES));
     }
@@ -74,7 +87,7 @@ public final class MeteredItemStore implements ItemStore {
         long total = 0;
         for (ItemQueryResult.ItemWithKey entry : page.entries()) {
             long bytes = ItemSize.bytes(entry.key(), entry.item());
-            sizes.put(entry.key(), bytes);
+            remember(entry.key(), bytes);
             total += bytes;
         }
         meter.add(Count.ITEMS_RETURNED, page.entries().size());
@@ -93,7 +106,7 @@ public final class MeteredItemStore implements ItemStore {
         meter.add(Count.ITEM_DELETES, 1);
         ConditionalWriteResult<Item> outcome = items.delete(key, conditions);
         if (outcome instanceof ConditionalWriteResult.Applied) {
-            long before = sizes.put(key, 0L).orElse(0L);
+            long before = remember(key, 0);
             meter.add(Count.WRITE_UNITS, units(before, WRITE_UNIT_BYTES));
             return outcome;
         }
@@ -109,15 +122,26 @@ public final class MeteredItemStore implements ItemStore {
     private ConditionalWriteResult<Item> countUnits(ItemKey key, ConditionalWriteResult<Item> outcome) {
         if (outcome instanceof ConditionalWriteResult.Applied<Item> applied) {
             long after = ItemSize.bytes(key, applied.item());
-            long before = sizes.put(key, after).orElse(0L);
+            long before = remember(key, after);
             meter.add(Count.WRITE_UNITS, units(Math.max(before, after), WRITE_UNIT_BYTES));
         } else if (outcome instanceof ConditionalWriteResult.ConditionFailed<Item> failed) {
             long current = bytes(key, failed.current());
-            sizes.put(key, current);
+            remember(key, current);
             meter.add(Count.ITEM_CONDITIONS_FAILED, 1);
             meter.add(Count.WRITE_UNITS, units(current, WRITE_UNIT_BYTES));
         }
         return outcome;
+    }
+
+    /** Notes the size of an item, and returns its size before. Returns 0 for a size of at most one write unit. */
+    private long remember(ItemKey key, long bytes) {
+        long before = sizes.get(key).orElse(0L);
+        if (bytes > WRITE_UNIT_BYTES) {
+            sizes.put(key, bytes);
+        } else if (before > 0) {
+            sizes.remove(key);
+        }
+        return before;
     }
 
     private static long bytes(ItemKey key, Optional<Item> item) {

@@ -15,14 +15,25 @@ public record StoreUsage(
      * @param returned number of items that the requests returned
      * @param readUnits number of DynamoDB's read capacity units. A request needs one unit for each 4 KB that it reads,
      *     and at least one unit.
+     * @param halfReadUnits the same for eventually consistent reads, which cost half. They are not in {@code readUnits}.
      */
-    public record ItemReads(long gets, long queries, long returned, long readUnits) {
+    public record ItemReads(long gets, long queries, long returned, long readUnits, long halfReadUnits) {
+        public ItemReads(long gets, long queries, long returned, long readUnits) {
+            this(gets, queries, returned, readUnits, 0);
+        }
+
+        /** Returns the read units that DynamoDB charges for both kinds of reads. */
+        public double chargedUnits() {
+            return readUnits + halfReadUnits / 2.0;
+        }
+
         ItemReads minus(ItemReads earlier) {
             return new ItemReads(
                     gets - earlier.gets,
                     queries - earlier.queries,
                     returned - earlier.returned,
-                    readUnits - earlier.readUnits);
+                    readUnits - earlier.readUnits,
+                    halfReadUnits - earlier.halfReadUnits);
         }
     }
 

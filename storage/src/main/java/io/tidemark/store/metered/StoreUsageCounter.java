@@ -14,6 +14,7 @@ public final class StoreUsageCounter {
         ITEM_QUERIES,
         ITEMS_RETURNED,
         READ_UNITS,
+        HALF_READ_UNITS,
         ITEM_PUTS,
         ITEM_UPDATES,
         ITEM_DELETES,
@@ -42,7 +43,8 @@ public final class StoreUsageCounter {
                         sum(Count.ITEM_GETS),
                         sum(Count.ITEM_QUERIES),
                         sum(Count.ITEMS_RETURNED),
-                        sum(Count.READ_UNITS)),
+                        sum(Count.READ_UNITS),
+                        sum(Count.HALF_READ_UNITS)),
                 new StoreUsage.ItemWrites(
                         sum(Count.ITEM_PUTS),
                         sum(Count.ITEM_UPDATES),

@@ -56,6 +56,17 @@ class MeteredStoreTest {
     }
 
     @Test
+    void eventuallyConsistentReadCostsHalf() {
+        inner.items().put(KEY, sized(4097), List.of());
+
+        assertThat(items.getAllEventuallyConsistent(Set.of(KEY, new ItemKey("p", "none"))))
+                .hasSize(1);
+
+        assertThat(meter.reading().itemReads()).isEqualTo(new ItemReads(1, 0, 1, 0, 2 + 1));
+        assertThat(meter.reading().itemReads().chargedUnits()).isEqualTo(1.5);
+    }
+
+    @Test
     void itemQueryCostsReadUnitsForItsTotalSize() {
         for (int i = 0; i < 3; i++) {
             inner.items().put(new ItemKey("p", "" + i), sized(3000), List.of());

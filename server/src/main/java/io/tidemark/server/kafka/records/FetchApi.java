@@ -1,10 +1,10 @@
 package io.tidemark.server.kafka.records;
 
 import io.tidemark.Tidemark;
+import io.tidemark.log.NewRecordsWatcher;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.server.kafka.network.KafkaReply;
 import io.tidemark.server.kafka.records.PendingFetch.FetchServices;
-import java.time.Clock;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -46,23 +46,21 @@ public final class FetchApi {
      *
      * @param timer polls for records that other processes have appended, so that waiting fetches can return them
      */
-    public FetchApi(Tidemark tidemark, Executor workers, ScheduledExecutorService timer, Clock clock) {
+    public FetchApi(Tidemark tidemark, Executor workers, ScheduledExecutorService timer) {
         this.tidemark = tidemark;
         this.workers = workers;
         this.topics = new TopicNameResolver(tidemark.topics());
-        this.watcher = new NewRecordsWatcher(tidemark::status, clock);
+        this.watcher = tidemark.newRecords();
         this.predictor = new NextFetchPredictor(tidemark.prefetcher(), workers);
-        this.services =
-                new FetchServices(tidemark, watcher, new FetchMemoryLimiter(MAX_UNSENT_BYTES), predictor, workers);
-        tidemark.onAppend(watcher::changed);
-        long intervalMs = NewRecordsWatcher.CHECK_INTERVAL.toMillis();
+        this.services = new FetchServices(tidemark, new FetchMemoryLimiter(MAX_UNSENT_BYTES), predictor, workers);
+        long intervalMs = NewRecordsWatcher.POLL_TICK.toMillis();
         ScheduledFuture<?> unused = timer.scheduleWithFixedDelay(
                 () -> guarded(this::checkRegularly), intervalMs, intervalMs, TimeUnit.MILLISECONDS);
     }
 
     private void checkRegularly() {
         tidemark.prefetcher().removeExpired();
-        watcher.checkDuePartitions();
+        watcher.poll();
     }
 
     private static void guarded(Runnable look) {
@@ -72,11 +70,6 @@ public final class FetchApi {
             // Only log the exception. If it were rethrown, the timer would cancel this periodic task.
             LOG.warn("cannot check whether waiting fetches have new records", e);
         }
-    }
-
-    /** Wakes fetches that can now read more records, because a transaction has ended. */
-    public void transactionEnded() {
-        workers.execute(() -> guarded(watcher::checkAllPartitions));
     }
 
     public CompletableFuture<KafkaReply> handle(FetchRequest request, ClientRequestContext source) {

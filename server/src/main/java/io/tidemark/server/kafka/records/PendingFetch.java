@@ -4,6 +4,7 @@ import io.tidemark.Tidemark;
 import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchResult;
 import io.tidemark.log.FetchedBatches;
+import io.tidemark.log.NewRecordsWatcher;
 import io.tidemark.log.PartitionOffsets;
 import io.tidemark.server.kafka.network.KafkaReply;
 import io.tidemark.topic.TopicPartition;
@@ -17,7 +18,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.requests.FetchResponse;
 
@@ -48,15 +48,11 @@ final class PendingFetch {
 
     /** The objects that all fetches share. */
     record FetchServices(
-            Tidemark tidemark,
-            NewRecordsWatcher watcher,
-            FetchMemoryLimiter memory,
-            NextFetchPredictor predictor,
-            Executor workers) {}
+            Tidemark tidemark, FetchMemoryLimiter memory, NextFetchPredictor predictor, Executor workers) {}
 
     PendingFetch(FetchServices services, FetchRequestConverter request, BooleanSupplier isConnected) {
         this.tidemark = services.tidemark();
-        this.watcher = services.watcher();
+        this.watcher = tidemark.newRecords();
         this.memory = services.memory();
         this.predictor = services.predictor();
         this.workers = services.workers();
@@ -84,8 +80,6 @@ final class PendingFetch {
     }
 
     private void read() {
-        long changes = watcher.startWatching(
-                reads.stream().map(FetchRequest::partition).collect(Collectors.toSet()));
         Map<TopicPartition, PartitionOffsets> idle = caughtUpPartitions();
         List<FetchRequest> busy = reads.stream()
                 .filter(read -> !idle.containsKey(read.partition()))
@@ -98,12 +92,18 @@ final class PendingFetch {
             return;
         }
         try {
-            List<FetchResult> fetched = tidemark.fetch(busy, request.maxBytes(), reserved.get()::allocateForRead);
-            answerOrWait(merge(fetched, idle), changes, reserved.get());
+            List<FetchResult> fetched = mayWait()
+                    ? tidemark.fetchRecent(busy, request.maxBytes(), reserved.get()::allocateForRead)
+                    : tidemark.fetch(busy, request.maxBytes(), reserved.get()::allocateForRead);
+            answerOrWait(merge(fetched, idle), reserved.get());
         } catch (RuntimeException | Error e) {
             reserved.get().release();
             throw e;
         }
+    }
+
+    private boolean mayWait() {
+        return !request.maxWait().isZero() && request.minBytes() > 0;
     }
 
     /**
@@ -114,7 +114,7 @@ final class PendingFetch {
      * would return the stale offsets, so it reads all its partitions.
      */
     private Map<TopicPartition, PartitionOffsets> caughtUpPartitions() {
-        if (request.maxWait().isZero() || request.minBytes() <= 0) {
+        if (!mayWait()) {
             return Map.of();
         }
         Map<TopicPartition, PartitionOffsets> idle = new HashMap<>();
@@ -136,7 +136,7 @@ final class PendingFetch {
         return answers;
     }
 
-    private void answerOrWait(List<FetchResult> answers, long changes, FetchMemoryLimiter.Reservation reserved) {
+    private void answerOrWait(List<FetchResult> answers, FetchMemoryLimiter.Reservation reserved) {
         long leftNanos = endNanos - System.nanoTime();
         if (leftNanos <= 0 || isEnough(answers)) {
             answer(answers, reserved);
@@ -145,7 +145,7 @@ final class PendingFetch {
         // A fetch keeps no records in memory while it waits. It reads them again after the wait.
         reserved.release();
         Optional<List<FetchResult>> empty = sizeBytes(answers) == 0 ? Optional.of(answers) : Optional.empty();
-        CompletableFuture<?> unused = watcher.nextChange(offsets(answers), changes)
+        CompletableFuture<?> unused = watcher.nextChange(offsets(answers))
                 .completeOnTimeout(false, leftNanos, TimeUnit.NANOSECONDS)
                 .thenAcceptAsync(
                         isChanged -> {

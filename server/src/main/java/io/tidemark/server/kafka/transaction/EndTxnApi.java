@@ -16,12 +16,9 @@ public final class EndTxnApi {
     private static final int FIRST_VERSION_WITH_EPOCH = 5;
 
     private final Tidemark tidemark;
-    private final Runnable whenEnded;
 
-    /** @param whenEnded called when a transaction has ended, because consumers can now read its records */
-    public EndTxnApi(Tidemark tidemark, Runnable whenEnded) {
+    public EndTxnApi(Tidemark tidemark) {
         this.tidemark = tidemark;
-        this.whenEnded = whenEnded;
     }
 
     public AbstractResponse answer(EndTxnRequest request, ClientRequestContext source) {
@@ -38,7 +35,6 @@ public final class EndTxnApi {
             return new EndTxnResponse(
                     response.setErrorCode(FencedProducerErrorCodeChooser.code(refused.details(), knowsFenced)));
         }
-        whenEnded.run();
         if (request.version() >= FIRST_VERSION_WITH_EPOCH) {
             EndTransactionResult done = ((ResultOrError.Success<EndTransactionResult>) ended).value();
             response.setProducerId(done.next().producerId())
