@@ -1,0 +1,121 @@
+"""Finds the Java types that the promise covers, and compares them with japicmp."""
+
+from __future__ import annotations
+
+import os
+import re
+import subprocess
+import zipfile
+from functools import cache
+from pathlib import Path
+
+HERE = Path(__file__).resolve().parent
+ROOT = HERE.parent.parent
+
+ENTRANCES = {
+    "io.tidemark.Tidemark",
+    "io.tidemark.store.embedded.EmbeddedStore",
+    "io.tidemark.store.aws.AwsStores",
+    "io.tidemark.testing.TidemarkServer",
+}
+# Methods of Tidemark that only the server uses.
+PLUMBING = ("prefetcher", "servers", "internalTopicWriter")
+LAYOUT = "io.tidemark.layout."
+
+
+def breaks(old_jar: Path, new_jar: Path) -> list[str]:
+    """Returns what a program cannot do with the new jar. The libraries of each jar are in "lib" beside it."""
+    command = [
+        *(tool("java"), "-XX:TieredStopAtLevel=1", "-cp", f"{japicmp()}/*", "japicmp.JApiCmp"),
+        *("--old", str(old_jar), "--old-classpath", class_path(old_jar)),
+        *("--new", str(new_jar), "--new-classpath", class_path(new_jar)),
+        *("--include", ";".join(sorted(promised_types(old_jar)))),
+        *("--exclude", ";".join(f"io.tidemark.Tidemark#{name}()" for name in PLUMBING)),
+        *("--only-modified", "--no-annotations"),
+        *("--error-on-binary-incompatibility", "--error-on-source-incompatibility"),
+    ]
+    result = subprocess.run(command, capture_output=True, text=True, check=False)
+    if result.returncode == 0:
+        return []
+    _, found, reasons = result.stderr.partition("There is at least one incompatibility: ")
+    if not found:
+        raise SystemExit(f"compatibility: japicmp failed\n{result.stderr}")
+    return sorted(set(re.split(r"(?<=[A-Z_]{5}),", reasons.splitlines()[0])))
+
+
+def promised_types(jar: Path) -> set[str]:
+    """Returns the entrances, and each public type that a program can reach from them."""
+    with zipfile.ZipFile(jar) as archive:
+        known = {name[: -len(".class")].replace("/", ".") for name in archive.namelist() if name.endswith(".class")}
+    declarations = public_types(javap(jar, "-protected", known))
+    if "io.tidemark.Tidemark" not in declarations:
+        raise SystemExit(f"compatibility: {jar} has no public class Tidemark")
+    abstract = {name for name, text in declarations.items() if re.match(r"public (interface|abstract) ", text)}
+    subclasses = permitted_subclasses(javap(jar, "-verbose", abstract))
+    promised: set[str] = set()
+    waiting = ENTRANCES & declarations.keys()
+    while waiting:
+        name = waiting.pop()
+        promised.add(name)
+        reached = types_to_follow(name, declarations[name]) | subclasses.get(name, set())
+        waiting |= (reached & declarations.keys()) - promised
+    return promised
+
+
+def types_to_follow(name: str, declaration: str) -> set[str]:
+    """Returns the types in the signatures of a type, without those that only Tidemark itself needs."""
+    lines = declaration.splitlines()
+    if name == "io.tidemark.Tidemark":
+        lines = [line for line in lines if not any(f" {method}()" in line for method in PLUMBING)]
+    elif name not in ENTRANCES and "extends java.lang.Record" not in lines[0]:
+        # A program gets a service such as TopicAdmin from Tidemark, and never sees the parts in its constructor.
+        lines = [line for line in lines if f" {name}(" not in line]
+    found = set(re.findall(r"io\.tidemark[\w.$]*\w", "\n".join(lines)))
+    if name.startswith(LAYOUT):
+        # A program reads a few stored values, such as Subscription. The rest of the layout is internal.
+        return {other for other in found if not other.startswith(LAYOUT) or other.split("$")[0] == name.split("$")[0]}
+    return found
+
+
+def javap(jar: Path, option: str, names: set[str]) -> str:
+    command = [tool("javap"), "-J-XX:TieredStopAtLevel=1", option, "-cp", str(jar), *sorted(names)]
+    return subprocess.run(command, stdout=subprocess.PIPE, text=True, errors="replace", check=True).stdout
+
+
+def public_types(listing: str) -> dict[str, str]:
+    declarations = re.finditer(r"^public [a-z ]*(?:class|interface) ([\w.$]+).*?^}", listing, re.MULTILINE | re.DOTALL)
+    return {declaration[1]: declaration[0] for declaration in declarations}
+
+
+def permitted_subclasses(listing: str) -> dict[str, set[str]]:
+    subclasses = {}
+    for text in listing.replace("/", ".").split("\nClassfile "):
+        name = re.search(r"this_class: .* (\S+)", text)
+        permitted = re.search(r"^PermittedSubclasses:\n((?:  .*\n?)+)", text, re.MULTILINE)
+        if name and permitted:
+            subclasses[name[1]] = set(permitted[1].split())
+    return subclasses
+
+
+@cache
+def japicmp() -> Path:
+    """Downloads japicmp, and returns the folder with its jars."""
+    folder = ROOT / "target/compatibility/japicmp"
+    copied = folder / "copied"
+    if not copied.exists() or copied.stat().st_mtime < (HERE / "pom.xml").stat().st_mtime:
+        for old in folder.glob("*.jar"):
+            old.unlink()
+        goal = "org.apache.maven.plugins:maven-dependency-plugin:3.9.0:copy-dependencies"
+        maven = ["./mvnw", "-B", "-q", "-f", str(HERE / "pom.xml"), goal, f"-DoutputDirectory={folder}"]
+        subprocess.run(maven, cwd=ROOT, check=True)
+        copied.touch()
+    return folder
+
+
+def class_path(jar: Path) -> str:
+    return os.pathsep.join(map(str, [jar, *sorted(jar.parent.glob("lib/*.jar"))]))
+
+
+def tool(name: str) -> str:
+    home = os.environ.get("JAVA_HOME")
+    return f"{home}/bin/{name}" if home else name
