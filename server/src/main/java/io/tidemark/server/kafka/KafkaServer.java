@@ -1,12 +1,15 @@
 package io.tidemark.server.kafka;
 
 import io.tidemark.Tidemark;
+import io.tidemark.concurrent.HeapShare;
+import io.tidemark.concurrent.MemoryBudget;
 import io.tidemark.server.kafka.admin.Broker;
 import io.tidemark.server.kafka.admin.BrokerSettings;
 import io.tidemark.server.kafka.admin.ClusterMembership;
 import io.tidemark.server.kafka.group.EmbeddedGroupCoordinator;
 import io.tidemark.server.kafka.network.NetworkLimits;
 import io.tidemark.server.kafka.network.NetworkThread;
+import io.tidemark.server.kafka.network.PlaintextChannels;
 import io.tidemark.server.kafka.network.RequestHandlerRegistry;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -17,17 +20,15 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import org.apache.kafka.common.network.ChannelBuilder;
 import org.apache.kafka.common.network.ListenerName;
-import org.apache.kafka.common.network.PlaintextChannelBuilder;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,6 +63,8 @@ public final class KafkaServer implements AutoCloseable {
     private final ScheduledExecutorService timer;
     private final EmbeddedGroupCoordinator groups;
     private final List<Thread> threads;
+    private final MemoryBudget offsetMemory =
+            new MemoryBudget("committed_offsets", HeapShare.COMMITTED_OFFSETS.bytes());
 
     private KafkaServer(
             ServerSocketChannel socket,
@@ -74,10 +77,10 @@ public final class KafkaServer implements AutoCloseable {
         this.workers = new WorkerPool(MAX_WORKERS, task -> daemon(task, "kafka-worker"));
         this.appenders = new WorkerPool(MAX_APPENDS, task -> daemon(task, "kafka-append"));
         this.timer = Executors.newSingleThreadScheduledExecutor(task -> daemon(task, "kafka-timer"));
-        this.groups = new EmbeddedGroupCoordinator(tidemark, servers, settings, workers, timer);
+        this.groups = new EmbeddedGroupCoordinator(tidemark, servers, settings, workers, timer, offsetMemory);
         RequestHandlerRegistry served = new RequestHandlerRegistryFactory(tidemark, servers, settings, groups, workers)
                 .served(timer, appenders, Clock.systemUTC());
-        this.connections = new NetworkThread(served, limits, LISTENER, plaintext());
+        this.connections = new NetworkThread(served, limits, LISTENER, PlaintextChannels.create(LISTENER, limits));
         this.threads = List.of(daemon(connections, "kafka-network"), daemon(this::accept, "kafka-accept"));
     }
 
@@ -136,12 +139,6 @@ public final class KafkaServer implements AutoCloseable {
         return thread;
     }
 
-    private static ChannelBuilder plaintext() {
-        PlaintextChannelBuilder builder = new PlaintextChannelBuilder(LISTENER);
-        builder.configure(Map.of());
-        return builder;
-    }
-
     private void accept() {
         while (socket.isOpen()) {
             try {
@@ -163,6 +160,13 @@ public final class KafkaServer implements AutoCloseable {
     /** Returns the address for the client option {@code bootstrap.servers}. */
     public String bootstrapServers() {
         return servers.self().host() + ":" + servers.self().port();
+    }
+
+    /** Returns the memory of this port's queues and pools, for metrics. */
+    public List<MemoryBudget> memory() {
+        List<MemoryBudget> all = new ArrayList<>(connections.memory());
+        all.add(offsetMemory);
+        return all;
     }
 
     /** Closes the port and all connections. Then gives in-flight requests some seconds to finish their appends. */

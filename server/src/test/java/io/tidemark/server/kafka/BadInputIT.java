@@ -95,7 +95,10 @@ final class BadInputIT {
     @ValueSource(ints = {Integer.MIN_VALUE, -1, 0, 1, (1 << 20) + 1, Integer.MAX_VALUE})
     void requestWithImpossibleSizeClosesTheConnection(int size) throws IOException {
         try (RawClient client = client()) {
-            client.send(ByteBuffer.allocate(5).putInt(size).array());
+            client.send(ByteBuffer.allocate(6)
+                    .putInt(size)
+                    .putShort(ApiKeys.METADATA.id)
+                    .array());
             assertThat(client.isClosedByServer()).isTrue();
         }
     }
@@ -140,9 +143,9 @@ final class BadInputIT {
     }
 
     @Test
-    void requestOfUnsupportedKindOrVersionClosesTheConnection() throws IOException {
+    void requestOfUnknownVersionClosesTheConnection() throws IOException {
         for (RequestHeader header :
-                List.of(RawClient.header(ApiKeys.METADATA, 99), RawClient.header(ApiKeys.SHARE_GROUP_HEARTBEAT, 1))) {
+                List.of(RawClient.header(ApiKeys.METADATA, 99), RawClient.header(ApiKeys.SHARE_GROUP_HEARTBEAT, 99))) {
             ByteBuffer message = ByteBuffer.allocate(100);
             message.putShort(header.apiKey().id).putShort(header.apiVersion()).putInt(1);
             try (RawClient client = client()) {

@@ -4,11 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.Tidemark;
-import io.tidemark.log.PartitionOffsetsAndSize;
 import io.tidemark.maintenance.MaintenanceRequest;
-import io.tidemark.record.ResultOrError;
 import io.tidemark.store.ConditionWaiter;
-import io.tidemark.topic.TopicName;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,7 +14,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Future;
-import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsResult;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
@@ -185,14 +181,14 @@ final class ConsumerGroupsIT {
             consumer.subscribe(List.of("orders"));
             assertThat(read(consumer, 10)).hasSize(10);
             consumer.commitSync();
-            long before = recordsOfGroups();
+            long before = server.recordsOfGroups();
 
             consumer.commitSync();
             consumer.commitSync();
-            assertThat(recordsOfGroups()).isEqualTo(before);
+            assertThat(server.recordsOfGroups()).isEqualTo(before);
 
             consumer.commitSync(Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(5)));
-            assertThat(recordsOfGroups()).isEqualTo(before + 1);
+            assertThat(server.recordsOfGroups()).isEqualTo(before + 1);
         }
     }
 
@@ -225,25 +221,12 @@ final class ConsumerGroupsIT {
                 Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(0));
         try (Admin admin = server.admin()) {
             admin.alterConsumerGroupOffsets("shop", start).all().get();
-            long before = recordsOfGroups();
+            long before = server.recordsOfGroups();
 
             admin.alterConsumerGroupOffsets("shop", start).all().get();
 
-            assertThat(recordsOfGroups()).isEqualTo(before);
+            assertThat(server.recordsOfGroups()).isEqualTo(before);
         }
-    }
-
-    private long recordsOfGroups() {
-        List<io.tidemark.topic.TopicPartition> partitions = IntStream.range(0, 8)
-                .mapToObj(partition ->
-                        new io.tidemark.topic.TopicPartition(new TopicName("__consumer_offsets"), partition))
-                .toList();
-        return server.process().status(partitions).stream()
-                .mapToLong(status -> ((ResultOrError.Success<PartitionOffsetsAndSize>) status)
-                        .value()
-                        .offsets()
-                        .highWatermark())
-                .sum();
     }
 
     @Test

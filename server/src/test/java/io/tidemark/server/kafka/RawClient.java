@@ -67,6 +67,12 @@ final class RawClient implements AutoCloseable {
         }
     }
 
+    /** Closes the connection like a killed process with unread responses: the server gets a TCP reset. */
+    void reset() throws IOException {
+        socket.setSoLinger(true, 0);
+        socket.close();
+    }
+
     static RequestHeader header(ApiKeys api, int version) {
         return new RequestHeader(api, (short) version, "raw", 1);
     }

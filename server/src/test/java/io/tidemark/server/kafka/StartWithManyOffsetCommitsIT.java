@@ -82,6 +82,8 @@ final class StartWithManyOffsetCommitsIT {
     /** Writes {@link #COMMITS} offset commits of one group, each with its own append. */
     private static void fill(Tidemark process) {
         String leaderToken = "0/none/0";
+        assertThat(process.topics().create(new NewTopic("orders", Optional.of(1), Map.of())))
+                .isInstanceOf(ResultOrError.Success.class);
         assertThat(process.topics().createInternal(new NewTopic(OFFSETS.topic().value(), Optional.of(1), Map.of())))
                 .isInstanceOf(ResultOrError.Success.class);
         assertThat(process.internalTopicWriter().becomeLeader(OFFSETS, Optional.empty(), leaderToken))

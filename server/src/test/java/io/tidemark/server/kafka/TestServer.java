@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Tidemark;
 import io.tidemark.TidemarkSettings;
+import io.tidemark.log.PartitionOffsetsAndSize;
 import io.tidemark.maintenance.MaintenanceSettings;
+import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.admin.BrokerSettings;
 import io.tidemark.server.kafka.network.NetworkLimits;
 import io.tidemark.simulation.InterceptedItemStore;
@@ -12,6 +14,8 @@ import io.tidemark.simulation.InterceptedObjectStore;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.embedded.EmbeddedStore;
+import io.tidemark.topic.TopicName;
+import io.tidemark.topic.TopicPartition;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -21,12 +25,14 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -111,8 +117,23 @@ public final class TestServer implements AutoCloseable {
 
     /** Stops the server, and starts it again with the same port and store. */
     void restart() {
+        restart(() -> {});
+    }
+
+    /** Returns how many bytes a queue or pool of the server holds. */
+    long usedBytes(String pool) {
+        return server.memory().stream()
+                .filter(budget -> budget.name().equals(pool))
+                .findFirst()
+                .orElseThrow()
+                .usedBytes();
+    }
+
+    /** Restarts the server, and runs an action while it is stopped. */
+    void restart(Runnable whileStopped) {
         int port = port();
         server.close();
+        whileStopped.run();
         server = start(port, process(), settings, NetworkLimits.DEFAULT);
     }
 
@@ -121,9 +142,31 @@ public final class TestServer implements AutoCloseable {
         return process(StoreInterceptor.NONE);
     }
 
+    /** Simulates a process whose clock is wrong by this time. */
+    Tidemark process(Duration clockError) {
+        return process(StoreInterceptor.NONE, Clock.offset(Clock.systemUTC(), clockError));
+    }
+
+    /** Returns how many records were written to {@code __consumer_offsets}. */
+    long recordsOfGroups() {
+        List<TopicPartition> partitions = IntStream.range(0, 8)
+                .mapToObj(partition -> new TopicPartition(new TopicName("__consumer_offsets"), partition))
+                .toList();
+        return process().status(partitions).stream()
+                .mapToLong(status -> ((ResultOrError.Success<PartitionOffsetsAndSize>) status)
+                        .value()
+                        .offsets()
+                        .highWatermark())
+                .sum();
+    }
+
     private Tidemark process(StoreInterceptor interceptor) {
+        return process(interceptor, Clock.systemUTC());
+    }
+
+    private Tidemark process(StoreInterceptor interceptor, Clock clock) {
         RuntimeEnvironment environment = new RuntimeEnvironment(
-                Clock.systemUTC(), new SecureRandom(), pause -> LockSupport.parkNanos(pause.toNanos()), threads);
+                clock, new SecureRandom(), pause -> LockSupport.parkNanos(pause.toNanos()), threads);
         return new Tidemark(
                 new InterceptedObjectStore(store.objects(), interceptor),
                 new InterceptedItemStore(store.items(), interceptor),

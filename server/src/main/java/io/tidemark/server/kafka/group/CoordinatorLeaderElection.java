@@ -1,6 +1,7 @@
 package io.tidemark.server.kafka.group;
 
 import io.tidemark.Tidemark;
+import io.tidemark.concurrent.MemoryBudget;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.admin.Broker;
 import io.tidemark.server.kafka.admin.ClusterMembership;
@@ -18,6 +19,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.coordinator.group.GroupCoordinator;
 import org.slf4j.Logger;
@@ -37,6 +39,7 @@ final class CoordinatorLeaderElection {
     private final Tidemark tidemark;
     private final ClusterMembership servers;
     private final ScheduledExecutorService timer;
+    private final MemoryBudget offsetBudget;
     private final Map<Integer, CoordinatorPartitionState> partitions = new ConcurrentHashMap<>();
     private final Map<Integer, Integer> failures = new ConcurrentHashMap<>();
     private final AtomicInteger epochs = new AtomicInteger();
@@ -67,7 +70,9 @@ final class CoordinatorLeaderElection {
         }
     }
 
-    CoordinatorLeaderElection(Tidemark tidemark, ClusterMembership servers, ScheduledExecutorService timer) {
+    CoordinatorLeaderElection(
+            Tidemark tidemark, ClusterMembership servers, ScheduledExecutorService timer, MemoryBudget offsetBudget) {
+        this.offsetBudget = offsetBudget;
         this.tidemark = tidemark;
         this.servers = servers;
         this.timer = timer;
@@ -83,7 +88,7 @@ final class CoordinatorLeaderElection {
     }
 
     CoordinatorPartitionState partition(int number) {
-        return partitions.computeIfAbsent(number, CoordinatorPartitionState::new);
+        return partitions.computeIfAbsent(number, key -> new CoordinatorPartitionState(key, offsetBudget));
     }
 
     /** Returns the {@code __consumer_offsets} partitions whose consumer groups this server coordinates now. */
@@ -203,6 +208,11 @@ final class CoordinatorLeaderElection {
             throw new NotLeaderOrFollowerException(refused.details().message());
         }
         return ((ResultOrError.Success<T>) answer).value();
+    }
+
+    /** Returns the topics as they are now. Call this after {@link #becomeLeader}, when no offset can be added any more. */
+    Function<String, Optional<Topic>> topicsForLoad() {
+        return topicUpdater.orElseThrow().snapshot();
     }
 
     /**

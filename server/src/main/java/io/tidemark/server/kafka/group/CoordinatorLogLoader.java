@@ -20,10 +20,16 @@ final class CoordinatorLogLoader implements CoordinatorLoader<CoordinatorRecord>
     private static final Logger LOG = LoggerFactory.getLogger(CoordinatorLogLoader.class);
 
     private final CoordinatorLogReader log;
+    private final CoordinatorLogWriter writer;
     private final CoordinatorLeaderElection leaderElection;
     private final Executor workers;
 
-    CoordinatorLogLoader(CoordinatorLogReader log, CoordinatorLeaderElection leaderElection, Executor workers) {
+    CoordinatorLogLoader(
+            CoordinatorLogReader log,
+            CoordinatorLogWriter writer,
+            CoordinatorLeaderElection leaderElection,
+            Executor workers) {
+        this.writer = writer;
         this.log = log;
         this.leaderElection = leaderElection;
         this.workers = workers;
@@ -62,12 +68,16 @@ final class CoordinatorLogLoader implements CoordinatorLoader<CoordinatorRecord>
         long startMs = System.currentTimeMillis();
         try {
             partition.checkCurrent(number);
-            partition.setLeaderToken(number, leaderElection.becomeLeader(partition.name()));
-            CoordinatorLogReplay logReplay = new CoordinatorLogReplay(partition, coordinator);
+            String token = leaderElection.becomeLeader(partition.name());
+            partition.setLeaderToken(number, token);
+            CoordinatorLogReplay logReplay =
+                    new CoordinatorLogReplay(partition, coordinator, leaderElection.topicsForLoad());
             long end = log.read(partition.name(), 0, batches -> {
                 partition.checkCurrent(number);
                 logReplay.replay(batches);
             });
+            partition.checkCurrent(number);
+            writer.deleteOffsets(partition, token, logReplay.offsetsOfDeletedTopics());
             LoadSummary summary =
                     new LoadSummary(startMs, System.currentTimeMillis(), 0, logReplay.records(), logReplay.bytes());
             leaderElection.loaded(partition);

@@ -1,6 +1,7 @@
 package io.tidemark.server.kafka.group;
 
 import io.tidemark.Tidemark;
+import io.tidemark.concurrent.HeapShare;
 import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchResult;
 import io.tidemark.log.FetchedBatches;
@@ -15,8 +16,8 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** Reads the log of {@code __consumer_offsets}. Thread-safe. */
 final class CoordinatorLogReader {
-    /** Number of bytes in one read from the log. */
-    private static final int READ_BYTES = 8 << 20;
+    /** Number of bytes in one read from the log. All partitions are read at the same time. */
+    private static final int READ_BYTES = (int) Math.min(8 << 20, HeapShare.SMALL_CACHE.bytes());
 
     private final Tidemark tidemark;
 

@@ -3,21 +3,28 @@ package io.tidemark.server.kafka.group;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.record.StoredRecord;
+import io.tidemark.server.kafka.records.TopicNameResolver;
+import io.tidemark.topic.Topic;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorPlayback;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.common.runtime.Deserializer;
 import org.apache.kafka.coordinator.group.GroupCoordinatorRecordSerde;
+import org.apache.kafka.coordinator.group.generated.OffsetCommitKey;
+import org.apache.kafka.coordinator.group.generated.OffsetCommitValue;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Loads one partition of {@code __consumer_offsets}: passes all records in the log to the coordinator. Used by one
- * thread.
+ * Loads one partition of {@code __consumer_offsets}: passes all records in the log to the coordinator. Leaves out
+ * the offsets of deleted topics, because any process can delete a topic, also while no server runs. Used by one thread.
  */
 final class CoordinatorLogReplay {
     private static final Logger LOG = LoggerFactory.getLogger(CoordinatorLogReplay.class);
@@ -25,11 +32,21 @@ final class CoordinatorLogReplay {
     private final CoordinatorPartitionState partition;
     private final CoordinatorPlayback<CoordinatorRecord> coordinator;
     private final GroupCoordinatorRecordSerde serde = new GroupCoordinatorRecordSerde();
+    private final Function<String, Optional<Topic>> topics;
+
+    /** For the key of each stored offset: whether one of its records is for the topic that has the name now. */
+    private final Map<OffsetCommitKey, Boolean> isCurrent = new HashMap<>();
+
     private long nextOffset;
     private long records;
     private long bytes;
 
-    CoordinatorLogReplay(CoordinatorPartitionState partition, CoordinatorPlayback<CoordinatorRecord> coordinator) {
+    /** @param topics returns the topic that has a name now */
+    CoordinatorLogReplay(
+            CoordinatorPartitionState partition,
+            CoordinatorPlayback<CoordinatorRecord> coordinator,
+            Function<String, Optional<Topic>> topics) {
+        this.topics = topics;
         this.partition = partition;
         this.coordinator = coordinator;
     }
@@ -44,6 +61,14 @@ final class CoordinatorLogReplay {
 
     long bytes() {
         return bytes;
+    }
+
+    /** Returns the offsets that were left out, and that no later record replaces or deletes. */
+    List<OffsetCommitKey> offsetsOfDeletedTopics() {
+        return isCurrent.entrySet().stream()
+                .filter(entry -> !entry.getValue())
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     void replay(List<StoredBatch> batches) {
@@ -73,10 +98,29 @@ final class CoordinatorLogReplay {
     private void replay(long producerId, StoredRecord stored) {
         try {
             CoordinatorRecord record = serde.deserialize(buffer(stored.key()), buffer(stored.value()));
-            coordinator.replay(stored.offset(), producerId, RecordBatch.NO_PRODUCER_EPOCH, record);
+            if (admit(record)) {
+                coordinator.replay(stored.offset(), producerId, RecordBatch.NO_PRODUCER_EPOCH, record);
+                partition.offsetMemory().apply(record);
+            }
         } catch (Deserializer.UnknownRecordTypeException e) {
             LOG.warn("skipped a group record of a newer version, offset={} type={}", stored.offset(), e.unknownType());
         }
+    }
+
+    /** Returns false for an offset of a deleted topic. Gives any other offset the id of its topic. */
+    private boolean admit(CoordinatorRecord record) {
+        if (!(record.key() instanceof OffsetCommitKey key)) {
+            return true;
+        }
+        if (record.value() == null) {
+            isCurrent.remove(key);
+            return true;
+        }
+        OffsetCommitValue offset = (OffsetCommitValue) record.value().message();
+        Optional<Topic> topic = topics.apply(key.topic()).filter(found -> OffsetRecords.isFor(found, offset));
+        topic.ifPresent(found -> offset.setTopicId(TopicNameResolver.uuid(found.id())));
+        isCurrent.merge(key, topic.isPresent(), Boolean::logicalOr);
+        return topic.isPresent();
     }
 
     private static @Nullable ByteBuffer buffer(Optional<Bytes> bytes) {

@@ -9,24 +9,35 @@ import io.tidemark.record.Bytes;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ResultOrError;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.common.runtime.PartitionWriter;
+import org.apache.kafka.coordinator.group.generated.OffsetCommitKey;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.apache.kafka.storage.internals.log.VerificationGuard;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Appends the records of Kafka's group coordinator to {@code __consumer_offsets}. Thread-safe. */
 final class CoordinatorLogWriter implements PartitionWriter {
+    private static final Logger LOG = LoggerFactory.getLogger(CoordinatorLogWriter.class);
     private static final LogConfig CONFIG = new LogConfig(Map.of());
+
+    /** A batch of tombstones ends when its keys have about this many characters. It then fits the topic's size limit. */
+    private static final int TOMBSTONE_BATCH_CHARS = 200_000;
 
     private final Tidemark tidemark;
     private final CoordinatorLeaderElection leaderElection;
@@ -45,8 +56,13 @@ final class CoordinatorLogWriter implements PartitionWriter {
      *
      * @param mustAddPartition true if the server must add the {@code __consumer_offsets} partition to the transaction.
      *     False for older clients, which add it themselves with AddOffsetsToTxn.
+     * @param topicIds the id of each topic in the commit, by its name
      */
-    record Transaction(String transactionalId, boolean mustAddPartition, ProducerAndTransactionNumber transaction) {}
+    record Transaction(
+            String transactionalId,
+            boolean mustAddPartition,
+            ProducerAndTransactionNumber transaction,
+            Map<String, Uuid> topicIds) {}
 
     CoordinatorLogWriter(Tidemark tidemark, CoordinatorLeaderElection leaderElection) {
         this.tidemark = tidemark;
@@ -93,13 +109,19 @@ final class CoordinatorLogWriter implements PartitionWriter {
                 batch.isTransactional() ? Optional.ofNullable(transactions.get(guard)) : Optional.empty();
         boolean isFirst = partition.openTransactions().isEmpty();
         boolean isNew = transaction.isPresent() && partition.openTransactions().add(batch.producerId());
-        ResultOrError<BatchAppendResult> appended = append(partition, Bytes.copyOf(records.buffer()), transaction);
+        List<CoordinatorRecord> decoded = new ArrayList<>();
+        batch.forEach(record -> decoded.add(OffsetRecords.decode(record)));
+        MemoryRecords stored = transaction
+                .map(open -> OffsetRecords.withTopicIds(batch, open.topicIds()))
+                .orElse(records);
+        ResultOrError<BatchAppendResult> appended = append(partition, partition.leaderToken(), stored, transaction);
         if (appended instanceof ResultOrError.Failure<BatchAppendResult> refused) {
             if (isNew) {
                 partition.openTransactions().remove(batch.producerId());
             }
-            return refused(partition, refused.details(), count);
+            return refused(partition, refused.details(), decoded);
         }
+        decoded.forEach(partition.offsetMemory()::apply);
         if (isFirst) {
             // No transaction was open before this batch, so the coordinator has seen all earlier commit and abort
             // markers that it needs. TransactionEndNotifier can start its next search for markers at this batch.
@@ -110,25 +132,54 @@ final class CoordinatorLogWriter implements PartitionWriter {
         return partition.written(count);
     }
 
-    private ResultOrError<BatchAppendResult> append(
-            CoordinatorPartitionState partition, Bytes batch, Optional<Transaction> transaction) {
-        return tidemark.internalTopicWriter()
-                .append(
-                        new PartitionBatch(partition.name(), batch),
-                        transaction.map(Transaction::transactionalId),
-                        transaction.filter(Transaction::mustAddPartition).isPresent(),
-                        new ProduceRequest.Leader(partition.leaderToken(), transaction.map(Transaction::transaction)));
+    /** Deletes stored offsets that the coordinator has not loaded. Call this before it can write to the partition. */
+    void deleteOffsets(CoordinatorPartitionState partition, String leaderToken, List<OffsetCommitKey> keys) {
+        int from = 0;
+        int chars = 0;
+        for (int to = 1; to <= keys.size(); to++) {
+            chars += keys.get(to - 1).toString().length();
+            if (to == keys.size() || chars >= TOMBSTONE_BATCH_CHARS) {
+                MemoryRecords tombstones = OffsetRecords.tombstones(keys.subList(from, to), System.currentTimeMillis());
+                if (append(partition, leaderToken, tombstones, Optional.empty())
+                        instanceof ResultOrError.Failure<?> refused) {
+                    // The groups must also load while the disk is full. The next load finds the same offsets again.
+                    LOG.warn(
+                            "cannot delete the offsets of deleted topics, reason={}",
+                            refused.details().message());
+                    return;
+                }
+                from = to;
+                chars = 0;
+            }
+        }
     }
 
-    private long refused(CoordinatorPartitionState partition, KafkaErrorDetails refusal, int count) {
-        if (refusal.error() == KafkaError.REQUEST_TIMED_OUT) {
-            // The append timed out, so the records may or may not be in the log. Return a wrong offset on purpose:
-            // Kafka's coordinator notices the mismatch, and reloads its state from the log.
-            return partition.coordinatorOffset() + count + 1;
-        }
+    private ResultOrError<BatchAppendResult> append(
+            CoordinatorPartitionState partition,
+            String leaderToken,
+            MemoryRecords batch,
+            Optional<Transaction> transaction) {
+        return tidemark.internalTopicWriter()
+                .append(
+                        new PartitionBatch(partition.name(), Bytes.copyOf(batch.buffer())),
+                        transaction.map(Transaction::transactionalId),
+                        transaction.filter(Transaction::mustAddPartition).isPresent(),
+                        new ProduceRequest.Leader(leaderToken, transaction.map(Transaction::transaction)));
+    }
+
+    private long refused(
+            CoordinatorPartitionState partition, KafkaErrorDetails refusal, List<CoordinatorRecord> records) {
         if (refusal.error() == KafkaError.FENCED_LEADER_EPOCH) {
             leaderElection.resign(partition);
             throw new NotLeaderOrFollowerException(refusal.message());
+        }
+        boolean deletesOffsets =
+                records.stream().anyMatch(record -> record.key() instanceof OffsetCommitKey && record.value() == null);
+        if (refusal.error() == KafkaError.REQUEST_TIMED_OUT || deletesOffsets) {
+            // After a timeout, the records may or may not be in the log. And the coordinator tries only once to delete
+            // the offsets of a deleted topic. Return a wrong offset on purpose: Kafka's coordinator notices the
+            // mismatch, and reloads its state from the log.
+            return partition.coordinatorOffset() + records.size() + 1;
         }
         throw Errors.forCode(refusal.error().code()).exception(refusal.message());
     }

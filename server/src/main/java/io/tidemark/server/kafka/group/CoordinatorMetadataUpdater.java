@@ -6,10 +6,13 @@ import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.records.TopicNameResolver;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicId;
+import io.tidemark.topic.TopicName;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.kafka.common.metadata.PartitionRecord;
 import org.apache.kafka.common.metadata.RemoveTopicRecord;
 import org.apache.kafka.common.metadata.TopicRecord;
@@ -31,6 +34,7 @@ final class CoordinatorMetadataUpdater {
 
     // The topic metadata that the group coordinator last received. Guarded by "this".
     private MetadataImage image = MetadataImage.EMPTY;
+    private long refreshedNanos = System.nanoTime();
 
     CoordinatorMetadataUpdater(TopicAdmin topics, GroupCoordinator coordinator) {
         this.topics = topics;
@@ -53,17 +57,45 @@ final class CoordinatorMetadataUpdater {
         }
     }
 
-    /**
-     * Reloads the group coordinator's list of topics if this topic's id is not in the list.
-     *
-     * <p>Call this before reading or committing offsets. Offsets that were committed in a transaction have only a topic
-     * name, no topic id. So a new topic could inherit them from a deleted topic with the same name. The reload prevents
-     * this: it deletes the offsets of deleted topics.
-     */
-    void add(Topic topic) {
-        if (!known.containsKey(topic.id())) {
+    /** Reloads the list of topics unless that was just done. Call this before reading all offsets of a group. */
+    synchronized void refreshIfOld() {
+        if (System.nanoTime() - refreshedNanos > EmbeddedGroupCoordinator.TOPIC_REFRESH_INTERVAL.toNanos()) {
+            isUsed = false;
             refresh();
         }
+    }
+
+    /**
+     * Finds a topic whose offsets are about to be read or committed. If the coordinator does not know the topic, reloads
+     * its list first. This deletes the offsets of a deleted topic with the same name.
+     *
+     * @param lookup may use the topic cache
+     */
+    Optional<Topic> find(Supplier<ResultOrError<Topic>> lookup) {
+        Optional<Topic> found = value(lookup.get());
+        if (found.isEmpty() || known.containsKey(found.get().id())) {
+            return found;
+        }
+        refresh();
+        // If the topic is still unknown, it came from a stale cache, which the reload has corrected.
+        return known.containsKey(found.get().id()) ? found : value(lookup.get());
+    }
+
+    /**
+     * Reads the list of topics, and returns a function that finds a topic by its name. The function is for one thread.
+     * It returns empty only if the store has no such topic.
+     */
+    Function<String, Optional<Topic>> snapshot() {
+        refresh();
+        Map<String, Optional<Topic>> byName = new HashMap<>();
+        known.values().forEach(topic -> byName.put(topic.name().value(), Optional.of(topic)));
+        // A listing can miss a topic while others are created or deleted.
+        return name -> byName.computeIfAbsent(
+                name, missing -> value(TopicName.parse(missing).then(topics::describe)));
+    }
+
+    private static Optional<Topic> value(ResultOrError<Topic> found) {
+        return found instanceof ResultOrError.Success<Topic> success ? Optional.of(success.value()) : Optional.empty();
     }
 
     /** Reads the list of topics, and tells the coordinator what has changed. */
@@ -88,11 +120,13 @@ final class CoordinatorMetadataUpdater {
             isChanged |= before < topic.partitionCount();
             add(delta, topic, before);
         }
-        known = Map.copyOf(current);
         if (isChanged) {
             image = delta.apply(new MetadataProvenance(image.offset() + 1, 0, 0, true));
             coordinator.onMetadataUpdate(delta, image);
         }
+        // Set this last. A request that finds its topic here must no longer see the offsets of an earlier topic.
+        known = Map.copyOf(current);
+        refreshedNanos = System.nanoTime();
     }
 
     private Map<TopicId, Topic> all() {

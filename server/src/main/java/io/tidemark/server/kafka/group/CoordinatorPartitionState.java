@@ -1,5 +1,6 @@
 package io.tidemark.server.kafka.group;
 
+import io.tidemark.concurrent.MemoryBudget;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import java.util.Optional;
@@ -18,6 +19,7 @@ final class CoordinatorPartitionState {
     static final TopicName TOPIC = new TopicName("__consumer_offsets");
 
     private final TopicPartition name;
+    private final OffsetMemory offsetMemory;
 
     /** Ids of producers with transactional offset commits whose marker the coordinator has not yet received. */
     private final Set<Long> openTransactions = ConcurrentHashMap.newKeySet();
@@ -31,7 +33,8 @@ final class CoordinatorPartitionState {
     private boolean isLoaded;
     private long markersReadTo;
 
-    CoordinatorPartitionState(int number) {
+    CoordinatorPartitionState(int number, MemoryBudget offsetBudget) {
+        this.offsetMemory = new OffsetMemory(offsetBudget);
         this.name = new TopicPartition(TOPIC, number);
     }
 
@@ -41,6 +44,10 @@ final class CoordinatorPartitionState {
 
     int number() {
         return name.partition();
+    }
+
+    OffsetMemory offsetMemory() {
+        return offsetMemory;
     }
 
     Set<Long> openTransactions() {
@@ -67,6 +74,7 @@ final class CoordinatorPartitionState {
      */
     synchronized int markUnloaded() {
         isLoaded = false;
+        offsetMemory.clear();
         return ++loads;
     }
 

@@ -3,6 +3,7 @@ package io.tidemark.server.kafka.group;
 import com.yammer.metrics.core.MetricsRegistry;
 import io.tidemark.Tidemark;
 import io.tidemark.admin.NewTopic;
+import io.tidemark.concurrent.MemoryBudget;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.admin.Broker;
@@ -44,7 +45,7 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
     private static final Duration ELECTION_INTERVAL = Duration.ofSeconds(1);
 
     /** How often the coordinator's topic metadata is refreshed while consumer groups are in use. */
-    private static final Duration TOPIC_REFRESH_INTERVAL = Duration.ofSeconds(2);
+    static final Duration TOPIC_REFRESH_INTERVAL = Duration.ofSeconds(2);
 
     /**
      * How often {@code __consumer_offsets} is polled for new transaction markers. Offsets that were committed in a
@@ -79,13 +80,14 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
             ClusterMembership servers,
             BrokerSettings settings,
             Executor workers,
-            ScheduledExecutorService timer) {
+            ScheduledExecutorService timer,
+            MemoryBudget offsetBudget) {
         this.tidemark = tidemark;
         this.servers = servers;
         this.settings = settings;
         this.config = CoordinatorSettings.with(settings.groups());
         this.workers = workers;
-        this.leaderElection = new CoordinatorLeaderElection(tidemark, servers, timer);
+        this.leaderElection = new CoordinatorLeaderElection(tidemark, servers, timer, offsetBudget);
         this.log = new CoordinatorLogReader(tidemark);
         this.writer = new CoordinatorLogWriter(tidemark, leaderElection);
         if (settings.hasGroups()) {
@@ -163,7 +165,7 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
         return new GroupCoordinatorService.Builder(servers.self().id(), config)
                 .withTime(Time.SYSTEM)
                 .withTimer(new SystemTimerReaper("group-coordinator-reaper", new SystemTimer("group-coordinator")))
-                .withLoader(new CoordinatorLogLoader(log, leaderElection, workers))
+                .withLoader(new CoordinatorLogLoader(log, writer, leaderElection, workers))
                 .withWriter(writer)
                 .withCoordinatorRuntimeMetrics(new GroupCoordinatorRuntimeMetrics(new Metrics()))
                 .withGroupCoordinatorMetrics(new GroupCoordinatorMetrics(new MetricsRegistry(), new Metrics()))
@@ -214,6 +216,12 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
      */
     boolean isHeartbeatOverdue() {
         return servers.isHeartbeatOverdue();
+    }
+
+    OffsetMemory offsetMemory(RunningCoordinator coordinator, String groupId) {
+        return leaderElection
+                .partition(coordinator.service().partitionFor(groupId))
+                .offsetMemory();
     }
 
     CoordinatorLogWriter writer() {

@@ -61,30 +61,32 @@ final class GroupOffsetRequestHandlers {
             RunningCoordinator coordinator, OffsetCommitRequest request, ClientRequestContext source) {
         OffsetCommitResponse.Builder response =
                 OffsetCommitResponse.newBuilder(OffsetCommitResponse.useTopicIds(request.version()));
+        String group = request.data().groupId();
+        OffsetMemory memory = groups.offsetMemory(coordinator, group);
         List<OffsetCommitRequestTopic> existing = new ArrayList<>();
         for (OffsetCommitRequestTopic asked : request.data().topics()) {
             List<Integer> partitions = asked.partitions().stream()
                     .map(OffsetCommitRequestPartition::partitionIndex)
                     .toList();
-            Optional<Topic> topic = topic(asked.name(), asked.topicId(), partitions);
+            Optional<Topic> topic =
+                    coordinator.topicUpdater().find(() -> lookUp(asked.name(), asked.topicId(), partitions));
             if (topic.isEmpty()) {
                 Errors error = asked.name().isEmpty() ? Errors.UNKNOWN_TOPIC_ID : Errors.UNKNOWN_TOPIC_OR_PARTITION;
                 response.addPartitions(asked.topicId(), asked.name(), partitions, each -> each, error);
                 continue;
             }
-            coordinator.topicUpdater().add(topic.get());
+
             OffsetCommitRequestTopic valid = new OffsetCommitRequestTopic()
                     .setName(topic.get().name().value())
                     .setTopicId(TopicNameResolver.uuid(topic.get().id()));
             for (OffsetCommitRequestPartition partition : asked.partitions()) {
-                if (topic.get().hasPartition(partition.partitionIndex())) {
-                    valid.partitions().add(partition.duplicate());
+                int index = partition.partitionIndex();
+                if (!topic.get().hasPartition(index)) {
+                    response.addPartition(valid.topicId(), valid.name(), index, Errors.UNKNOWN_TOPIC_OR_PARTITION);
+                } else if (!memory.hasRoomFor(group, valid.name(), index, partition.committedMetadata())) {
+                    response.addPartition(valid.topicId(), valid.name(), index, Errors.INVALID_COMMIT_OFFSET_SIZE);
                 } else {
-                    response.addPartition(
-                            valid.topicId(),
-                            valid.name(),
-                            partition.partitionIndex(),
-                            Errors.UNKNOWN_TOPIC_OR_PARTITION);
+                    valid.partitions().add(partition.duplicate());
                 }
             }
             if (!valid.partitions().isEmpty()) {
@@ -119,15 +121,31 @@ final class GroupOffsetRequestHandlers {
     }
 
     /**
-     * Finds a topic by id, or by name if the id is {@link Uuid#ZERO_UUID}. Returns empty for an unknown topic.
+     * Finds a topic by id, or by name if the id is {@link Uuid#ZERO_UUID}.
      *
      * @param partitions a lookup by name reloads the cached topic if it lacks one of these partitions
      */
-    private Optional<Topic> topic(String name, Uuid id, List<Integer> partitions) {
-        ResultOrError<Topic> found = id.equals(Uuid.ZERO_UUID)
+    private ResultOrError<Topic> lookUp(String name, Uuid id, List<Integer> partitions) {
+        return id.equals(Uuid.ZERO_UUID)
                 ? TopicName.parse(name).then(valid -> topics.find(valid, partitions))
                 : topics.find(TopicNameResolver.id(id));
-        return found instanceof ResultOrError.Success<Topic> success ? Optional.of(success.value()) : Optional.empty();
+    }
+
+    /** Finds a topic by name from the cache. Returns empty for an unknown topic. */
+    private Optional<Topic> topic(String name, List<Integer> partitions) {
+        return lookUp(name, Uuid.ZERO_UUID, partitions) instanceof ResultOrError.Success<Topic> success
+                ? Optional.of(success.value())
+                : Optional.empty();
+    }
+
+    /**
+     * Finds a topic whose offsets a client reads. A lookup by name skips the cache: another process may just have created
+     * the topic again, and a consumer must not start at an offset of the old one.
+     */
+    private ResultOrError<Topic> lookUpCurrent(OffsetFetchRequestTopics topic) {
+        return topic.topicId().equals(Uuid.ZERO_UUID)
+                ? TopicName.parse(topic.name()).then(topics::describe)
+                : topics.find(TopicNameResolver.id(topic.topicId()));
     }
 
     CompletableFuture<AbstractResponse> fetch(
@@ -171,19 +189,19 @@ final class GroupOffsetRequestHandlers {
         boolean hasIds = request.version() >= FIRST_VERSION_WITH_TOPIC_IDS;
         List<OffsetFetchResponseTopics> unknown = new ArrayList<>();
         OffsetFetchRequestGroup known = group.duplicate();
-        if (group.topics() != null) {
+        if (group.topics() == null) {
+            coordinator.topicUpdater().refreshIfOld();
+        } else {
             known.setTopics(new ArrayList<>());
             for (OffsetFetchRequestTopics topic : group.topics()) {
-                Optional<Topic> found = topic(topic.name(), topic.topicId(), topic.partitionIndexes());
+                Optional<Topic> found = coordinator.topicUpdater().find(() -> lookUpCurrent(topic));
                 if (found.isEmpty() && hasIds) {
                     unknown.add(unknown(topic));
                     continue;
                 }
                 OffsetFetchRequestTopics named = topic.duplicate();
-                found.ifPresent(existing -> {
-                    coordinator.topicUpdater().add(existing);
-                    named.setName(existing.name().value()).setTopicId(TopicNameResolver.uuid(existing.id()));
-                });
+                found.ifPresent(existing ->
+                        named.setName(existing.name().value()).setTopicId(TopicNameResolver.uuid(existing.id())));
                 known.topics().add(named);
             }
         }
@@ -224,8 +242,7 @@ final class GroupOffsetRequestHandlers {
     /** Sets the topic id in the response, if it is missing. Returns false if the topic does not exist. */
     private boolean setId(OffsetFetchResponseTopics topic) {
         if (topic.topicId().equals(Uuid.ZERO_UUID)) {
-            topic(topic.name(), Uuid.ZERO_UUID, List.of())
-                    .ifPresent(found -> topic.setTopicId(TopicNameResolver.uuid(found.id())));
+            topic(topic.name(), List.of()).ifPresent(found -> topic.setTopicId(TopicNameResolver.uuid(found.id())));
         }
         return !topic.topicId().equals(Uuid.ZERO_UUID);
     }
@@ -238,7 +255,7 @@ final class GroupOffsetRequestHandlers {
             List<Integer> partitions = asked.partitions().stream()
                     .map(OffsetDeleteRequestPartition::partitionIndex)
                     .toList();
-            Optional<Topic> topic = topic(asked.name(), Uuid.ZERO_UUID, partitions);
+            Optional<Topic> topic = topic(asked.name(), partitions);
             OffsetDeleteRequestTopic valid = new OffsetDeleteRequestTopic().setName(asked.name());
             for (OffsetDeleteRequestPartition partition : asked.partitions()) {
                 if (topic.filter(found -> found.hasPartition(partition.partitionIndex()))

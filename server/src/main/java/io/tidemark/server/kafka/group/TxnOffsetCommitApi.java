@@ -8,12 +8,17 @@ import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.group.CoordinatorLogWriter.Transaction;
 import io.tidemark.server.kafka.group.EmbeddedGroupCoordinator.RunningCoordinator;
 import io.tidemark.server.kafka.network.ClientRequestContext;
+import io.tidemark.server.kafka.records.TopicNameResolver;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic;
@@ -50,8 +55,9 @@ final class TxnOffsetCommitApi {
     CompletableFuture<AbstractResponse> commit(
             RunningCoordinator coordinator, TxnOffsetCommitRequest request, ClientRequestContext source) {
         TxnOffsetCommitResponse.Builder response = new TxnOffsetCommitResponse.Builder();
+        Map<String, Uuid> topicIds = new HashMap<>();
         TxnOffsetCommitRequestData data =
-                request.data().duplicate().setTopics(existing(coordinator, request, response));
+                request.data().duplicate().setTopics(accepted(coordinator, request, response, topicIds));
         if (data.topics().isEmpty()) {
             return CompletableFuture.completedFuture(response.build());
         }
@@ -74,7 +80,7 @@ final class TxnOffsetCommitApi {
                 ((ResultOrError.Success<ProducerAndTransactionNumber>) joined).value();
         return groups.writer()
                 .inTransaction(
-                        new Transaction(data.transactionalId(), adds, transaction),
+                        new Transaction(data.transactionalId(), adds, transaction, topicIds),
                         () -> coordinator
                                 .service()
                                 .commitTransactionalOffsets(source.context(), data, BufferSupplier.NO_CACHING))
@@ -82,35 +88,44 @@ final class TxnOffsetCommitApi {
                         request.version(), response.merge(committed).build()));
     }
 
-    /** Returns the requested partitions that exist. Adds an error to the response for each one that does not exist. */
-    private List<TxnOffsetCommitRequestTopic> existing(
-            RunningCoordinator coordinator, TxnOffsetCommitRequest request, TxnOffsetCommitResponse.Builder response) {
-        List<TxnOffsetCommitRequestTopic> existing = new ArrayList<>();
+    /**
+     * Returns the requested partitions that can be committed. Adds an error to the response for each other one.
+     *
+     * @param topicIds receives the id of each topic that exists
+     */
+    private List<TxnOffsetCommitRequestTopic> accepted(
+            RunningCoordinator coordinator,
+            TxnOffsetCommitRequest request,
+            TxnOffsetCommitResponse.Builder response,
+            Map<String, Uuid> topicIds) {
+        String group = request.data().groupId();
+        OffsetMemory memory = groups.offsetMemory(coordinator, group);
+        List<TxnOffsetCommitRequestTopic> accepted = new ArrayList<>();
         for (TxnOffsetCommitRequestTopic asked : request.data().topics()) {
             List<Integer> partitions = asked.partitions().stream()
                     .map(TxnOffsetCommitRequestPartition::partitionIndex)
                     .toList();
-            ResultOrError<Topic> found =
-                    TopicName.parse(asked.name()).then(name -> tidemark.topics().find(name, partitions));
-            found.map(topic -> {
-                coordinator.topicUpdater().add(topic);
-                return topic;
-            });
+            Optional<Topic> found = coordinator
+                    .topicUpdater()
+                    .find(() -> TopicName.parse(asked.name())
+                            .then(name -> tidemark.topics().find(name, partitions)));
+            found.ifPresent(topic -> topicIds.put(asked.name(), TopicNameResolver.uuid(topic.id())));
             TxnOffsetCommitRequestTopic valid = new TxnOffsetCommitRequestTopic().setName(asked.name());
             for (TxnOffsetCommitRequestPartition partition : asked.partitions()) {
-                boolean exists = found instanceof ResultOrError.Success<Topic> topic
-                        && topic.value().hasPartition(partition.partitionIndex());
-                if (exists) {
-                    valid.partitions().add(partition.duplicate());
+                int index = partition.partitionIndex();
+                if (found.filter(topic -> topic.hasPartition(index)).isEmpty()) {
+                    response.addPartition(asked.name(), index, Errors.UNKNOWN_TOPIC_OR_PARTITION);
+                } else if (!memory.hasRoomFor(group, asked.name(), index, partition.committedMetadata())) {
+                    response.addPartition(asked.name(), index, Errors.INVALID_COMMIT_OFFSET_SIZE);
                 } else {
-                    response.addPartition(asked.name(), partition.partitionIndex(), Errors.UNKNOWN_TOPIC_OR_PARTITION);
+                    valid.partitions().add(partition.duplicate());
                 }
             }
             if (!valid.partitions().isEmpty()) {
-                existing.add(valid);
+                accepted.add(valid);
             }
         }
-        return existing;
+        return accepted;
     }
 
     private static Errors error(TxnOffsetCommitRequest request, KafkaError error) {

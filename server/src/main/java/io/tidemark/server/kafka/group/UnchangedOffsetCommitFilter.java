@@ -1,11 +1,14 @@
 package io.tidemark.server.kafka.group;
 
+import io.tidemark.concurrent.HeapShare;
 import io.tidemark.concurrent.LruCache;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.message.HeartbeatRequestData;
@@ -31,13 +34,19 @@ final class UnchangedOffsetCommitFilter {
     /** After this time, an unchanged offset commit is stored again, so that the committed offsets do not expire. */
     private static final Duration REFRESH = Duration.ofHours(1);
 
-    private static final int MAX_COMMITS = 10_000;
+    /** The memory for one entry of either cache. */
+    private static final int ENTRY_BYTES = 128;
+
     private static final int NO_GENERATION = -1;
 
-    private final LruCache<OffsetCommitRequestData, Instant> stored = new LruCache<>(MAX_COMMITS);
+    /**
+     * When each recent commit was stored. The key is a hash, because a commit can have megabytes.
+     */
+    private final LruCache<UUID, Instant> stored = new LruCache<>(HeapShare.SMALL_CACHE.bytes(), time -> ENTRY_BYTES);
 
-    /** Ids of the group members that use the new consumer protocol (KIP-848). */
-    private final LruCache<String, Boolean> modernMembers = new LruCache<>(MAX_COMMITS);
+    /** Hashes of the ids of the group members that use the new consumer protocol (KIP-848). */
+    private final LruCache<UUID, Boolean> modernMembers =
+            new LruCache<>(HeapShare.SMALL_CACHE.bytes(), isModern -> ENTRY_BYTES);
 
     /**
      * Remembers that this group member uses the new consumer protocol (KIP-848). Called for each of its heartbeats.
@@ -46,12 +55,35 @@ final class UnchangedOffsetCommitFilter {
      * the coordinator checks their membership when {@link #committed} reads their offsets.
      */
     void heartbeat(String memberId) {
-        modernMembers.put(memberId, true);
+        modernMembers.put(hash(memberId), true);
     }
 
     /** Remembers an offset commit that was stored, so that an identical commit need not be stored again. */
     void stored(OffsetCommitRequestData commit) {
-        stored.put(commit, Instant.now());
+        stored.put(hash(commit), Instant.now());
+    }
+
+    /** Leaves out the metadata, which is most of a large commit. {@link #answer} compares it with the stored one. */
+    private static UUID hash(OffsetCommitRequestData commit) {
+        StringBuilder text = new StringBuilder(text(
+                commit.groupId(),
+                commit.memberId(),
+                commit.generationIdOrMemberEpoch(),
+                commit.retentionTimeMs(),
+                String.valueOf(commit.groupInstanceId())));
+        for (OffsetCommitRequestTopic topic : commit.topics()) {
+            text.append(topic.topicId());
+            topic.partitions()
+                    .forEach(each -> text.append(' ')
+                            .append(each.partitionIndex())
+                            .append('=')
+                            .append(each.committedOffset()));
+        }
+        return hash(text.toString());
+    }
+
+    private static UUID hash(String text) {
+        return UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8));
     }
 
     /**
@@ -60,7 +92,7 @@ final class UnchangedOffsetCommitFilter {
      */
     CompletableFuture<Optional<OffsetCommitResponseData>> answer(
             GroupCoordinator coordinator, RequestContext context, OffsetCommitRequestData commit) {
-        boolean isRecent = stored.get(commit)
+        boolean isRecent = stored.get(hash(commit))
                 .filter(time -> Duration.between(time, Instant.now()).compareTo(REFRESH) < 0)
                 .isPresent();
         if (!isRecent) {
@@ -100,7 +132,7 @@ final class UnchangedOffsetCommitFilter {
      */
     private CompletableFuture<Boolean> isMember(
             GroupCoordinator coordinator, RequestContext context, OffsetCommitRequestData commit) {
-        if (modernMembers.get(commit.memberId()).isPresent()) {
+        if (modernMembers.get(hash(commit.memberId())).isPresent()) {
             return CompletableFuture.completedFuture(true);
         }
         HeartbeatRequestData heartbeat = new HeartbeatRequestData()

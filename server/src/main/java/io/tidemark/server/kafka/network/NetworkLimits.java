@@ -1,11 +1,13 @@
 package io.tidemark.server.kafka.network;
 
+import io.tidemark.concurrent.HeapShare;
 import java.time.Duration;
 
 /**
  * Limits for clients. They keep the server from running out of memory.
  *
- * @param maxRequestBytes maximum size of a request. A larger request closes the connection.
+ * @param maxRequestBytes maximum size of a request. The records of a larger Produce request are refused. Any other
+ *     larger request closes the connection.
  * @param maxReceivedBytes approximate limit for the size of all large requests in memory. When it is reached, further
  *     large requests wait.
  * @param maxConnections above this number of connections, the server closes one of them
@@ -15,6 +17,11 @@ import java.time.Duration;
  */
 public record NetworkLimits(
         int maxRequestBytes, long maxReceivedBytes, int maxConnections, Duration maxStall, Duration maxIdle) {
-    public static final NetworkLimits DEFAULT =
-            new NetworkLimits(32 << 20, 64L << 20, 2_000, Duration.ofSeconds(30), Duration.ofMinutes(10));
+    /** The limits for the heap of this process. */
+    public static final NetworkLimits DEFAULT = new NetworkLimits(
+            (int) Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 16),
+            HeapShare.KAFKA_LARGE_REQUESTS.bytes(),
+            (int) Math.min(2_000, HeapShare.KAFKA_SMALL_REQUESTS.bytes() / RequestMemoryPool.BYTES_PER_CONNECTION),
+            Duration.ofSeconds(30),
+            Duration.ofMinutes(10));
 }

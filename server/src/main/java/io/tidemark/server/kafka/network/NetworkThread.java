@@ -1,11 +1,13 @@
 package io.tidemark.server.kafka.network;
 
+import io.tidemark.concurrent.MemoryBudget;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.SocketChannel;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
@@ -36,6 +38,7 @@ public final class NetworkThread implements Runnable, AutoCloseable {
     private final NetworkLimits limits;
     private final Time time = Time.SYSTEM;
     private final Metrics metrics = new Metrics();
+    private final NetworkMemory budgets;
     private final RequestMemoryPool memory;
     private final Selector selector;
     private final RequestParser parser;
@@ -55,8 +58,9 @@ public final class NetworkThread implements Runnable, AutoCloseable {
             RequestHandlerRegistry served, NetworkLimits limits, ListenerName listener, ChannelBuilder channelBuilder) {
         this.served = served;
         this.limits = limits;
-        this.parser = new RequestParser(served, listener);
-        this.memory = new RequestMemoryPool(limits);
+        this.budgets = NetworkMemory.of(limits);
+        this.parser = new RequestParser(listener, budgets, limits.maxRequestBytes());
+        this.memory = new RequestMemoryPool(budgets);
         this.selector = new Selector(
                 limits.maxRequestBytes(),
                 limits.maxIdle().toMillis(),
@@ -69,6 +73,11 @@ public final class NetworkThread implements Runnable, AutoCloseable {
                 channelBuilder,
                 memory,
                 new LogContext());
+    }
+
+    /** Returns the memory that requests and responses hold. */
+    public List<MemoryBudget> memory() {
+        return budgets.all();
     }
 
     /** Adds a new connection, which this thread then serves. */
@@ -96,15 +105,38 @@ public final class NetworkThread implements Runnable, AutoCloseable {
         for (String id = done.poll(); id != null; id = done.poll()) {
             sendNext(id);
         }
-        selector.poll(POLL_MS);
-        selector.completedReceives().forEach(this::receive);
-        for (NetworkSend send : selector.completedSends()) {
-            Optional.ofNullable(connections.get(send.destinationId())).ifPresent(ConnectionRequestQueue::sent);
-            sendNext(send.destinationId());
+        try {
+            selector.poll(POLL_MS);
+        } finally {
+            // The next poll discards these results, and the memory that they hold would never be released.
+            handlePollResults();
         }
-        selector.disconnected().keySet().forEach(this::forget);
         closeAboveLimit();
         closeStalled();
+    }
+
+    private void handlePollResults() {
+
+        for (NetworkReceive receive : selector.completedReceives()) {
+            closeOnFailure(receive.source(), () -> receive(receive));
+        }
+        for (NetworkSend send : selector.completedSends()) {
+            String id = send.destinationId();
+            closeOnFailure(id, () -> {
+                Optional.ofNullable(connections.get(id)).ifPresent(ConnectionRequestQueue::sent);
+                sendNext(id);
+            });
+        }
+        selector.disconnected().keySet().forEach(this::forget);
+    }
+
+    private void closeOnFailure(String id, Runnable action) {
+        try {
+            action.run();
+        } catch (RuntimeException | Error e) {
+            LOG.error("closing a connection after an unexpected failure", e);
+            close(id);
+        }
     }
 
     private void registerAccepted() {
@@ -133,24 +165,36 @@ public final class NetworkThread implements Runnable, AutoCloseable {
         }
     }
 
+    /** Gives a request to its connection, which releases it later. Releases a request that no connection takes. */
     private void receive(NetworkReceive receive) {
         String id = receive.source();
-        Optional<KafkaChannel> channel = channel(id);
         ConnectionRequestQueue connection = connections.get(id);
-        if (channel.isEmpty() || connection == null) {
-            return;
-        }
+        Optional<PendingRequest> request = Optional.empty();
         try {
+            // One poll can complete a request and then find its connection broken. The channel is gone then.
+            request = channel(id).filter(channel -> connection != null).flatMap(channel -> parse(receive, channel));
+        } finally {
+            if (request.isEmpty()) {
+                closeQuietly(receive);
+                close(id);
+            }
+        }
+        if (connection != null && request.isPresent()) {
             withoutRequest.remove(id);
-            connection.received(parser.parse(receive, channel.get()));
+            connection.received(request.get());
             muteIfFull(id, connection);
+        }
+    }
+
+    private Optional<PendingRequest> parse(NetworkReceive receive, KafkaChannel channel) {
+        try {
+            return Optional.of(parser.parse(receive, channel));
         } catch (RuntimeException e) {
             LOG.warn(
                     "closing the connection after an invalid request, client={} reason={}",
-                    channel.get().socketDescription(),
+                    channel.socketDescription(),
                     e.toString());
-            closeQuietly(receive);
-            close(id);
+            return Optional.empty();
         }
     }
 

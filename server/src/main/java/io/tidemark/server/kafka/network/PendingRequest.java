@@ -1,5 +1,6 @@
 package io.tidemark.server.kafka.network;
 
+import io.tidemark.concurrent.MemoryBudget;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -7,8 +8,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.network.Send;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.RequestContext;
 import org.slf4j.Logger;
@@ -21,19 +24,31 @@ final class PendingRequest {
     private final RequestContext context;
     private final AbstractRequest request;
     private final int fieldCount;
+    private final MemoryBudget responses;
     private final Closeable memory;
+    private Optional<ApiException> refusal = Optional.empty();
     private final CompletableFuture<WrittenAnswer> answer = new CompletableFuture<>();
     private volatile boolean isReleased;
 
     /** @param bytes the serialized response; empty if the client does not want one */
     private record WrittenAnswer(Optional<Send> bytes, Runnable afterSend) {}
 
-    /** @param memory closed when the request is no longer needed */
-    PendingRequest(RequestContext context, AbstractRequest request, int fieldCount, Closeable memory) {
+    /**
+     * @param responses counts the response until it is sent
+     * @param memory closed when the request is no longer needed
+     */
+    PendingRequest(
+            RequestContext context, AbstractRequest request, int fieldCount, MemoryBudget responses, Closeable memory) {
+        this.responses = responses;
         this.context = context;
         this.request = request;
         this.fieldCount = fieldCount;
         this.memory = memory;
+    }
+
+    /** Makes {@link #start} answer with this error, without calling a handler. */
+    void refuse(ApiException error) {
+        refusal = Optional.of(error);
     }
 
     int fieldCount() {
@@ -51,6 +66,7 @@ final class PendingRequest {
      */
     void start(RequestHandlerRegistry served, Runnable whenDone) {
         CompletableFuture<WrittenAnswer> unused = handle(served)
+                .thenApply(this::reserveMemory)
                 .exceptionally(this::error)
                 .thenApply(this::write)
                 .whenComplete((written, failure) -> {
@@ -69,11 +85,39 @@ final class PendingRequest {
     }
 
     private CompletableFuture<KafkaReply> handle(RequestHandlerRegistry served) {
+        if (refusal.isPresent()) {
+            return CompletableFuture.failedFuture(refusal.get());
+        }
         try {
             return served.handle(request, context, () -> !isReleased);
         } catch (RuntimeException | Error e) {
             return CompletableFuture.failedFuture(e);
         }
+    }
+
+    /**
+     * Counts a large response until it is sent. Fetch has its own limit. A Produce response is smaller than its parsed
+     * request, and an error in its place would make the client send the records again.
+     *
+     * @throws TimeoutException if the response does not fit. Clients retry after this error.
+     */
+    private KafkaReply reserveMemory(KafkaReply reply) {
+        if (isProduce() || request.apiKey() == ApiKeys.FETCH || reply.response().isEmpty()) {
+            return reply;
+        }
+        int size = reply.response().get().data().size(new ObjectSerializationCache(), context.apiVersion());
+        if (size <= RequestMemoryPool.SMALL_BYTES) {
+            return reply;
+        }
+        if (!responses.tryReserveWithinLimit(size)) {
+            reply.afterSend().run();
+            throw new TimeoutException("The response has " + size + " bytes, but the server has memory for "
+                    + responses.freeBytes() + ". Ask for less at once, or give the server a larger heap.");
+        }
+        return new KafkaReply(reply.response(), () -> {
+            responses.release(size);
+            reply.afterSend().run();
+        });
     }
 
     private KafkaReply error(Throwable failure) {
@@ -89,7 +133,7 @@ final class PendingRequest {
     private WrittenAnswer write(KafkaReply reply) {
         try {
             return new WrittenAnswer(reply.response().map(context::buildResponseSend), reply.afterSend());
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             reply.afterSend().run();
             throw e;
         }
@@ -117,10 +161,13 @@ final class PendingRequest {
     void release() {
         isReleased = true;
         CompletableFuture<WrittenAnswer> unused = answer.whenComplete((written, failure) -> {
-            if (written != null) {
-                written.afterSend().run();
+            try {
+                if (written != null) {
+                    written.afterSend().run();
+                }
+            } finally {
+                releaseRequest();
             }
-            releaseRequest();
         });
     }
 

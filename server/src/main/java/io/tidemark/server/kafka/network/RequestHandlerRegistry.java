@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.ApiMessageType.ListenerType;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersionCollection;
@@ -83,15 +84,17 @@ public final class RequestHandlerRegistry {
         return versions;
     }
 
-    boolean isServed(ApiKeys api, short version) {
-        RegisteredHandler<?> found = served.get(api);
-        return found != null
-                && version >= found.versions().minVersion()
-                && version <= found.versions().maxVersion();
+    CompletableFuture<KafkaReply> handle(AbstractRequest request, RequestContext context, BooleanSupplier isOpen) {
+        RegisteredHandler<?> found = served.get(request.apiKey());
+        if (found == null || request.version() > found.versions().maxVersion()) {
+            return CompletableFuture.completedFuture(notServed(request));
+        }
+        return found.handle(request, new ClientRequestContext(context, isOpen, isHeartbeatOverdue));
     }
 
-    CompletableFuture<KafkaReply> handle(AbstractRequest request, RequestContext context, BooleanSupplier isOpen) {
-        ClientRequestContext source = new ClientRequestContext(context, isOpen, isHeartbeatOverdue);
-        return Optional.ofNullable(served.get(request.apiKey())).orElseThrow().handle(request, source);
+    /** Some clients send a request without asking ApiVersions. A closed connection would tell them nothing. */
+    private static KafkaReply notServed(AbstractRequest request) {
+        return KafkaReply.of(request.getErrorResponse(new UnsupportedVersionException("Tidemark does not serve "
+                + request.apiKey().name + " version " + request.version() + ". See docs/kafka-clients.md.")));
     }
 }

@@ -1,8 +1,8 @@
 package io.tidemark.server.kafka.network;
 
+import io.tidemark.concurrent.MemoryBudget;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.memory.MemoryPool;
-import org.apache.kafka.common.memory.SimpleMemoryPool;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,46 +13,57 @@ import org.jspecify.annotations.Nullable;
  */
 final class RequestMemoryPool implements MemoryPool {
     /** Maximum size of a small request. */
-    private static final int SMALL_BYTES = 8 << 10;
+    static final int SMALL_BYTES = 8 << 10;
 
-    private final MemoryPool small;
-    private final MemoryPool large;
+    /**
+     * The memory for small requests, for each allowed connection. A connection can hold memory for one unfinished
+     * request. This is more than that amount, so that unfinished requests can never use it up.
+     */
+    static final int BYTES_PER_CONNECTION = SMALL_BYTES * 3 / 2;
 
-    RequestMemoryPool(NetworkLimits limits) {
-        // Each connection can hold memory for one unfinished request. Allow twice that amount, so that unfinished
-        // requests can never fill the pool for small requests.
-        this.small = new SimpleMemoryPool(2L * SMALL_BYTES * limits.maxConnections(), SMALL_BYTES, false, null);
-        this.large = new SimpleMemoryPool(limits.maxReceivedBytes(), limits.maxRequestBytes(), false, null);
+    private final MemoryBudget small;
+    private final MemoryBudget large;
+
+    RequestMemoryPool(NetworkMemory memory) {
+        this.small = memory.smallRequests();
+        this.large = memory.largeRequests();
     }
 
     /** Returns a buffer, or null if there is no free memory for a request of this size. */
     @Override
     public @Nullable ByteBuffer tryAllocate(int sizeBytes) {
-        return poolFor(sizeBytes).tryAllocate(sizeBytes);
+        MemoryBudget budget = budgetFor(sizeBytes);
+        if (budget.freeBytes() == 0) {
+            return null;
+        }
+        // Only the network thread allocates. It counts the buffer last, because the allocation can fail.
+        ByteBuffer buffer = ByteBuffer.allocate(sizeBytes);
+        budget.add(sizeBytes);
+        return buffer;
     }
 
     @Override
     public void release(ByteBuffer buffer) {
-        poolFor(buffer.capacity()).release(buffer);
+        budgetFor(buffer.capacity()).release(buffer.capacity());
     }
 
-    private MemoryPool poolFor(int sizeBytes) {
+    private MemoryBudget budgetFor(int sizeBytes) {
         return sizeBytes <= SMALL_BYTES ? small : large;
     }
 
     @Override
     public long size() {
-        return large.size();
+        return large.limitBytes();
     }
 
     @Override
     public long availableMemory() {
-        return large.availableMemory();
+        return large.freeBytes();
     }
 
     /** Returns whether some requests may have to wait. Kafka's selector resumes them when this becomes false. */
     @Override
     public boolean isOutOfMemory() {
-        return small.isOutOfMemory() || large.isOutOfMemory();
+        return small.freeBytes() == 0 || large.freeBytes() == 0;
     }
 }

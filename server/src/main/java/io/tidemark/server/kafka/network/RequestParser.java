@@ -1,9 +1,11 @@
 package io.tidemark.server.kafka.network;
 
+import io.tidemark.concurrent.MemoryBudget;
 import java.nio.ByteBuffer;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.OptionalInt;
 import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.network.KafkaChannel;
@@ -28,11 +30,11 @@ final class RequestParser {
     /** Maximum number of fields in one request. It is enough to fetch from 14,000 partitions. */
     static final int MAX_FIELDS = 100_000;
 
-    /** Maximum number of fields, such as topic names and partition numbers, in all unanswered requests together. */
-    private static final int MAX_TOTAL_FIELDS = 3_000_000;
+    /** The average memory for a field, such as a topic name or a partition number, with its part of the response. */
+    private static final int FIELD_BYTES = 32;
 
     /**
-     * A request with at most this many fields is accepted even if {@link #MAX_TOTAL_FIELDS} is reached. So large
+     * A request with at most this many fields is accepted even if the memory for parsed requests is used up. So large
      * requests cannot lock out small ones, such as heartbeats.
      */
     private static final int FEW_FIELDS = 100;
@@ -40,24 +42,28 @@ final class RequestParser {
     /** Maximum size of any request except Produce. It is low, because parsing such a request copies its bytes. */
     private static final int MAX_NON_PRODUCE_BYTES = 2 << 20;
 
-    private final RequestHandlerRegistry served;
     private final ListenerName listener;
-    private final AtomicInteger freeFields = new AtomicInteger(MAX_TOTAL_FIELDS);
+    private final NetworkMemory memory;
+    private final int maxRequestBytes;
 
-    RequestParser(RequestHandlerRegistry served, ListenerName listener) {
-        this.served = served;
+    RequestParser(ListenerName listener, NetworkMemory memory, int maxRequestBytes) {
+        this.memory = memory;
+        this.maxRequestBytes = maxRequestBytes;
+
         this.listener = listener;
     }
 
     /**
-     * Parses a request. Its fields count toward {@link #MAX_TOTAL_FIELDS} until {@link PendingRequest#release}.
+     * Parses a request. Its memory is counted until {@link PendingRequest#release}.
      *
-     * @throws RuntimeException if the request is invalid, unsupported or too large
+     * @throws RuntimeException if the request is invalid or too large, and cannot even be refused
      */
     PendingRequest parse(NetworkReceive receive, KafkaChannel channel) {
-        ByteBuffer bytes = receive.payload();
-        FieldCountingReader reader =
-                new FieldCountingReader(bytes, Math.min(MAX_FIELDS, Math.max(FEW_FIELDS, freeFields.get())));
+        OptionalInt originalSize = OversizedProduceFilter.readOriginalSize(receive.payload());
+        ByteBuffer bytes = receive.payload().slice();
+        MemoryBudget parsed = memory.parsedRequests();
+        FieldCountingReader reader = new FieldCountingReader(bytes, (int)
+                Math.min(MAX_FIELDS, Math.max(FEW_FIELDS, parsed.freeBytes() / FIELD_BYTES)));
         RequestHeader header = parseHeader(bytes, reader);
         if (header.apiKey() != ApiKeys.PRODUCE && bytes.limit() > MAX_NON_PRODUCE_BYTES) {
             throw new InvalidRequestException(header.apiKey() + " with " + bytes.limit() + " bytes is too large");
@@ -72,12 +78,22 @@ final class RequestParser {
                 SecurityProtocol.PLAINTEXT,
                 channel.channelMetadataRegistry().clientInformation(),
                 false);
-        int fields = reader.fields;
-        freeFields.addAndGet(-fields);
-        return new PendingRequest(context, request, fields, () -> {
-            freeFields.addAndGet(fields);
+
+        long parsedBytes = (long) reader.fields * FIELD_BYTES;
+        parsed.add(parsedBytes);
+        PendingRequest pending = new PendingRequest(context, request, reader.fields, memory.responses(), () -> {
+            parsed.release(parsedBytes);
             receive.close();
         });
+        originalSize.ifPresent(size -> pending.refuse(tooLarge(size)));
+        return pending;
+    }
+
+    private RecordTooLargeException tooLarge(int sizeBytes) {
+        return new RecordTooLargeException(
+                "The request has " + sizeBytes + " bytes, but this server accepts at most " + maxRequestBytes
+                        + ", whatever max.message.bytes allows. Set the producer's max.request.size to that limit or less. Split a larger"
+                        + " record, or store it elsewhere and send a reference to it.");
     }
 
     private static RequestHeader parseHeader(ByteBuffer bytes, Readable reader) {
@@ -89,7 +105,8 @@ final class RequestParser {
     }
 
     private AbstractRequest parseBody(RequestHeader header, Readable reader) {
-        if (served.isServed(header.apiKey(), header.apiVersion())) {
+        // A request that is not served is parsed too, so that it can get an error.
+        if (header.apiKey().isVersionSupported(header.apiVersion())) {
             return AbstractRequest.parseRequest(header.apiKey(), header.apiVersion(), reader).request;
         }
         if (header.apiKey() == ApiKeys.API_VERSIONS) {

@@ -3,12 +3,14 @@ package io.tidemark.server.kafka.group;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.concurrent.MemoryBudget;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class CoordinatorPartitionStateTest {
-    private final CoordinatorPartitionState partition = new CoordinatorPartitionState(0);
+    private final CoordinatorPartitionState partition =
+            new CoordinatorPartitionState(0, new MemoryBudget("offsets", 1));
     private final List<String> reported = new ArrayList<>();
 
     @Test

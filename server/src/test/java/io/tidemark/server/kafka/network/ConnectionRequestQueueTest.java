@@ -3,6 +3,7 @@ package io.tidemark.server.kafka.network;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.concurrent.MemoryBudget;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -83,7 +84,7 @@ final class ConnectionRequestQueueTest {
                 releasedRequests++;
             }
         };
-        return new PendingRequest(context, request, fieldsPerRequest, receive);
+        return new PendingRequest(context, request, fieldsPerRequest, new MemoryBudget("responses", 1), receive);
     }
 
     private void complete(int request, KafkaReply reply) {

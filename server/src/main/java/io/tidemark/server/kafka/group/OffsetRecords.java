@@ -1,0 +1,75 @@
+package io.tidemark.server.kafka.group;
+
+import io.tidemark.server.kafka.records.TopicNameResolver;
+import io.tidemark.topic.Topic;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
+import org.apache.kafka.coordinator.group.GroupCoordinatorRecordSerde;
+import org.apache.kafka.coordinator.group.generated.OffsetCommitKey;
+import org.apache.kafka.coordinator.group.generated.OffsetCommitValue;
+
+/**
+ * Ties the records of committed offsets to the id of their topic. Their key has only the topic's name. Without the id,
+ * a new topic would inherit the offsets of a deleted one, and its consumers would skip records.
+ */
+final class OffsetRecords {
+    private static final GroupCoordinatorRecordSerde SERDE = new GroupCoordinatorRecordSerde();
+
+    private OffsetRecords() {}
+
+    static CoordinatorRecord decode(Record record) {
+        return SERDE.deserialize(record.key(), record.value());
+    }
+
+    /**
+     * Returns a copy of a transactional batch in which each offset has its topic's id. Kafka's coordinator leaves the
+     * id out, because a TxnOffsetCommit request has none.
+     */
+    static MemoryRecords withTopicIds(RecordBatch batch, Map<String, Uuid> topicIds) {
+        List<SimpleRecord> records = new ArrayList<>();
+        for (Record stored : batch) {
+            CoordinatorRecord record = decode(stored);
+            if (record.key() instanceof OffsetCommitKey key && record.value() != null) {
+                ((OffsetCommitValue) record.value().message())
+                        .setTopicId(topicIds.getOrDefault(key.topic(), Uuid.ZERO_UUID));
+            }
+            records.add(new SimpleRecord(stored.timestamp(), SERDE.serializeKey(record), SERDE.serializeValue(record)));
+        }
+        return MemoryRecords.withTransactionalRecords(
+                Compression.NONE,
+                batch.producerId(),
+                batch.producerEpoch(),
+                batch.baseSequence(),
+                records.toArray(SimpleRecord[]::new));
+    }
+
+    /**
+     * Returns whether an offset was committed for this topic, and not for an earlier one with the same name.
+     *
+     * <p>Some stored offsets have no id, such as those of a commit with its own retention time. For them, the clocks
+     * decide: an offset that is older than the topic is not for this topic.
+     */
+    static boolean isFor(Topic topic, OffsetCommitValue offset) {
+        return offset.topicId().equals(Uuid.ZERO_UUID)
+                ? offset.commitTimestamp() >= topic.createdAt().toEpochMilli()
+                : offset.topicId().equals(TopicNameResolver.uuid(topic.id()));
+    }
+
+    /** Returns a batch that deletes these offsets. */
+    static MemoryRecords tombstones(Collection<OffsetCommitKey> keys, long nowMs) {
+        return MemoryRecords.withRecords(
+                Compression.NONE,
+                keys.stream()
+                        .map(key -> new SimpleRecord(nowMs, SERDE.serializeKey(CoordinatorRecord.tombstone(key)), null))
+                        .toArray(SimpleRecord[]::new));
+    }
+}
