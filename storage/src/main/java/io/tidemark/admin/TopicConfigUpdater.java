@@ -65,13 +65,13 @@ final class TopicConfigUpdater {
     }
 
     /**
-     * Adds each partition to the maintenance queue, so that maintenance soon applies the new configs. Otherwise,
+     * Adds each partition to the maintenance queue, so that its next run applies the new configs. Otherwise,
      * maintenance could check an idle partition much later, at a time that was computed from the old configs.
      */
     private void schedulePartitions(Topic topic) {
         Instant now = environment.clock().instant();
         topics.forEachPartition(topic, partition -> {
-            PartitionMaintenanceTask entry = PartitionMaintenanceTask.notBefore(topic.name(), partition, now);
+            PartitionMaintenanceTask entry = PartitionMaintenanceTask.exactly(topic.name(), partition, now);
             items.put(entry.key(), entry.encode(), List.of());
         });
     }

@@ -23,6 +23,8 @@ public enum HeapShare {
     RECENT_BATCHES(12),
     /** Cached heads of partitions. */
     PARTITION_HEADS(32),
+    /** The downloads and upload buffers of a merge. A local store needs only a small part of it. */
+    MERGE(4),
     /** Each cache of small entries, such as topics or transactions. */
     SMALL_CACHE(128);
 

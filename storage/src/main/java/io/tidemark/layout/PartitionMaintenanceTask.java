@@ -14,10 +14,10 @@ import java.time.Instant;
  * An entry in the maintenance queue: maintenance must check this partition at the time {@code at}. The item has the
  * sort key {@code due#<time>#<topic id>#<partition>}, and one of the partition keys {@code N#0} to {@code N#15}.
  *
- * <p>The time is rounded to a multiple of {@link #STEP}, so that a busy partition has few entries.
+ * <p>The time is usually rounded to a multiple of {@link #STEP}, so that a busy partition has few entries.
  *
  * @param topic the name of the topic. Maintenance needs the name to read the topic.
- * @param at when to check the partition; a multiple of {@link #STEP}
+ * @param at when to check the partition, with millisecond precision
  */
 public record PartitionMaintenanceTask(TopicName topic, PartitionId partition, Instant at)
         implements MaintenanceQueueEntry {
@@ -33,6 +33,11 @@ public record PartitionMaintenanceTask(TopicName topic, PartitionId partition, I
     static final String PREFIX = "due#";
     private static final String SEPARATOR = "#";
     private static final String TOPIC = "topic";
+
+    /** Creates an entry whose time is not rounded to {@link #STEP}. It does not replace the partition's other entries. */
+    public static PartitionMaintenanceTask exactly(TopicName topic, PartitionId partition, Instant time) {
+        return new PartitionMaintenanceTask(topic, partition, Instant.ofEpochMilli(time.toEpochMilli()));
+    }
 
     /**
      * Creates a maintenance queue entry that is due at or after {@code time}. Rounds the time up to a multiple of ten

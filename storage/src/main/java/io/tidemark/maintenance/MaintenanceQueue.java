@@ -1,9 +1,11 @@
 package io.tidemark.maintenance;
 
+import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.MaintenanceQueueEntry;
 import io.tidemark.layout.PartitionMaintenanceTask;
 import io.tidemark.layout.TransactionMaintenanceTask;
 import io.tidemark.layout.UnreadableItemException;
+import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemQueryResult;
 import io.tidemark.store.ItemStore;
@@ -81,40 +83,33 @@ final class MaintenanceQueue {
         }
     }
 
-    /** Reschedules the partition for {@code next}, or deletes its queue entry if {@code next} is empty. */
-    void replace(PartitionMaintenanceTask entry, Optional<Instant> next) {
-        replaceBy(entry, next.map(time -> PartitionMaintenanceTask.notBefore(entry.topic(), entry.partition(), time)));
-    }
-
     /** Reschedules the transactional id for {@code next}, or deletes its queue entry if {@code next} is empty. */
     void replace(TransactionMaintenanceTask entry, Optional<Instant> next) {
-        replaceBy(entry, next.map(time -> new TransactionMaintenanceTask(entry.id(), time)));
+        replace(List.of(entry), next.map(time -> new TransactionMaintenanceTask(entry.id(), time)));
     }
 
     /**
-     * Moves a partition back in the queue after its maintenance has failed or was not finished. The next maintenance
-     * run then handles other waiting partitions first.
-     */
-    void postpone(PartitionMaintenanceTask entry, Instant now) {
-        PartitionMaintenanceTask later = PartitionMaintenanceTask.notAfter(entry.topic(), entry.partition(), now);
-        if (later.at().isAfter(entry.at())) {
-            replaceBy(entry, Optional.of(later));
-        }
-    }
-
-    /**
-     * Writes the new queue entry before deleting the old one. Otherwise a crash in between would lose the scheduled
+     * Writes the new queue entry before deleting the old ones. Otherwise a crash in between would lose the scheduled
      * work.
      */
-    private void replaceBy(MaintenanceQueueEntry entry, Optional<MaintenanceQueueEntry> next) {
-        if (next.filter(entry::equals).isPresent()) {
-            return;
+    <E extends MaintenanceQueueEntry> void replace(List<E> entries, Optional<E> next) {
+        if (!next.map(List::of).equals(Optional.of(entries))) {
+            next.ifPresent(this::put);
+            entries.stream().filter(entry -> !next.equals(Optional.of(entry))).forEach(this::delete);
         }
-        next.ifPresent(this::put);
-        items.delete(entry.key(), List.of());
     }
 
     void put(MaintenanceQueueEntry entry) {
         items.put(entry.key(), entry.encode(), List.of());
+    }
+
+    void delete(MaintenanceQueueEntry entry) {
+        items.delete(entry.key(), List.of());
+    }
+
+    /** Deletes the entry. Of several runs that try this, only one gets true. */
+    boolean take(MaintenanceQueueEntry entry) {
+        return items.delete(entry.key(), List.of(ItemFormatVersion.currentCondition()))
+                instanceof ConditionalWriteResult.Applied;
     }
 }

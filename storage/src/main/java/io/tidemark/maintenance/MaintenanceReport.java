@@ -10,7 +10,8 @@ import java.util.Optional;
  * Results of one maintenance run.
  *
  * @param partitionsVisited number of partitions processed
- * @param leftDue number of partitions and transactions still waiting when time ran out
+ * @param leftDue number of partitions and transactions still waiting because time ran out, and of other
+ *     work that waits because the store throttled it
  * @param done number of committed changes per {@link MaintenanceStep}
  * @param skipped maintenance steps that hit a write conflict and will be retried
  * @param failed maintenance steps that failed

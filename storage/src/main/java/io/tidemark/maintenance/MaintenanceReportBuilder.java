@@ -1,11 +1,14 @@
 package io.tidemark.maintenance;
 
 import io.tidemark.sweep.OrphanSweepResult;
+import io.tidemark.topic.PartitionId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Collects the results of one maintenance run for its report. Thread-safe. */
 final class MaintenanceReportBuilder {
@@ -13,11 +16,11 @@ final class MaintenanceReportBuilder {
     private final MaintenanceFailureLog failures = new MaintenanceFailureLog();
     private Optional<OrphanSweepResult> swept = Optional.empty();
     private Optional<Instant> oldestUnmerged = Optional.empty();
-    private int visited;
+    private final Set<PartitionId> visited = new HashSet<>();
     private int leftDue;
 
-    synchronized void visited() {
-        visited++;
+    synchronized void visited(PartitionId partition) {
+        visited.add(partition);
     }
 
     synchronized void leftDue() {
@@ -36,8 +39,13 @@ final class MaintenanceReportBuilder {
         return failures;
     }
 
+    /** Records a sweep. The report adds up the sweeps of one run. */
     synchronized void swept(OrphanSweepResult result) {
-        swept = Optional.of(result);
+        swept = Optional.of(swept.map(result::after).orElse(result));
+    }
+
+    synchronized boolean hasUnfinishedSweep() {
+        return swept.filter(result -> !result.finished()).isPresent();
     }
 
     /**
@@ -53,8 +61,8 @@ final class MaintenanceReportBuilder {
     synchronized MaintenanceReport build(MaintenanceTimeLimits time, Optional<Duration> sinceLastRun) {
         Optional<Duration> mergeLag = oldestUnmerged.map(oldest -> Duration.between(oldest, time.start()));
         return new MaintenanceReport(
-                visited,
-                leftDue,
+                visited.size(),
+                leftDue + failures.throttled(),
                 done,
                 failures.skippedSteps(),
                 failures.failedSteps(),

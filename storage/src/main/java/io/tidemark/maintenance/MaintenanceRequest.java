@@ -23,6 +23,10 @@ public record MaintenanceRequest(Duration budget, Set<MaintenanceStepName> steps
         return steps.isEmpty() && topics.isEmpty();
     }
 
+    boolean includes(MaintenanceStepName step) {
+        return steps.isEmpty() || steps.contains(step);
+    }
+
     /** Returns a request for regular, scheduled maintenance. */
     public static MaintenanceRequest due(Duration budget) {
         return new MaintenanceRequest(budget, Set.of(), Set.of());

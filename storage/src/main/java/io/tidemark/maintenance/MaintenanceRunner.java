@@ -1,14 +1,13 @@
 package io.tidemark.maintenance;
 
 import io.tidemark.compaction.LogCompactor;
+import io.tidemark.concurrent.HeapShare;
 import io.tidemark.concurrent.LruCache;
 import io.tidemark.layout.LastMaintenanceRun;
 import io.tidemark.layout.MaintenanceQueueEntry;
 import io.tidemark.layout.PartitionMaintenanceTask;
 import io.tidemark.layout.TransactionMaintenanceTask;
-import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.partition.PartitionHeadStore;
-import io.tidemark.partition.SizeRoutingObjectStore;
 import io.tidemark.partition.TailSealer;
 import io.tidemark.partition.TailWriter;
 import io.tidemark.partition.TopicCache;
@@ -22,12 +21,11 @@ import io.tidemark.transaction.TransactionCoordinator;
 import io.tidemark.transaction.TransactionMarkerWriter;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Runs maintenance for the partitions and transactional ids whose scheduled time has come. Then removes the data of
@@ -45,10 +43,16 @@ public final class MaintenanceRunner {
 
     private static final int MAX_PARTITIONS_REMEMBERED = 10_000;
 
+    /** A claim ends at a random time within this many milliseconds, so that each run has its own queue entry. */
+    private static final int CLAIM_SPREAD_MS = 60_000;
+
     private final ObjectStore objects;
     private final ItemStore items;
     private final RuntimeEnvironment environment;
     private final MaintenanceSettings settings;
+    private final MergeLimits mergeLimits;
+    private final PacedItemStore.Budget budget;
+    private final PartitionHeadStore heads;
     private final MaintenanceQueue queue;
     private final TopicCache topics;
     private final EndTransactionsStep endTransactions;
@@ -61,18 +65,33 @@ public final class MaintenanceRunner {
     }
 
     public MaintenanceRunner(
-            ObjectStore bucket, ItemStore items, RuntimeEnvironment environment, MaintenanceSettings settings) {
-        this.objects = SizeRoutingObjectStore.of(bucket, items, environment.executor());
+            ObjectStore objects, ItemStore items, RuntimeEnvironment environment, MaintenanceSettings settings) {
+        this(objects, items, environment, settings, new MergeLimits(HeapShare.MERGE.bytes(), settings.parallel()));
+    }
+
+    MaintenanceRunner(
+            ObjectStore objects,
+            ItemStore items,
+            RuntimeEnvironment environment,
+            MaintenanceSettings settings,
+            MergeLimits mergeLimits) {
+        this.objects = objects;
         this.items = items;
         this.environment = environment;
         this.settings = settings;
-        this.queue = new MaintenanceQueue(items);
-        this.topics = new TopicCache(items, environment.clock());
+        this.mergeLimits = mergeLimits;
+        this.budget = new PacedItemStore.Budget(environment.clock());
+        // The queue must also be updated when the time of a run is over.
+        ItemStore paced = paced(items, () -> false).items();
+        this.heads = new PartitionHeadStore(paced);
+        this.queue = new MaintenanceQueue(paced);
+        this.topics = new TopicCache(paced, environment.clock());
+        // Transactions are not paced, because readers wait for them.
         TransactionMarkerWriter markers = new TransactionMarkerWriter(
                 topics, new TailWriter(new PartitionHeadStore(items), environment), environment);
         this.endTransactions =
                 new EndTransactionsStep(queue, new TransactionCoordinator(items, markers, environment).expiry());
-        this.globalSteps = new PurgeAndSweepRunner(objects, items, environment, settings);
+        this.globalSteps = new PurgeAndSweepRunner(environment, settings);
         this.lastRun = new LastMaintenanceRun(items);
     }
 
@@ -90,89 +109,103 @@ public final class MaintenanceRunner {
         MaintenanceTimeLimits time = new MaintenanceTimeLimits(environment.clock(), request);
         MaintenanceReportBuilder report = new MaintenanceReportBuilder();
         Optional<Duration> sinceLastRun = request.isScheduled() ? lastRun.replace(time.start()) : Optional.empty();
-        PartitionMaintenanceRunner partitions =
-                new PartitionMaintenanceRunner(items, topics, steps(time), request.steps(), time);
-        if (request.topics().isEmpty()) {
-            List<MaintenanceQueueEntry> due = queue.due(time.start(), report.failures());
+        boolean followsQueue = request.topics().isEmpty();
+        boolean endsTransactions = request.includes(MaintenanceStepName.END_TRANSACTIONS);
+        List<MaintenanceQueueEntry> due =
+                followsQueue || endsTransactions ? queue.due(time.start(), report.failures()) : List.of();
+        if (endsTransactions) {
             // handle transactions first, because open transactions block READ_COMMITTED readers
-            runTransactions(due, request.steps(), time, report);
-            runPartitions(due, partitions, report);
-            globalSteps.run(request.steps(), time, report);
-        } else {
-            request.topics().forEach(topic -> runTopic(topic, partitions, time, report));
+            runTransactions(due, time, report);
+        }
+        List<PartitionMaintenanceTask> partitions = followsQueue
+                ? due.stream()
+                        .filter(PartitionMaintenanceTask.class::isInstance)
+                        .map(PartitionMaintenanceTask.class::cast)
+                        .toList()
+                : request.topics().stream()
+                        .flatMap(topic -> partitionsOf(topic, time, report))
+                        .toList();
+        MaintenanceStores stores = paced(items, time::isOver);
+        partitionRunner(request, time, report)
+                .run(QueuedPartition.of(queue, partitions), () -> globalSteps.freeSpace(stores, time, report));
+        if (followsQueue) {
+            globalSteps.run(request, stores, time, report);
         }
         return report.build(time, sinceLastRun);
     }
 
-    /** Creates the maintenance steps for partitions, in the order in which they run. */
-    private List<MaintenanceStep> steps(MaintenanceTimeLimits time) {
-        ItemStore limited = new DeadlineEnforcingItemStore(items, environment.clock(), time.writeDeadline());
-        int mapSizeBytes = LogCompactor.MAX_MAP_SIZE_BYTES / settings.parallel();
-        return List.of(
-                new SealTailStep(new TailSealer(new PartitionHeadStore(limited), environment.executor())),
-                new RetentionStep(limited),
-                new RebuildTimeIndexStep(limited, environment.clock()),
-                new DeleteObsoletePagesAndSegmentsStep(limited),
-                new MergePagesStep(limited, objects, environment, settings.mergeMaxAge()),
-                new CompactLogStep(new LogCompactor(limited, objects, environment, mapSizeBytes)),
-                new MoveIdleProducersOutOfHeadStep(limited, environment, nextReadsOfOffloaded));
+    private MaintenanceStores paced(ItemStore store, BooleanSupplier isOver) {
+        return MaintenanceStores.paced(objects, store, environment, budget, isOver);
     }
 
     private void runTransactions(
-            List<MaintenanceQueueEntry> due,
-            Set<MaintenanceStepName> requested,
-            MaintenanceTimeLimits time,
-            MaintenanceReportBuilder report) {
+            List<MaintenanceQueueEntry> due, MaintenanceTimeLimits time, MaintenanceReportBuilder report) {
         for (MaintenanceQueueEntry entry : due) {
             if (!(entry instanceof TransactionMaintenanceTask transaction)) {
                 continue;
             }
             if (time.isOverForPartitions()) {
                 report.leftDue();
-            } else if (requested.isEmpty() || requested.contains(MaintenanceStepName.END_TRANSACTIONS)) {
+            } else {
                 endTransactions.run(transaction, time.start(), report);
             }
         }
     }
 
-    private void runPartitions(
-            List<MaintenanceQueueEntry> due, PartitionMaintenanceRunner partitions, MaintenanceReportBuilder report) {
-        ParallelTaskRunner.map(environment.executor(), groups(due), group -> {
-            group.forEach(entry -> partitions.run(entry, report));
-            return group.size();
-        });
-    }
-
-    /**
-     * Distributes the queued partitions over the threads, one list per thread. Queue entries for the same partition go
-     * to the same thread.
-     */
-    private List<List<PartitionMaintenanceTask>> groups(List<MaintenanceQueueEntry> due) {
-        Map<Integer, List<PartitionMaintenanceTask>> groups = new TreeMap<>();
-        for (MaintenanceQueueEntry entry : due) {
-            if (entry instanceof PartitionMaintenanceTask partition) {
-                int group = Math.floorMod(partition.key().partitionKey().hashCode(), settings.parallel());
-                groups.computeIfAbsent(group, any -> new ArrayList<>()).add(partition);
-            }
-        }
-        return List.copyOf(groups.values());
-    }
-
-    /** Runs the requested maintenance steps on all partitions of a topic, regardless of their schedule. */
-    private void runTopic(
-            TopicName name,
-            PartitionMaintenanceRunner partitions,
-            MaintenanceTimeLimits time,
-            MaintenanceReportBuilder report) {
-        Topic topic;
+    /** Returns entries that make all partitions of a topic due now, regardless of their schedule. */
+    private Stream<PartitionMaintenanceTask> partitionsOf(
+            TopicName name, MaintenanceTimeLimits time, MaintenanceReportBuilder report) {
         try {
-            topic = topics.fresh(name).orElseThrow(() -> new IllegalArgumentException("there is no such topic"));
+            Topic topic = topics.fresh(name).orElseThrow(() -> new IllegalArgumentException("there is no such topic"));
+            return IntStream.range(0, topic.partitionCount())
+                    .mapToObj(partition ->
+                            PartitionMaintenanceTask.exactly(name, topic.partition(partition), time.start()));
         } catch (RuntimeException e) {
             report.failures().failed(name, -1, e);
-            return;
+            return Stream.empty();
         }
-        for (int partition = 0; partition < topic.partitionCount(); partition++) {
-            partitions.run(new PartitionMaintenanceTask(name, topic.partition(partition), time.start()), report);
-        }
+    }
+
+    private PartitionMaintenanceRunner partitionRunner(
+            MaintenanceRequest request, MaintenanceTimeLimits time, MaintenanceReportBuilder report) {
+        Optional<Instant> claimUntil = request.isScheduled() && !settings.isOnlyProcess()
+                ? Optional.of(time.start()
+                        .plus(MAX_RUN_TIME)
+                        .plusMillis(environment.random().nextInt(CLAIM_SPREAD_MS)))
+                : Optional.empty();
+        long bytesBetweenSweeps = settings.isOnlyProcess() ? mergeLimits.bytesBetweenSweeps() : Long.MAX_VALUE;
+        return new PartitionMaintenanceRunner(
+                heads,
+                topics,
+                steps(request, time),
+                new Lanes(environment.executor(), settings.parallel()),
+                new PartitionMaintenanceRunner.Rules(request.steps().isEmpty(), claimUntil, bytesBetweenSweeps),
+                time,
+                report);
+    }
+
+    private PartitionSteps steps(MaintenanceRequest request, MaintenanceTimeLimits time) {
+        // The deadline is checked after the pause of the pacing, right before the request.
+        MaintenanceStores stores = paced(
+                new DeadlineEnforcingItemStore(items, environment.clock(), time.writeDeadline()),
+                time::isOverForPartitions);
+        ItemStore limited = stores.items();
+        boolean isRebuildRequested =
+                !request.topics().isEmpty() && request.steps().contains(MaintenanceStepName.REBUILD_INDEX);
+        int mapSizeBytes = LogCompactor.MAX_MAP_SIZE_BYTES / settings.parallel();
+        return new PartitionSteps(
+                        List.of(
+                                new SealTailStep(
+                                        new TailSealer(new PartitionHeadStore(limited), environment.executor())),
+                                new RetentionStep(limited),
+                                new RebuildTimeIndexStep(limited, environment.clock(), isRebuildRequested),
+                                new DeleteObsoletePagesAndSegmentsStep(limited)),
+                        Optional.of(new MergePagesStep(
+                                limited, stores.objects(), environment, settings.mergeMaxAge(), mergeLimits)),
+                        List.of(
+                                new CompactLogStep(
+                                        new LogCompactor(limited, stores.objects(), environment, mapSizeBytes)),
+                                new MoveIdleProducersOutOfHeadStep(limited, environment, nextReadsOfOffloaded)))
+                .only(request.steps());
     }
 }

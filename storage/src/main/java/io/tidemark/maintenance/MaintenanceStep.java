@@ -1,6 +1,6 @@
 package io.tidemark.maintenance;
 
-/** One kind of maintenance for partitions, for example {@link MergePagesStep}. Thread-safe. */
+/** One kind of maintenance for partitions, for example {@link RetentionStep}. Thread-safe. */
 interface MaintenanceStep {
 
     MaintenanceStepName name();

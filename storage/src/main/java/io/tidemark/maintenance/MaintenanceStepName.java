@@ -26,6 +26,11 @@ public enum MaintenanceStepName {
         return text;
     }
 
+    /** Returns whether this step deletes segments or pages that a rebuild of the time index may still have to read. */
+    boolean waitsForIndex() {
+        return this == REMOVE || this == MERGE;
+    }
+
     public static Optional<MaintenanceStepName> parse(String text) {
         return Arrays.stream(values()).filter(name -> name.text.equals(text)).findFirst();
     }

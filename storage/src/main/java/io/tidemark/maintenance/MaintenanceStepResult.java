@@ -33,6 +33,9 @@ sealed interface MaintenanceStepResult {
      */
     record Skipped(String reason) implements MaintenanceStepResult {}
 
+    /** The step has thrown an exception for this partition. The next run tries again. */
+    record Failed(RuntimeException cause) implements MaintenanceStepResult {}
+
     /** The maintenance run reached its deadline during this step. The next run resumes the step. */
     record Unfinished() implements MaintenanceStepResult {
         static final Unfinished INSTANCE = new Unfinished();

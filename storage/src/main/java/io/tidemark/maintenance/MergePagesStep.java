@@ -1,181 +1,217 @@
 package io.tidemark.maintenance;
 
-import io.tidemark.compaction.SegmentWriter;
 import io.tidemark.layout.BatchReferencePage;
 import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.PartitionHead;
-import io.tidemark.partition.BatchByteRange;
-import io.tidemark.partition.BatchLoader;
 import io.tidemark.partition.PartitionHeadStore;
-import io.tidemark.partition.StalePartitionHeadException;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;
-import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemKey;
-import io.tidemark.store.ItemQueryResult;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ItemValue;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.RuntimeEnvironment;
-import io.tidemark.store.StoreUnavailableException;
-import io.tidemark.store.StoreUnavailableException.Effect;
-import io.tidemark.topic.TopicConfig;
+import io.tidemark.topic.PartitionId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 
 /**
  * Maintenance step that copies the batches of many {@link BatchReferencePage}s into one {@link LogSegment}. Readers
  * then need fewer requests. Thread-safe.
  *
- * <p>The head stores the offset at which the segments end. This step commits a merge by advancing that offset.
+ * <p>Neighbouring partitions are merged together, because their batches share objects. Each partition still commits
+ * alone: its head stores the offset at which the segments end, and this step advances that offset.
  */
-final class MergePagesStep implements MaintenanceStep {
-    private static final int PAGES_PER_QUERY = 100;
-
+final class MergePagesStep {
     private final ItemStore items;
     private final ObjectStore objects;
     private final PartitionHeadStore heads;
-    private final BatchLoader batches;
     private final TimeIndexEntryMerger indexMerge;
     private final RuntimeEnvironment environment;
     private final Duration maxAge;
+    private final MergeLimits limits;
+    private final Lanes lanes;
 
     /** @param maxAge pages of this age are merged even if they are too small to fill a segment */
-    MergePagesStep(ItemStore items, ObjectStore objects, RuntimeEnvironment environment, Duration maxAge) {
+    MergePagesStep(
+            ItemStore items, ObjectStore objects, RuntimeEnvironment environment, Duration maxAge, MergeLimits limits) {
         this.items = items;
         this.objects = objects;
         this.heads = new PartitionHeadStore(items);
-        this.batches = new BatchLoader(objects);
         this.indexMerge = new TimeIndexEntryMerger(items);
         this.environment = environment;
         this.maxAge = maxAge;
+        this.limits = limits;
+        this.lanes = new Lanes(environment.executor(), limits.parallel());
     }
 
-    @Override
-    public MaintenanceStepName name() {
-        return MaintenanceStepName.MERGE;
-    }
-
-    @Override
-    public MaintenanceStepResult run(MaintenanceStepInput job) {
-        PartitionHead.Offsets offsets = job.head().offsets();
-        long start = Math.max(offsets.low(), offsets.merged());
-        if (start >= offsets.sealed()) {
-            return MaintenanceStepResult.idle();
-        }
-        int limitBytes = Math.min(job.topic().config().segmentSizeBytes(), LogSegment.MAX_SIZE_BYTES);
-        List<BatchReferencePage> pages = readPages(job, start, limitBytes);
-        if (pages.isEmpty()) {
-            return new MaintenanceStepResult.Skipped("another run has merged or deleted the pages");
-        }
-        Instant waitingSince = Instant.ofEpochMilli(pages.get(0).newestObjectMs());
-        Instant due = waitingSince.plus(maxWait(job.topic().config()));
-        if (!fillsSegment(pages, job.head(), limitBytes) && due.isAfter(job.now())) {
-            return new MaintenanceStepResult.Idle(Optional.of(due), Optional.of(waitingSince));
-        }
-        LogSegment segment = readUncommitted(job).orElseGet(() -> write(job, pages));
-        return commit(job, segment, pages);
-    }
+    /** The result for each partition, and the number of bytes that were copied for all of them. */
+    record Results(Map<PartitionId, MaintenanceStepResult> byPartition, long copiedBytes) {}
 
     /**
-     * Returns the pages to merge into one segment, beginning with the page that contains the offset {@code start}. Adds
-     * more pages as long as the total size is at most {@code limitBytes}. Returns an empty list if the first page was
-     * concurrently merged or deleted.
+     * Writes at most one segment for each partition. A failure becomes the result of its partition.
+     *
+     * @param jobs partitions in the order in which their batches lie in an object
+     * @param claim is asked before a partition is merged; returns false if another run is responsible for it
+     * @param enoughBytes after copying this much, the step ends its segments early
      */
-    private List<BatchReferencePage> readPages(MaintenanceStepInput job, long start, int limitBytes) {
-        Optional<BatchReferencePage> first = ItemIterator.first(
-                        items, BatchReferencePage.atOrBelow(job.partition(), start))
-                .map(found -> BatchReferencePage.decode(found.key(), found.item()))
-                .filter(page -> page.lastOffset() >= start);
-        if (first.isEmpty()) {
-            return List.of();
-        }
-        List<BatchReferencePage> pages = new ArrayList<>();
-        pages.add(first.get());
-        long sizeBytes = first.get().sizeBytes();
-        long next = first.get().lastOffset() + 1;
-        long sealed = job.head().offsets().sealed();
-        ItemIterator later =
-                new ItemIterator(items, BatchReferencePage.between(job.partition(), next, sealed, PAGES_PER_QUERY));
-        while (next < sealed && later.hasNext()) {
-            ItemQueryResult.ItemWithKey found = later.next();
-            BatchReferencePage page = BatchReferencePage.decode(found.key(), found.item());
-            sizeBytes += page.sizeBytes();
-            if (page.baseOffset() != next || sizeBytes > limitBytes) {
-                break;
+    Results run(List<MaintenanceStepInput> jobs, Predicate<PartitionId> claim, long enoughBytes) {
+        Round round = new Round(claim, enoughBytes);
+        List<MergePlan> group = new ArrayList<>();
+        long groupBytes = 0;
+        for (MaintenanceStepInput job : jobs) {
+            Optional<MergePlan> plan = round.plan(job);
+            if (plan.isEmpty()) {
+                continue;
             }
-            pages.add(page);
-            next = page.lastOffset() + 1;
-        }
-        return pages;
-    }
-
-    private static boolean fillsSegment(List<BatchReferencePage> pages, PartitionHead head, int limitBytes) {
-        long sizeBytes = pages.stream().mapToLong(BatchReferencePage::sizeBytes).sum();
-        boolean hasLaterPages =
-                pages.get(pages.size() - 1).lastOffset() + 1 < head.offsets().sealed();
-        return sizeBytes >= limitBytes || hasLaterPages;
-    }
-
-    /**
-     * Returns how long to wait for enough pages to fill a segment. Compacted topics may get a shorter wait, because
-     * records can be compacted only after the merge.
-     */
-    private Duration maxWait(TopicConfig config) {
-        if (!config.isCompacted()) {
-            return maxAge;
-        }
-        return Collections.min(List.of(maxAge, config.segmentTime(), config.maxCompactionLag()));
-    }
-
-    /**
-     * Returns the segment of an unfinished earlier merge, if there is one. A merge first stores its segment, and then
-     * commits it by updating the head. If it stops in between, the next merge can commit that segment instead of
-     * writing a new one.
-     */
-    private Optional<LogSegment> readUncommitted(MaintenanceStepInput job) {
-        ItemKey key = LogSegment.key(job.partition(), job.head().offsets().merged());
-        return items.get(key).map(item -> LogSegment.decode(key, item));
-    }
-
-    private LogSegment write(MaintenanceStepInput job, List<BatchReferencePage> pages) {
-        ObjectId object = ObjectId.create(items.now(environment.clock()), environment.random());
-        long begin = job.head().offsets().merged();
-        LogSegment written;
-        try (SegmentWriter writer =
-                new SegmentWriter(objects, job.partition(), begin, pages.get(0).baseOffset(), object)) {
-            for (List<BatchByteRange> chunk :
-                    BatchLoader.chunks(job.partition(), pages, pages.get(0).baseOffset())) {
-                writer.addAll(chunk, batches.load(chunk));
+            long needBytes = MergeLimits.needBytes(plan.get(), objects.isLocal());
+            if (groupBytes + needBytes > limits.groupBytes()) {
+                round.merge(group);
+                group.clear();
+                groupBytes = 0;
             }
-            written = writer.commit(
-                    pages.get(pages.size() - 1).lastOffset(),
-                    pages.stream()
-                            .mapToLong(BatchReferencePage::newestObjectMs)
-                            .max()
-                            .orElseThrow(),
-                    job.head().layout());
-        } catch (StalePartitionHeadException e) {
-            throw new StoreUnavailableException(Effect.NONE, "a batch is missing, although a page refers to it", e);
+            group.add(plan.get());
+            groupBytes += needBytes;
         }
-        ItemKey key = LogSegment.key(job.partition(), begin);
+        round.merge(group);
+        return new Results(round.results, round.copiedBytes);
+    }
+
+    /** One call of {@link #run}. */
+    private final class Round {
+        private final Predicate<PartitionId> claim;
+        private final long enoughBytes;
+        private final Map<PartitionId, MaintenanceStepResult> results = new ConcurrentHashMap<>();
+        private long copiedBytes;
+
+        Round(Predicate<PartitionId> claim, long enoughBytes) {
+            this.claim = claim;
+            this.enoughBytes = enoughBytes;
+        }
+
+        /** Returns the pages that the partition could merge. If there are none, records why. */
+        Optional<MergePlan> plan(MaintenanceStepInput job) {
+            if (!MergePlan.hasPages(job.head())) {
+                end(job, MaintenanceStepResult.idle());
+                return Optional.empty();
+            }
+            try {
+                Optional<MergePlan> plan = MergePlan.read(items, job);
+                if (plan.isEmpty()) {
+                    end(job, new MaintenanceStepResult.Skipped("another run has merged or deleted the pages"));
+                }
+                return plan;
+            } catch (RuntimeException e) {
+                end(job, new MaintenanceStepResult.Failed(e));
+                return Optional.empty();
+            }
+        }
+
+        /** Merges the partitions that are due, and with them those for which this is worth a segment. */
+        void merge(List<MergePlan> group) {
+            boolean isAnyDue = group.stream().anyMatch(plan -> plan.isDue(maxAge));
+            List<SegmentDraft> drafts = new ArrayList<>();
+            for (MergePlan plan : group) {
+                if (plan.isDue(maxAge) || (isAnyDue && plan.references() >= MergePlan.REFERENCES_TO_JOIN)) {
+                    attempt(plan, () -> begin(plan).ifPresent(drafts::add));
+                } else {
+                    end(plan.job(), plan.waiting(maxAge));
+                }
+            }
+            if (!drafts.isEmpty()) {
+                write(drafts);
+            }
+        }
+
+        /**
+         * Returns a new draft, or records the partition's result. An earlier merge may have stored its segment, and
+         * stopped before it updated the head. That segment is committed instead of a new one.
+         */
+        private Optional<SegmentDraft> begin(MergePlan plan) {
+            MaintenanceStepInput job = plan.job();
+            if (isOver(job)) {
+                end(job, MaintenanceStepResult.Unfinished.INSTANCE);
+                return Optional.empty();
+            }
+            if (!claim.test(job.partition())) {
+                end(job, new MaintenanceStepResult.Skipped("another run is merging the partition or its neighbours"));
+                return Optional.empty();
+            }
+            Optional<Item> uncommitted = items.get(segmentKey(job));
+            if (uncommitted.isPresent()) {
+                end(job, commit(plan, LogSegment.decode(segmentKey(job), uncommitted.get())));
+                return Optional.empty();
+            }
+            Instant now = items.now(environment.clock());
+            return Optional.of(new SegmentDraft(plan, objects, ObjectId.create(now, environment.random())));
+        }
+
+        private void write(List<SegmentDraft> drafts) {
+            MaintenanceStepInput first = drafts.get(0).plan().job();
+            try {
+                copiedBytes += new BatchCopier(objects, lanes)
+                        .copy(
+                                drafts,
+                                Math.min(limits.windowBytes(), enoughBytes),
+                                bytes -> bytes >= enoughBytes || isOver(first));
+                lanes.forEach(drafts, draft -> attempt(draft.plan(), () -> complete(draft)));
+            } finally {
+                drafts.forEach(SegmentDraft::close);
+            }
+        }
+
+        private void complete(SegmentDraft draft) {
+            MergePlan plan = draft.plan();
+            end(
+                    plan.job(),
+                    draft.complete()
+                            .map(segment -> commit(plan, store(plan.job(), segment)))
+                            .orElse(MaintenanceStepResult.Unfinished.INSTANCE));
+        }
+
+        private void attempt(MergePlan plan, Runnable work) {
+            try {
+                work.run();
+            } catch (RuntimeException e) {
+                end(plan.job(), new MaintenanceStepResult.Failed(e));
+            }
+        }
+
+        private void end(MaintenanceStepInput job, MaintenanceStepResult result) {
+            results.put(job.partition(), result);
+        }
+    }
+
+    private boolean isOver(MaintenanceStepInput job) {
+        return !environment.clock().instant().isBefore(job.end());
+    }
+
+    private static ItemKey segmentKey(MaintenanceStepInput job) {
+        return LogSegment.key(job.partition(), job.head().offsets().merged());
+    }
+
+    /** Stores the item of the segment. If another merge has stored a segment at this offset, returns that one. */
+    private LogSegment store(MaintenanceStepInput job, LogSegment written) {
+        ItemKey key = segmentKey(job);
         if (items.put(key, written.encode(), List.of(ItemFormatVersion.absentCondition()))
                 instanceof ConditionalWriteResult.ConditionFailed<Item> failed) {
-            // another merge has already stored a segment at this offset, so use that segment
             return LogSegment.decode(key, failed.current().orElseThrow());
         }
         return written;
     }
 
-    private MaintenanceStepResult commit(MaintenanceStepInput job, LogSegment segment, List<BatchReferencePage> pages) {
+    private MaintenanceStepResult commit(MergePlan plan, LogSegment segment) {
+        MaintenanceStepInput job = plan.job();
         ItemUpdate update = ItemUpdate.builder()
                 .when(ItemFormatVersion.currentCondition())
                 .when(ItemCondition.equal(
@@ -185,7 +221,7 @@ final class MergePagesStep implements MaintenanceStep {
         if (!(heads.update(job.partition(), update) instanceof ConditionalWriteResult.Applied<PartitionHead> applied)) {
             return new MaintenanceStepResult.Skipped("another run merged the same pages");
         }
-        List<BatchReferencePage> merged = pages.stream()
+        List<BatchReferencePage> merged = plan.pages().stream()
                 .filter(page -> page.lastOffset() <= segment.lastOffset())
                 .toList();
         indexMerge.merge(job.partition(), applied.item(), merged);

@@ -1,227 +1,242 @@
 package io.tidemark.maintenance;
 
-import io.tidemark.layout.PartitionHead;
-import io.tidemark.layout.PartitionMaintenanceTask;
-import io.tidemark.maintenance.DeadlineEnforcingItemStore.RunTooOldException;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.TopicCache;
-import io.tidemark.store.ItemStore;
+import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.Topic;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Stream;
+import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs each {@link MaintenanceStep} for queued partitions. If a step fails or does not finish, the partition stays in
- * the queue for a retry. One instance per maintenance run. Thread-safe.
+ * Runs the {@link PartitionSteps} for queued partitions, one group of neighbours after the other. If a step fails or
+ * does not finish, the partition stays in the queue for a retry, and the others go on. One instance per maintenance
+ * run.
  */
 final class PartitionMaintenanceRunner {
+    /** Number of partitions that the merge gets at once. */
+    static final int GROUP_SIZE = 32;
+
     /** Maximum number of times that one maintenance run repeats the same step for the same partition. */
     private static final int MAX_ROUNDS = 1_000;
 
-    /**
-     * Steps that must wait while the index for time lookups is being rebuilt. They would delete segments or pages that
-     * the rebuild still has to read.
-     */
-    private static final Set<MaintenanceStepName> AFTER_INDEX =
-            Set.of(MaintenanceStepName.REMOVE, MaintenanceStepName.MERGE);
+    /** Keeps the segments from becoming tiny if many groups share the bytes between two sweeps. */
+    private static final long MIN_BYTES_PER_GROUP = 1 << 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(PartitionMaintenanceRunner.class);
 
-    private final MaintenanceQueue queue;
     private final PartitionHeadStore heads;
     private final TopicCache topics;
-    private final List<MaintenanceStep> steps;
-    private final boolean runsAllSteps;
+    private final PartitionSteps steps;
+    private final Lanes lanes;
+    private final Rules rules;
     private final MaintenanceTimeLimits time;
+    private final MaintenanceReportBuilder report;
 
-    /** Creates a runner that executes the {@code requested} maintenance steps, or all steps if that set is empty. */
+    /**
+     * How a run treats the queue and the disk.
+     *
+     * @param runsAllSteps false if an operator has selected steps. A partition then stays queued for the others.
+     * @param claimUntil present if the run must claim a partition before it merges it
+     * @param bytesBetweenSweeps the merge pauses after about this many bytes, so that a sweep can free their objects
+     */
+    record Rules(boolean runsAllSteps, Optional<Instant> claimUntil, long bytesBetweenSweeps) {}
+
     PartitionMaintenanceRunner(
-            ItemStore items,
+            PartitionHeadStore heads,
             TopicCache topics,
-            List<MaintenanceStep> steps,
-            Set<MaintenanceStepName> requested,
-            MaintenanceTimeLimits time) {
-        this.queue = new MaintenanceQueue(items);
-        this.heads = new PartitionHeadStore(items);
+            PartitionSteps steps,
+            Lanes lanes,
+            Rules rules,
+            MaintenanceTimeLimits time,
+            MaintenanceReportBuilder report) {
+        this.heads = heads;
         this.topics = topics;
-        this.steps = steps.stream()
-                .filter(step -> isRequested(step.name(), requested))
-                .toList();
-        this.runsAllSteps = requested.isEmpty();
+        this.steps = steps;
+        this.lanes = lanes;
+        this.rules = rules;
         this.time = time;
-    }
-
-    private static boolean isRequested(MaintenanceStepName step, Set<MaintenanceStepName> requested) {
-        if (requested.isEmpty() || requested.contains(step)) {
-            return true;
-        }
-        return step == MaintenanceStepName.REBUILD_INDEX && AFTER_INDEX.stream().anyMatch(requested::contains);
+        this.report = report;
     }
 
     /**
-     * Runs the steps for the partition of this queue entry. Reports a failure instead of throwing it, so that
-     * maintenance continues with the other partitions.
+     * Handles the partitions in their order, until the time is over.
+     *
+     * @param sweep frees the objects of merged pages; is called only while no merge or compaction is running
      */
-    void run(PartitionMaintenanceTask entry, MaintenanceReportBuilder report) {
+    void run(List<QueuedPartition> partitions, Runnable sweep) {
+        List<QueuedPartition> waiting = partitions;
+        while (!waiting.isEmpty()) {
+            // Objects are shared by all groups. So each group merges only its oldest pages before the sweep.
+            int groups = (waiting.size() + GROUP_SIZE - 1) / GROUP_SIZE;
+            long bytesPerGroup = Math.max(MIN_BYTES_PER_GROUP, rules.bytesBetweenSweeps() / groups);
+            List<QueuedPartition> paused = new ArrayList<>();
+            for (int from = 0; from < waiting.size(); from += GROUP_SIZE) {
+                List<QueuedPartition> group = waiting.subList(from, Math.min(from + GROUP_SIZE, waiting.size()));
+                paused.addAll(runGroup(group, bytesPerGroup));
+            }
+            if (!paused.isEmpty()) {
+                sweep.run();
+            }
+            waiting = paused;
+        }
+    }
+
+    /** Returns the partitions whose merge has paused for a sweep. */
+    private List<QueuedPartition> runGroup(List<QueuedPartition> group, long bytesUntilPause) {
+        Map<PartitionId, PartitionVisit> begun = new ConcurrentHashMap<>();
+        lanes.forEach(group, queued -> begin(queued).ifPresent(visit -> begun.put(queued.id(), visit)));
+        List<PartitionVisit> visits = new ArrayList<>();
+        group.forEach(queued -> Optional.ofNullable(begun.get(queued.id())).ifPresent(visits::add));
+        List<PartitionVisit> paused = steps.merge()
+                .map(merge -> merge(merge, visits, bytesUntilPause))
+                .orElse(List.of());
+        visits.removeAll(paused);
+        lanes.forEach(visits, this::finish);
+        return paused.stream().map(PartitionVisit::queued).toList();
+    }
+
+    /** Reads the partition, and runs the steps before the merge. Returns empty if no further step can run. */
+    private Optional<PartitionVisit> begin(QueuedPartition queued) {
         if (time.isOverForPartitions()) {
             report.leftDue();
-            return;
+            return Optional.empty();
         }
-        report.visited();
+        report.visited(queued.id());
         try {
-            maintain(entry, report);
+            Optional<PartitionVisit> visit = read(queued).map(job -> new PartitionVisit(queued, job, heads, report));
+            // Without a head, the topic was deleted. The purge removes its data.
+            visit.ifPresentOrElse(found -> run(steps.beforeMerge(), found), () -> queued.replace(Optional.empty()));
+            return visit;
         } catch (RuntimeException e) {
-            report.failures().failed(entry.topic(), entry.partition().partition(), e);
-            postponeAfterFailure(entry);
+            fail(queued, e);
+            return Optional.empty();
         }
     }
 
-    private void maintain(PartitionMaintenanceTask entry, MaintenanceReportBuilder report) {
-        Optional<MaintenanceStepInput> job = read(entry);
-        if (job.isEmpty()) {
-            // The topic was deleted, so remove the partition from the maintenance queue. A separate cleanup of deleted
-            // topics removes its data.
-            queue.replace(entry, Optional.empty());
-            return;
-        }
-        StepResult result = runSteps(job.get(), report);
-        if (!result.finished()) {
-            queue.postpone(entry, time.start());
-        } else if (runsAllSteps) {
-            // Reschedule or dequeue the partition only after all maintenance steps ran. If an operator selected only
-            // some steps, the partition must stay queued for the others.
-            queue.replace(entry, result.next());
-        }
-    }
-
-    private Optional<MaintenanceStepInput> read(PartitionMaintenanceTask entry) {
-        Optional<Topic> topic = topics.fresh(entry.topic())
-                .filter(found -> found.id().equals(entry.partition().topic()));
+    private Optional<MaintenanceStepInput> read(QueuedPartition queued) {
+        Optional<Topic> topic = topics.fresh(queued.topic())
+                .filter(found -> found.id().equals(queued.id().topic()));
         if (topic.isEmpty()) {
             return Optional.empty();
         }
-        return heads.read(entry.partition())
-                .map(head -> new MaintenanceStepInput(
-                        topic.get(), entry.partition(), head, time.start(), time.partitionsEnd()));
+        return heads.read(queued.id())
+                .map(head ->
+                        new MaintenanceStepInput(topic.get(), queued.id(), head, time.start(), time.partitionsEnd()));
     }
 
-    /**
-     * Result of one or more maintenance steps for a partition.
-     *
-     * @param job input for the next step, with the updated partition head
-     * @param next when the partition needs maintenance again, if known
-     * @param finished false if work is left for the next maintenance run
-     */
-    private record StepResult(MaintenanceStepInput job, Optional<Instant> next, boolean finished) {
-        static StepResult unfinished(MaintenanceStepInput job) {
-            return new StepResult(job, Optional.empty(), false);
-        }
-
-        StepResult and(StepResult later) {
-            Optional<Instant> earliest =
-                    Stream.of(next, later.next).flatMap(Optional::stream).min(Instant::compareTo);
-            return new StepResult(later.job, earliest, finished && later.finished);
-        }
-    }
-
-    private StepResult runSteps(MaintenanceStepInput job, MaintenanceReportBuilder report) {
-        StepResult all = new StepResult(job, Optional.empty(), true);
-        boolean indexIsCurrent = true;
-        for (MaintenanceStep step : steps) {
-            if (!indexIsCurrent && AFTER_INDEX.contains(step.name())) {
-                continue;
+    private void run(List<MaintenanceStep> inOrder, PartitionVisit visit) {
+        for (MaintenanceStep step : inOrder) {
+            if (visit.allows(step.name())) {
+                repeat(step, visit);
             }
-            StepResult result = repeat(step, all.job(), report);
-            if (step.name() == MaintenanceStepName.REBUILD_INDEX) {
-                indexIsCurrent = result.finished();
-            }
-            all = all.and(result);
         }
-        return all;
     }
 
     /** Repeats {@code step} until it has finished the partition, or until the deadline. */
-    private StepResult repeat(MaintenanceStep step, MaintenanceStepInput first, MaintenanceReportBuilder report) {
-        MaintenanceStepInput job = first;
+    private void repeat(MaintenanceStep step, PartitionVisit visit) {
         for (int round = 0; round < MAX_ROUNDS && !time.isOverForPartitions(); round++) {
-            MaintenanceStepResult outcome = runOnce(step, job, report);
-            if (outcome instanceof MaintenanceStepResult.Idle idle) {
-                idle.unmergedSince().ifPresent(report::unmergedSince);
-                return new StepResult(job, idle.next(), true);
-            }
-            if (!(outcome instanceof MaintenanceStepResult.Done done)) {
-                return StepResult.unfinished(job);
-            }
-            report.done(step.name());
-            job = job.with(done.head());
-            if (!done.more()) {
-                return new StepResult(job, Optional.empty(), true);
+            if (!visit.accept(step.name(), runOnce(step, visit.job()))) {
+                return;
             }
         }
-        return StepResult.unfinished(job);
+        visit.leaveUnfinished(step.name());
     }
 
-    private MaintenanceStepResult runOnce(
-            MaintenanceStep step, MaintenanceStepInput job, MaintenanceReportBuilder report) {
-        MaintenanceStepResult outcome;
+    private static MaintenanceStepResult runOnce(MaintenanceStep step, MaintenanceStepInput job) {
         try {
-            outcome = step.run(job);
-        } catch (RunTooOldException e) {
-            report.failures().missedDeadline(job, step.name(), e);
-            report.leftDue();
-            return MaintenanceStepResult.Unfinished.INSTANCE;
+            return step.run(job);
         } catch (RuntimeException e) {
-            if (!hasMoved(job)) {
-                report.failures().failed(job, step.name(), e);
-                return MaintenanceStepResult.Unfinished.INSTANCE;
-            }
-            outcome = new MaintenanceStepResult.Skipped("another run moved the data: " + e.getMessage());
-        }
-        if (outcome instanceof MaintenanceStepResult.Skipped skipped) {
-            report.failures().skipped(job, step.name(), skipped.reason());
-        }
-        return outcome;
-    }
-
-    /**
-     * Returns whether data of the partition was deleted or rewritten since {@code job.head()} was read. If so, missing
-     * data is expected, and is not reported as a failure.
-     */
-    private boolean hasMoved(MaintenanceStepInput job) {
-        try {
-            Optional<PartitionHead> current = heads.read(job.partition());
-            return current.isEmpty() || !positions(current.get()).equals(positions(job.head()));
-        } catch (RuntimeException e) {
-            return false;
+            return new MaintenanceStepResult.Failed(e);
         }
     }
 
     /**
-     * Returns the fields of the head that change when data is deleted or rewritten. Comparing them shows whether
-     * another process has done that in the meantime. Appends and seals do not change these fields.
+     * Repeats the merge until nothing is due, or until the deadline. Returns the partitions that must go on after a
+     * sweep. Removes those from {@code visits} that are left to another run.
      */
-    private static List<Long> positions(PartitionHead head) {
-        PartitionHead.Offsets offsets = head.offsets();
-        return List.of(
-                offsets.low(),
-                offsets.merged(),
-                offsets.cleaned(),
-                head.timeIndex().indexVersion());
+    private List<PartitionVisit> merge(MergePagesStep merge, List<PartitionVisit> visits, long bytesUntilPause) {
+        Map<PartitionId, PartitionVisit> active = new LinkedHashMap<>();
+        visits.stream()
+                .filter(visit -> visit.allows(MaintenanceStepName.MERGE))
+                .forEach(visit -> active.put(visit.queued().id(), visit));
+        List<PartitionVisit> refused = new ArrayList<>();
+        long copiedBytes = 0;
+        int round = 0;
+        for (; round < MAX_ROUNDS && !active.isEmpty() && !time.isOverForPartitions(); round++) {
+            if (copiedBytes >= bytesUntilPause) {
+                return List.copyOf(active.values());
+            }
+            MergePagesStep.Results results = merge.run(
+                    active.values().stream().map(PartitionVisit::job).toList(),
+                    id -> claim(Objects.requireNonNull(active.get(id)), refused),
+                    bytesUntilPause);
+            copiedBytes += results.copiedBytes();
+            visits.removeAll(refused);
+            active.entrySet().removeIf(entry -> {
+                MaintenanceStepResult result =
+                        Objects.requireNonNull(results.byPartition().get(entry.getKey()));
+                return !(result instanceof MaintenanceStepResult.Unfinished)
+                        && !entry.getValue().accept(MaintenanceStepName.MERGE, result);
+            });
+        }
+        if (round > 0) {
+            active.values().forEach(visit -> visit.leaveUnfinished(MaintenanceStepName.MERGE));
+        }
+        return List.of();
     }
 
-    private void postponeAfterFailure(PartitionMaintenanceTask entry) {
+    /**
+     * Returns whether this run may merge the partition. After one refusal, it leaves the rest of the group to the other
+     * run. Otherwise both would read the same objects.
+     */
+    private boolean claim(PartitionVisit visit, List<PartitionVisit> refused) {
+        if (rules.claimUntil().isEmpty()
+                || visit.queued().isClaimed()
+                || (refused.isEmpty() && visit.queued().claim(rules.claimUntil().get()))) {
+            return true;
+        }
+        refused.add(visit);
+        return false;
+    }
+
+    /** Runs the steps after the merge, and updates the queue. */
+    private void finish(PartitionVisit visit) {
+        QueuedPartition queued = visit.queued();
         try {
-            queue.postpone(entry, time.start());
+            if (visit.isFinished() && time.isOverForPartitions()) {
+                // Other partitions have used up the time. This one keeps its place, so it comes before them next time.
+                report.leftDue();
+                queued.release();
+                return;
+            }
+            run(steps.afterMerge(), visit);
+            if (!visit.isFinished()) {
+                queued.postpone(time.start());
+            } else if (rules.runsAllSteps()) {
+                queued.replace(visit.nextEntry());
+            }
+        } catch (RuntimeException e) {
+            fail(queued, e);
+        }
+    }
+
+    private void fail(QueuedPartition queued, RuntimeException failure) {
+        report.failures().failed(queued.topic(), queued.id().partition(), failure);
+        try {
+            queued.postpone(time.start());
         } catch (RuntimeException e) {
             LOG.warn(
                     "cannot postpone a partition in the maintenance queue, topic={} partition={}",
-                    entry.topic(),
-                    entry.partition().partition(),
+                    queued.topic(),
+                    queued.id().partition(),
                     e);
         }
     }

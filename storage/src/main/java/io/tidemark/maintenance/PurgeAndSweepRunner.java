@@ -1,17 +1,14 @@
 package io.tidemark.maintenance;
 
 import io.tidemark.store.ItemStore;
-import io.tidemark.store.ObjectStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.sweep.DeletedTopicPurge;
 import io.tidemark.sweep.OrphanObjectSweep;
 import io.tidemark.sweep.OrphanSweepResult;
 import io.tidemark.sweep.TopicPurgeResult;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,11 +26,8 @@ final class PurgeAndSweepRunner {
 
     private static final Logger LOG = LoggerFactory.getLogger(PurgeAndSweepRunner.class);
 
-    private final ItemStore items;
-    private final Clock clock;
-    private final DeletedTopicPurge purge;
-    private final OrphanObjectSweep sweep;
-    private final boolean isOnlyProcess;
+    private final RuntimeEnvironment environment;
+    private final MaintenanceSettings settings;
     private volatile Instant nextCheck = Instant.MIN;
 
     /**
@@ -45,46 +39,49 @@ final class PurgeAndSweepRunner {
      */
     private volatile int sweepsLeft;
 
-    PurgeAndSweepRunner(
-            ObjectStore objects, ItemStore items, RuntimeEnvironment environment, MaintenanceSettings settings) {
-        this.items = items;
-        this.clock = environment.clock();
-        this.purge = new DeletedTopicPurge(items, environment);
-        this.isOnlyProcess = settings.isOnlyProcess();
-        this.sweep = isOnlyProcess
-                ? OrphanObjectSweep.ofOnlyProcess(objects, items, environment)
-                : new OrphanObjectSweep(objects, items, environment, settings.sweepGrace());
+    PurgeAndSweepRunner(RuntimeEnvironment environment, MaintenanceSettings settings) {
+        this.environment = environment;
+        this.settings = settings;
     }
 
-    /**
-     * Cleans up deleted topics and orphan objects, on schedule or when an operator requests it.
-     *
-     * @param requested the steps that an operator has requested; empty in a scheduled run
-     */
-    void run(Set<MaintenanceStepName> requested, MaintenanceTimeLimits time, MaintenanceReportBuilder report) {
-        boolean runsAllSteps = requested.isEmpty();
-        if (runsAllSteps && time.start().isBefore(nextCheck) && !isOnlyProcess) {
+    /** Cleans up deleted topics and orphan objects, on schedule or when an operator requests it. */
+    void run(
+            MaintenanceRequest request,
+            MaintenanceStores stores,
+            MaintenanceTimeLimits time,
+            MaintenanceReportBuilder report) {
+        boolean runsAllSteps = request.steps().isEmpty();
+        if (runsAllSteps && time.start().isBefore(nextCheck) && !settings.isOnlyProcess()) {
             return;
         }
-        if ((runsAllSteps || requested.contains(MaintenanceStepName.PURGE)) && !time.isOver()) {
-            purge(time, report);
+        int throttledBefore = report.failures().throttled();
+        if (request.includes(MaintenanceStepName.PURGE) && !time.isOver()) {
+            purge(stores.items(), time, report);
         }
-        if (isOnlyProcess && report.hasDone(MaintenanceStepName.MERGE)) {
+        if (settings.isOnlyProcess() && report.hasDone(MaintenanceStepName.MERGE)) {
             sweepsLeft = SWEEPS_FOR_SPACE;
         }
-        if ((runsAllSteps || requested.contains(MaintenanceStepName.SWEEP)) && !time.isOver()) {
-            sweep(!runsAllSteps || sweepsLeft > 0, time, report);
+        if (request.includes(MaintenanceStepName.SWEEP) && !time.isOver()) {
+            sweep(!runsAllSteps || sweepsLeft > 0, stores, time, report);
             sweepsLeft = Math.max(0, sweepsLeft - 1);
         }
-        if (runsAllSteps && !time.isOver()) {
+        boolean isUnfinished =
+                time.isOver() || report.failures().throttled() > throttledBefore || report.hasUnfinishedSweep();
+        if (runsAllSteps && !isUnfinished) {
             nextCheck = time.start().plus(CHECK_INTERVAL);
         }
     }
 
-    private void purge(MaintenanceTimeLimits time, MaintenanceReportBuilder report) {
+    /** Deletes the objects that a merge in this run has replaced so far. */
+    void freeSpace(MaintenanceStores stores, MaintenanceTimeLimits time, MaintenanceReportBuilder report) {
+        sweep(true, stores, time, report);
+    }
+
+    private void purge(ItemStore items, MaintenanceTimeLimits time, MaintenanceReportBuilder report) {
         try {
-            TopicPurgeResult result = purge.run(items.now(clock), time::isOver);
-            if (isOnlyProcess && result.entries() > 0) {
+            TopicPurgeResult result =
+                    new DeletedTopicPurge(items, environment).run(items.now(environment.clock()), time::isOver);
+            if (settings.isOnlyProcess() && result.entries() > 0) {
                 sweepsLeft = SWEEPS_FOR_SPACE;
             }
             for (int i = 0; i < result.entries(); i++) {
@@ -98,9 +95,13 @@ final class PurgeAndSweepRunner {
         }
     }
 
-    private void sweep(boolean now, MaintenanceTimeLimits time, MaintenanceReportBuilder report) {
+    private void sweep(
+            boolean now, MaintenanceStores stores, MaintenanceTimeLimits time, MaintenanceReportBuilder report) {
+        OrphanObjectSweep sweep = settings.isOnlyProcess()
+                ? OrphanObjectSweep.ofOnlyProcess(stores.objects(), stores.items(), environment)
+                : new OrphanObjectSweep(stores.objects(), stores.items(), environment, settings.sweepGrace());
         try {
-            Optional<OrphanSweepResult> result = sweep.run(items.now(clock), now, time::isOver);
+            Optional<OrphanSweepResult> result = sweep.run(stores.items().now(environment.clock()), now, time::isOver);
             if (result.isEmpty()) {
                 return;
             }

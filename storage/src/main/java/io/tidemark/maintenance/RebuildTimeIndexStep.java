@@ -19,6 +19,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,8 +50,21 @@ final class RebuildTimeIndexStep implements MaintenanceStep {
     private final ItemStore items;
     private final PartitionHeadStore heads;
     private final Clock clock;
+    private final boolean isRequested;
+    private final Set<PartitionId> rebuiltOnRequest = ConcurrentHashMap.newKeySet();
 
     RebuildTimeIndexStep(ItemStore items, Clock clock) {
+        this(items, clock, false);
+    }
+
+    /**
+     * Creates the step for one maintenance run.
+     *
+     * @param isRequested whether an operator has named this step and the topics. It then rebuilds each index once, because only a
+     *     full scan could show that entries are missing.
+     */
+    RebuildTimeIndexStep(ItemStore items, Clock clock, boolean isRequested) {
+        this.isRequested = isRequested;
         this.items = items;
         this.heads = new PartitionHeadStore(items);
         this.clock = clock;
@@ -62,7 +77,8 @@ final class RebuildTimeIndexStep implements MaintenanceStep {
 
     @Override
     public MaintenanceStepResult run(MaintenanceStepInput job) {
-        if (!isDue(job)) {
+        boolean isForced = isRequested && rebuiltOnRequest.add(job.partition());
+        if (!isForced && !isDue(job)) {
             return MaintenanceStepResult.idle();
         }
         Instant start = clock.instant();

@@ -36,6 +36,9 @@ public final class SizeRoutingObjectStore implements ObjectStore {
     /** Maximum number of attempts to store a small object while the item store is unavailable. */
     private static final int MAX_PUTS = 3;
 
+    /** Maximum number of small objects that are deleted at the same time. Each needs a thread. */
+    private static final int DELETES_AT_ONCE = 25;
+
     private static final String HIGHEST = "~";
 
     private final ObjectStore objects;
@@ -58,6 +61,11 @@ public final class SizeRoutingObjectStore implements ObjectStore {
         return objects instanceof SizeRoutingObjectStore
                 ? objects
                 : new SizeRoutingObjectStore(objects, items, executor);
+    }
+
+    /** Works like {@link #of}, but uses {@code items} also if {@code objects} already has an item store. */
+    public static ObjectStore through(ObjectStore objects, ItemStore items, Executor executor) {
+        return of(objects instanceof SizeRoutingObjectStore routing ? routing.objects : objects, items, executor);
     }
 
     @Override
@@ -207,7 +215,7 @@ public final class SizeRoutingObjectStore implements ObjectStore {
     public void delete(List<String> keys) {
         List<ItemKey> small =
                 keys.stream().flatMap(key -> SmallObjectItem.key(key).stream()).toList();
-        ParallelTaskRunner.map(executor, small, key -> items.delete(key, List.of()));
+        ParallelTaskRunner.map(executor, DELETES_AT_ONCE, small, key -> items.delete(key, List.of()));
         objects.delete(
                 keys.stream().filter(key -> SmallObjectItem.key(key).isEmpty()).toList());
     }

@@ -29,6 +29,7 @@ import java.util.function.BooleanSupplier;
 public final class DeletedTopicPurge {
     private static final int ENTRIES_PER_QUERY = 100;
     private static final int ITEMS_PER_QUERY = 100;
+    private static final int DELETES_AT_ONCE = 25;
 
     private final ItemStore items;
     private final Executor executor;
@@ -123,7 +124,7 @@ public final class DeletedTopicPurge {
                     return false;
                 }
                 List<ItemQueryResult.ItemWithKey> found = stored.nextPage();
-                ParallelTaskRunner.map(executor, found, entry -> items.delete(entry.key(), List.of()));
+                ParallelTaskRunner.map(executor, DELETES_AT_ONCE, found, entry -> items.delete(entry.key(), List.of()));
                 removed += found.size();
             }
             return true;

@@ -9,6 +9,7 @@ import io.tidemark.store.ItemCondition;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoredObject;
 import java.time.Duration;
 import java.time.Instant;
@@ -156,6 +157,20 @@ public final class OrphanObjectSweep {
          */
         OrphanSweepResult sweep(OrphanSweepCursor begin) {
             OrphanSweepCursor cursor = begin;
+            try {
+                cursor = sweepRanges(begin);
+            } catch (StoreUnavailableException e) {
+                if (e.kind() != StoreUnavailableException.Kind.THROTTLED) {
+                    throw e;
+                }
+                LOG.warn("the sweep is throttled, and the next run continues it, reason={}", e.getMessage());
+            }
+            return new OrphanSweepResult(
+                    cursor.done(), partitionsRead, listed, deleted, bytesDeleted, restored, stored.orElse(cursor));
+        }
+
+        private OrphanSweepCursor sweepRanges(OrphanSweepCursor begin) {
+            OrphanSweepCursor cursor = begin;
             while (!cursor.done() && !isOver.getAsBoolean()) {
                 ReferencedObjectIds referenced =
                         new ReferencedObjectIds(maxIds, cursor.fromPrefix(), cursor.toPrefix());
@@ -174,8 +189,7 @@ public final class OrphanObjectSweep {
                 }
                 cursor = next.get();
             }
-            return new OrphanSweepResult(
-                    cursor.done(), partitionsRead, listed, deleted, bytesDeleted, restored, stored.orElse(cursor));
+            return cursor;
         }
 
         /**

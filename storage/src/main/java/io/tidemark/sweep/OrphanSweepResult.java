@@ -22,4 +22,17 @@ public record OrphanSweepResult(
         long objectsDeleted,
         long bytesDeleted,
         long queueEntriesRestored,
-        OrphanSweepCursor cursor) {}
+        OrphanSweepCursor cursor) {
+
+    /** Returns this result with the counts of an earlier sweep added. */
+    public OrphanSweepResult after(OrphanSweepResult earlier) {
+        return new OrphanSweepResult(
+                finished,
+                partitionsRead + earlier.partitionsRead,
+                objectsListed + earlier.objectsListed,
+                objectsDeleted + earlier.objectsDeleted,
+                bytesDeleted + earlier.bytesDeleted,
+                queueEntriesRestored + earlier.queueEntriesRestored,
+                cursor);
+    }
+}

@@ -86,7 +86,7 @@ final class TopicConfigUpdaterTest {
 
         Topic topic = given(topics.describe(ORDERS));
         Instant now = env.environment().clock().instant();
-        PartitionMaintenanceTask entry = PartitionMaintenanceTask.notBefore(ORDERS, topic.partition(0), now);
+        PartitionMaintenanceTask entry = PartitionMaintenanceTask.exactly(ORDERS, topic.partition(0), now);
         assertThat(env.items().get(entry.key())).isPresent();
     }
 

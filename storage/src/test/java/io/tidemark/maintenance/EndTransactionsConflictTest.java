@@ -38,11 +38,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.logging.Level;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
@@ -74,6 +77,20 @@ final class EndTransactionsConflictTest {
             this.action = action;
             this.state = state;
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"END_TRANSACTIONS, 3", ", 3", "SEAL, 0"})
+    void runForNamedTopicsEndsExpiredTransactionsUnlessOtherStepsAreSelected(
+            @Nullable MaintenanceStepName step, int ended) {
+        prepare();
+        Set<MaintenanceStepName> steps = step == null ? Set.of() : Set.of(step);
+
+        MaintenanceReport report = env.maintain(
+                StoreInterceptor.NONE, new MaintenanceRequest(Duration.ofMinutes(10), steps, Set.of(topic.name())));
+
+        assertThat(report.done().getOrDefault(MaintenanceStepName.END_TRANSACTIONS, 0))
+                .isEqualTo(ended);
     }
 
     @ParameterizedTest

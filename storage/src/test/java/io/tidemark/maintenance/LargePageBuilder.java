@@ -65,7 +65,7 @@ final class LargePageBuilder {
 
     /** Runs the merge step once, which can merge several pages into one segment. */
     void merge() {
-        new MergePagesStep(env.items(), env.objects(), env.environment(), MaintenanceSettings.USUAL.mergeMaxAge())
+        new SinglePartitionMerge(env)
                 .run(new MaintenanceStepInput(topic(), topic().partition(0), head(), env.now(), Instant.MAX));
     }
 }

@@ -40,10 +40,7 @@ final class LogIteratorTest {
         Instant later = env.now().plus(MaintenanceSettings.MAX);
         MaintenanceStepInput job =
                 new MaintenanceStepInput(seen.topic(), seen.partition(), seen.head(), later, Instant.MAX);
-        assertThat(new MergePagesStep(
-                                env.items(), env.objects(), env.environment(), MaintenanceSettings.USUAL.mergeMaxAge())
-                        .run(job))
-                .isInstanceOf(MaintenanceStepResult.Done.class);
+        assertThat(new SinglePartitionMerge(env).run(job)).isInstanceOf(MaintenanceStepResult.Done.class);
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.TopicId;
 import io.tidemark.topic.TopicName;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -33,7 +34,7 @@ final class MaintenanceQueueTest {
         queue.put(entry);
         queue.put(transaction);
 
-        queue.replace(entry, Optional.of(TEN));
+        queue.replace(List.of(entry), Optional.of(entry));
         queue.replace(transaction, Optional.of(TEN));
 
         assertThat(items.get(entry.key())).isPresent();
@@ -44,7 +45,7 @@ final class MaintenanceQueueTest {
     void postponingATaskReplacesItsQueueEntry() {
         queue.put(entry);
 
-        queue.replace(entry, Optional.of(TEN.plusMillis(1)));
+        QueuedPartition.of(queue, List.of(entry)).get(0).postpone(TEN.plus(PartitionMaintenanceTask.STEP));
 
         assertThat(items.get(entry.key())).isEmpty();
         assertThat(items.get(PartitionMaintenanceTask.notBefore(entry.topic(), entry.partition(), TEN.plusMillis(1))

@@ -217,9 +217,8 @@ enum MaintenanceStepConflict {
         return new LogCompactor(env.items(), env.objects(), env.environment(), LogCompactor.MAX_MAP_SIZE_BYTES);
     }
 
-    private static MergePagesStep merge(ConcurrentChangeEnvironment env) {
-        return new MergePagesStep(
-                env.items(), env.objects(), env.environment(), MaintenanceSettings.USUAL.mergeMaxAge());
+    private static MaintenanceStep merge(ConcurrentChangeEnvironment env) {
+        return new SinglePartitionMerge(env);
     }
 
     private static void rewriteSegment(ConcurrentChangeEnvironment env) {

@@ -33,7 +33,7 @@ final class MaintenanceStepConflictTest {
     @ParameterizedTest
     @EnumSource(MaintenanceStepConflict.class)
     void maintenanceStepIsSkippedIfAnotherProcessChangesThePartition(MaintenanceStepConflict conflict) {
-        eachCallBeforeTheCommit(conflict, at -> {
+        eachCallBeforeTheCommit(conflict, true, at -> {
             String where = conflict + ", another process before call " + at;
             ConcurrentChangeEnvironment env = conflict.prepared();
             List<ItemQueryResult.ItemWithKey> itemsOfOther = new ArrayList<>();
@@ -76,7 +76,7 @@ final class MaintenanceStepConflictTest {
     @ParameterizedTest
     @EnumSource(MaintenanceStepConflict.class)
     void failureInOnePartitionDoesNotStopMaintenanceOfOthers(MaintenanceStepConflict conflict) {
-        eachCallBeforeTheCommit(conflict, at -> {
+        eachCallBeforeTheCommit(conflict, false, at -> {
             String where = conflict + ", a failure at call " + at;
             ConcurrentChangeEnvironment env = conflict.prepared();
             MaintenanceReport report;
@@ -105,11 +105,13 @@ final class MaintenanceStepConflictTest {
 
     /**
      * Runs {@code test} once for each store call between a maintenance step's read of its input and its commit. The
-     * commit is included, but the read is not.
+     * commit is included, but the read is not. Calls for the other partitions of the group are left out.
      *
+     * @param withShared whether to include calls that name no partition, such as the read of a shared object
      * @param test gets the index of the store call, and should inject its change or failure just before that call
      */
-    private static void eachCallBeforeTheCommit(MaintenanceStepConflict conflict, IntConsumer test) {
+    private static void eachCallBeforeTheCommit(
+            MaintenanceStepConflict conflict, boolean withShared, IntConsumer test) {
         ConcurrentChangeEnvironment dry = conflict.prepared();
         assertThat(conflict.isDone(dry)).isFalse();
         FaultInjector faults = new FaultInjector();
@@ -117,7 +119,13 @@ final class MaintenanceStepConflictTest {
         int read = first(faults.calls(), 0, conflict, dry, false);
         int commit = first(faults.calls(), read, conflict, dry, true);
         for (int at = read + 1; at <= commit; at++) {
-            test.accept(at);
+            String key = faults.calls().get(at).key();
+            boolean isOwn = key.startsWith(PartitionHead.key(dry.contested).partitionKey() + " ")
+                    || key.startsWith(LogSegment.objectPrefix(dry.contested));
+            boolean isShared = !key.startsWith("P#") && !key.startsWith(LogSegment.KEY_PREFIX);
+            if (isOwn || (withShared && isShared)) {
+                test.accept(at);
+            }
         }
     }
 

@@ -32,8 +32,8 @@ final class MergePagesStepTest {
 
     private final ConcurrentChangeEnvironment env = new ConcurrentChangeEnvironment();
 
-    private MergePagesStep merge(ItemStore items) {
-        return new MergePagesStep(items, env.objects(), env.environment(), MAX_AGE);
+    private MaintenanceStep merge(ItemStore items) {
+        return new SinglePartitionMerge(env, items, MAX_AGE);
     }
 
     private MaintenanceStepResult run(ItemStore items) {

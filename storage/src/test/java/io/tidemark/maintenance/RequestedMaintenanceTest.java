@@ -1,0 +1,78 @@
+package io.tidemark.maintenance;
+
+import static io.tidemark.maintenance.SharedObjectEnvironment.PAGE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.layout.TimeIndexEntry;
+import io.tidemark.simulation.StoreInterceptor;
+import io.tidemark.store.ItemQueryResult.ItemWithKey;
+import io.tidemark.topic.TopicConfigChange;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** Tests that maintenance does what an operator asks for, and does it at the next run. */
+final class RequestedMaintenanceTest {
+    private final SharedObjectEnvironment env = new SharedObjectEnvironment(1, 20);
+
+    @Test
+    void loweredRetentionAppliesAtTheNextRun() {
+        env.write(PAGE + 1);
+
+        setRetention(Duration.ofSeconds(1));
+        env.runDue(StoreInterceptor.NONE);
+
+        assertThat(env.offsets(0).low()).isEqualTo(PAGE + 1);
+    }
+
+    @Test
+    void recordThatOutlivesAShortRetentionIsDeletedByTheFirstRunAfterItExpires() {
+        env.write(1);
+        setRetention(Duration.ofSeconds(30));
+        env.runDue(StoreInterceptor.NONE);
+        assertThat(env.offsets(0).low()).isZero();
+
+        env.passes(Duration.ofSeconds(29));
+        env.runDue(StoreInterceptor.NONE);
+
+        assertThat(env.offsets(0).low()).isEqualTo(1);
+    }
+
+    private void setRetention(Duration time) {
+        TopicConfigChange change = TopicConfigChange.set("retention.ms", Long.toString(time.toMillis()));
+        SharedObjectEnvironment.value(env.process().topics().alterConfigs(env.topic.name(), List.of(change)));
+    }
+
+    @Test
+    void requestedRebuildCompletesAnIndexThatLacksEntries() {
+        env.write(3 * PAGE);
+        List<ItemWithKey> complete = index();
+        env.items().delete(complete.get(1).key(), List.of());
+        assertThat(run(MaintenanceStepName.MERGE).done())
+                .as("without a request")
+                .isEmpty();
+
+        MaintenanceReport report = run(MaintenanceStepName.REBUILD_INDEX);
+
+        assertThat(report.done()).containsEntry(MaintenanceStepName.REBUILD_INDEX, 1);
+        assertThat(index())
+                .extracting(entry ->
+                        TimeIndexEntry.decode(entry.key(), entry.item()).offset())
+                .containsExactly(0L, (long) PAGE, 2L * PAGE);
+        env.assertAudited("rebuilt");
+    }
+
+    private List<ItemWithKey> index() {
+        long version = env.head(env.topic.partition(0)).timeIndex().indexVersion();
+        return env.items()
+                .query(TimeIndexEntry.all(env.topic.partition(0), version, 100))
+                .entries();
+    }
+
+    private MaintenanceReport run(MaintenanceStepName step) {
+        return env.maintain(
+                StoreInterceptor.NONE,
+                new MaintenanceRequest(Duration.ofMinutes(10), Set.of(step), Set.of(env.topic.name())));
+    }
+}
