@@ -3,6 +3,7 @@ package io.tidemark;
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.cluster.InternalTopicWriter;
 import io.tidemark.cluster.ServerRegistry;
+import io.tidemark.concurrent.Scheduler;
 import io.tidemark.delivery.SubscriptionService;
 import io.tidemark.log.DeleteRecordsRequest;
 import io.tidemark.log.DeleteRecordsService;
@@ -31,6 +32,7 @@ import io.tidemark.partition.TopicAndPartitionFinder;
 import io.tidemark.partition.TopicCache;
 import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.BatchProduceService;
+import io.tidemark.produce.IntervalWriter;
 import io.tidemark.produce.ProduceRecordsRequest;
 import io.tidemark.produce.ProduceRequest;
 import io.tidemark.produce.RecordAppendResult;
@@ -56,6 +58,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
@@ -86,6 +89,7 @@ public final class Tidemark {
     private final ServerRegistry servers;
     private final SubscriptionService subscriptions;
     private final MaintenanceRunner maintenance;
+    private final Function<Scheduler, IntervalWriter> intervalWriters;
     private volatile Consumer<TopicPartition> appendListener = partition -> {};
 
     public Tidemark(ObjectStore objects, ItemStore items, RuntimeEnvironment environment) {
@@ -109,6 +113,11 @@ public final class Tidemark {
                 settings.maxTransactionTimeout());
         this.addPartitions = new AddPartitionsToTxnService(partitions, transactions);
         this.append = new BatchProduceService(cached, partitions, tails, transactions::addPartitions, environment);
+        this.intervalWriters = scheduler -> new IntervalWriter(
+                append,
+                new IntervalWriter.Timing(settings.commitInterval(), settings.promptWindow()),
+                scheduler,
+                environment.clock());
         this.appendRecords = new RecordProduceService(append, partitions, partitionReader, environment);
         this.listOffsets = new ListOffsetsService(partitions, partitionReader, environment.executor());
         this.fetch = new PartitionFetcher(partitions, partitionReader, environment);
@@ -150,8 +159,8 @@ public final class Tidemark {
     /**
      * Queues produce requests that a client sent without waiting for responses, so that they keep their order.
      *
-     * <p>Appends nothing yet. Always call the returned supplier. Otherwise these requests block the later batches of
-     * the same source in the same partitions.
+     * <p>Starts no write. Always call the returned supplier. Otherwise these requests stay in memory until another
+     * request writes to their partitions, and takes them along.
      *
      * @param requests the requests, in arrival order
      * @param source identifies the client, such as its connection. If a batch has a producer id, that id is its source.
@@ -171,6 +180,14 @@ public final class Tidemark {
             }
             return answers;
         };
+    }
+
+    /**
+     * Creates the object with which a server appends the requests of Kafka clients, once in each
+     * {@link TidemarkSettings#commitInterval}. Only for Tidemark's own server; it may change in any release.
+     */
+    public IntervalWriter newIntervalWriter(Scheduler scheduler) {
+        return intervalWriters.apply(scheduler);
     }
 
     private List<ResultOrError<BatchAppendResult>> announce(

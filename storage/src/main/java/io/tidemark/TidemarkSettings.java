@@ -15,32 +15,88 @@ import java.time.Duration;
  * @param sealsInBackground whether tails are sealed on a background thread. Must be false on Lambda, which freezes the
  *     process between requests.
  * @param topicDefaults what a new topic gets if its creator does not choose
+ * @param commitInterval how long a server collects the requests of Kafka clients for one write. A longer interval lowers
+ *     the bill, and delays the answers. Zero writes at once. {@link Tidemark#produce} never waits for it.
+ * @param promptWindow a client that keeps sending within this time after each answer does not wait for the interval
  */
 public record TidemarkSettings(
         MaintenanceSettings maintenance,
         Duration maxTransactionTimeout,
         long cacheBytes,
         boolean sealsInBackground,
-        TopicDefaults topicDefaults) {
+        TopicDefaults topicDefaults,
+        Duration commitInterval,
+        Duration promptWindow) {
+    private static final Duration USUAL_PROMPT_WINDOW = Duration.ofMillis(20);
+
     /** Default settings, made for Lambda. New batches are not cached, because a short-lived process gains little. */
     public static final TidemarkSettings DEFAULT =
             new TidemarkSettings(MaintenanceSettings.USUAL, TransactionCoordinator.DEFAULT_MAX_TIMEOUT, 0, false);
 
-    /** Creates settings with Kafka's defaults for new topics. */
+    public TidemarkSettings {
+        if (commitInterval.isNegative() || promptWindow.isNegative()) {
+            throw new IllegalArgumentException("the commit interval " + commitInterval + " and the prompt window "
+                    + promptWindow + " must not be negative");
+        }
+    }
+
+    /** Creates settings with the usual topic defaults, and without a commit interval. */
     public TidemarkSettings(
             MaintenanceSettings maintenance,
             Duration maxTransactionTimeout,
             long cacheBytes,
             boolean sealsInBackground) {
-        this(maintenance, maxTransactionTimeout, cacheBytes, sealsInBackground, TopicDefaults.KAFKA);
+        this(
+                maintenance,
+                maxTransactionTimeout,
+                cacheBytes,
+                sealsInBackground,
+                TopicDefaults.KAFKA,
+                Duration.ZERO,
+                USUAL_PROMPT_WINDOW);
     }
 
     public TidemarkSettings withTopicDefaults(TopicDefaults newDefaults) {
-        return new TidemarkSettings(maintenance, maxTransactionTimeout, cacheBytes, sealsInBackground, newDefaults);
+        return new TidemarkSettings(
+                maintenance,
+                maxTransactionTimeout,
+                cacheBytes,
+                sealsInBackground,
+                newDefaults,
+                commitInterval,
+                promptWindow);
     }
 
     public TidemarkSettings withMaintenance(MaintenanceSettings newMaintenance) {
         return new TidemarkSettings(
-                newMaintenance, maxTransactionTimeout, cacheBytes, sealsInBackground, topicDefaults);
+                newMaintenance,
+                maxTransactionTimeout,
+                cacheBytes,
+                sealsInBackground,
+                topicDefaults,
+                commitInterval,
+                promptWindow);
+    }
+
+    public TidemarkSettings withCommitInterval(Duration interval) {
+        return new TidemarkSettings(
+                maintenance,
+                maxTransactionTimeout,
+                cacheBytes,
+                sealsInBackground,
+                topicDefaults,
+                interval,
+                promptWindow);
+    }
+
+    public TidemarkSettings withPromptWindow(Duration window) {
+        return new TidemarkSettings(
+                maintenance,
+                maxTransactionTimeout,
+                cacheBytes,
+                sealsInBackground,
+                topicDefaults,
+                commitInterval,
+                window);
     }
 }

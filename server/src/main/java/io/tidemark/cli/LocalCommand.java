@@ -15,6 +15,8 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -97,6 +99,15 @@ final class LocalCommand implements Callable<Integer> {
     Optional<Duration> maintenanceInterval = Optional.empty();
 
     @Option(
+            names = "--commit-interval",
+            paramLabel = "TIME",
+            converter = CommitInterval.class,
+            description =
+                    "how long the records of Kafka producers are collected for one write, such as 250ms or 1s."
+                            + " Longer is cheaper and answers later; 0 writes at once (default 250ms with --table, otherwise 0)")
+    Optional<Duration> commitInterval = Optional.empty();
+
+    @Option(
             names = "--max-transaction-timeout",
             paramLabel = "SECONDS",
             converter = TransactionSeconds.class,
@@ -147,6 +158,7 @@ final class LocalCommand implements Callable<Integer> {
         options = port.map(options::withPort).orElse(options);
         options = kafkaPort.map(options::withKafkaPort).orElse(options);
         options = advertised.map(options::withAdvertised).orElse(options);
+        options = commitInterval.map(options::withCommitInterval).orElse(options);
         options = logLevel.map(options::withLogLevel).orElse(options);
         options = maxTransactionSeconds
                 .map(Duration::ofSeconds)
@@ -215,6 +227,25 @@ final class LocalCommand implements Callable<Integer> {
                 // The value is not a number. The exception below tells the user.
             }
             throw new TypeConversionException(text + " is neither off nor a number of seconds of 1 or more");
+        }
+    }
+
+    /** Reads a time such as {@code 250ms} or {@code 1s}. A number without a unit means milliseconds. */
+    static final class CommitInterval implements ITypeConverter<Duration> {
+        /** A request can wait for two intervals, and clients give up after 30 seconds. */
+        private static final Duration MAX = Duration.ofSeconds(10);
+
+        @Override
+        public Duration convert(String text) {
+            Matcher time = Pattern.compile("(\\d{1,9})(ms|s)?").matcher(text);
+            if (time.matches()) {
+                long number = Long.parseLong(time.group(1));
+                Duration interval = "s".equals(time.group(2)) ? Duration.ofSeconds(number) : Duration.ofMillis(number);
+                if (interval.compareTo(MAX) <= 0) {
+                    return interval;
+                }
+            }
+            throw new TypeConversionException(text + " is not a time from 0 to 10s, such as 250ms or 1s");
         }
     }
 

@@ -101,10 +101,11 @@ public final class LocalServer implements AutoCloseable {
                 delivery.watched(stores.items()),
                 environment,
                 new TidemarkSettings(
-                        options.maintenanceSettings(),
-                        settings.maxTransactionTimeout(),
-                        CACHE_BYTES,
-                        /* sealsInBackground= */ true));
+                                options.maintenanceSettings(),
+                                settings.maxTransactionTimeout(),
+                                CACHE_BYTES,
+                                /* sealsInBackground= */ true)
+                        .withCommitInterval(options.commitIntervalOrDefault()));
         LocalFunctions functions = LocalFunctions.create(tidemark, system.clock(), delivery.access());
         LambdaInvokeApi invoke = new LambdaInvokeApi(functions.all(), system.clock(), system.random());
         LocalApiGateway gateway = new LocalApiGateway(functions, system.clock(), system.random());
@@ -119,6 +120,7 @@ public final class LocalServer implements AutoCloseable {
                             tidemark,
                             LocalFunctions.CLUSTER_ID,
                             settings));
+            kafka.addMetricsTo(dispatcher.registry());
             ScheduledFunctionInvoker maintenance =
                     new ScheduledFunctionInvoker(functions.maintenance(), system, options.maintenanceInterval());
             Optional<GroupHttpApiAndLagMetric> groups = settings.hasGroups()

@@ -20,6 +20,7 @@ import java.util.function.Consumer;
  * @param advertised the Kafka address to advertise, like {@code advertised.listeners}; defaults to the bind address
  * @param maxTransactionTimeout longest timeout that a producer can request for its transactions
  * @param maintenanceInterval time between two maintenance runs; absent if maintenance never runs
+ * @param commitInterval how long the requests of Kafka producers are collected for one write; absent for the default
  */
 public record ServerOptions(
         int port,
@@ -28,8 +29,11 @@ public record ServerOptions(
         Optional<InetSocketAddress> advertised,
         Duration maxTransactionTimeout,
         Optional<Duration> maintenanceInterval,
+        Optional<Duration> commitInterval,
         LogLevel logLevel,
         HttpAccessSettings access) {
+    private static final Duration COMMIT_INTERVAL_ON_AWS = Duration.ofMillis(250);
+
     public static final ServerOptions DEFAULT = new ServerOptions(
             8080,
             OptionalInt.empty(),
@@ -37,6 +41,7 @@ public record ServerOptions(
             Optional.empty(),
             TransactionCoordinator.DEFAULT_MAX_TIMEOUT,
             Optional.of(Duration.ofSeconds(30)),
+            Optional.empty(),
             LogLevel.WARN,
             HttpAccessSettings.LOCAL);
 
@@ -75,6 +80,12 @@ public record ServerOptions(
         return isLocal ? MaintenanceSettings.ONLY_PROCESS : MaintenanceSettings.USUAL;
     }
 
+    /** Returns the chosen commit interval, or the default. Writes to a local store cost nothing, so they do not wait. */
+    public Duration commitIntervalOrDefault() {
+        boolean isLocal = location instanceof StorageBackend.Directory || location instanceof StorageBackend.Memory;
+        return commitInterval.orElse(isLocal ? Duration.ZERO : COMMIT_INTERVAL_ON_AWS);
+    }
+
     public ServerOptions withPort(int value) {
         return with(copy -> copy.port = value);
     }
@@ -99,6 +110,10 @@ public record ServerOptions(
         return with(copy -> copy.maintenanceInterval = value);
     }
 
+    public ServerOptions withCommitInterval(Duration value) {
+        return with(copy -> copy.commitInterval = Optional.of(value));
+    }
+
     public ServerOptions withLogLevel(LogLevel value) {
         return with(copy -> copy.logLevel = value);
     }
@@ -117,6 +132,7 @@ public record ServerOptions(
                 copy.advertised,
                 copy.maxTransactionTimeout,
                 copy.maintenanceInterval,
+                copy.commitInterval,
                 copy.logLevel,
                 copy.access);
     }
@@ -129,6 +145,7 @@ public record ServerOptions(
         Optional<InetSocketAddress> advertised = advertised();
         Duration maxTransactionTimeout = maxTransactionTimeout();
         Optional<Duration> maintenanceInterval = maintenanceInterval();
+        Optional<Duration> commitInterval = commitInterval();
         LogLevel logLevel = logLevel();
         HttpAccessSettings access = access();
     }

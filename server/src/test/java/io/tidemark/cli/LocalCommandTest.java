@@ -30,6 +30,7 @@ class LocalCommandTest {
                         Optional.empty(),
                         Duration.ofMinutes(15),
                         Optional.of(Duration.ofSeconds(30)),
+                        Optional.empty(),
                         LogLevel.WARN,
                         HttpAccessSettings.LOCAL));
     }
@@ -49,6 +50,31 @@ class LocalCommandTest {
         for (String wrong : List.of("10.0.0.5", ":9092", "host:0", "host:port")) {
             assertThatThrownBy(() -> parse("--table", "t", "--bucket", "b", "--advertise", wrong))
                     .hasMessageContaining("is not an address");
+        }
+    }
+
+    @Test
+    void commitIntervalIs250MsOnAwsAndZeroOnALaptop() {
+        assertThat(parse().commitIntervalOrDefault()).isZero();
+        assertThat(parse("--in-memory").commitIntervalOrDefault()).isZero();
+        assertThat(parse("--table", "t", "--bucket", "b").commitIntervalOrDefault())
+                .hasMillis(250);
+        assertThat(parse("--table", "t", "--bucket", "b", "--commit-interval", "0")
+                        .commitIntervalOrDefault())
+                .isZero();
+    }
+
+    @Test
+    void commitIntervalIsATimeOfAtMostTenSeconds() {
+        for (String second : List.of("1s", "1000ms", "1000")) {
+            assertThat(parse("--commit-interval", second).commitIntervalOrDefault())
+                    .hasSeconds(1);
+        }
+        for (String wrong : List.of("11s", "0.5s", "1m", "soon")) {
+            assertRejected(
+                    "--commit-interval " + wrong + " is not a time from 0 to 10s, such as 250ms or 1s",
+                    "--commit-interval",
+                    wrong);
         }
     }
 

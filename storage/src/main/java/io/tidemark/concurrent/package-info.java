@@ -1,4 +1,4 @@
-/** Thread-safe utilities: an LRU cache and a group-commit queue. */
+/** Thread-safe utilities: an LRU cache, a group-commit queue and a scheduler. */
 @NullMarked
 package io.tidemark.concurrent;
 

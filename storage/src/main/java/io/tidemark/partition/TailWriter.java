@@ -71,7 +71,7 @@ public final class TailWriter {
      * appends batches or markers.
      *
      * @param head the head after the update
-     * @param added the number of batches or markers that the update has appended
+     * @param added the number of references that the update has appended; a run of batches is one
      */
     public void appended(TopicName topic, PartitionId partition, PartitionHead head, int added) {
         scheduleIfTailWasEmpty(topic, partition, head, added);

@@ -1,12 +1,12 @@
 package io.tidemark.produce;
 
+import io.tidemark.layout.BatchReference;
 import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.ProducerStateCodec;
 import io.tidemark.partition.PartitionHeadStore.CachedHead;
 import io.tidemark.produce.AppendDecision.ProducerChange;
 import io.tidemark.producer.ProducerState;
-import io.tidemark.record.Bytes;
 import io.tidemark.store.AttributePath;
 import io.tidemark.store.ItemCondition;
 import io.tidemark.store.ItemUpdate;
@@ -23,13 +23,20 @@ import java.util.Optional;
  *
  * <p>Several batches can come from one producer. Each batch is checked as if the earlier batches of its producer were
  * already appended.
+ *
+ * <p>Accepted batches that are neighbours in their object share one reference, a run. The bytes of a duplicate or
+ * rejected batch lie between its neighbours, so it ends the run, and no reference covers it.
  */
 final class AppendPlan {
+    /** Maximum number of references, and of producers, in one update. The size of an update expression is limited. */
+    static final int MAX_ENTRIES = 32;
+
     private final CachedHead seen;
     private final int minute;
     private final int room;
     private final int maxPerProducer;
     private final List<PendingBatch> batches = new ArrayList<>();
+    private final List<BatchReference.InObject> references = new ArrayList<>();
     private final Map<Long, ProducerEntry> producers = new HashMap<>();
     private final ItemUpdate.Builder update = ItemUpdate.builder().when(ItemFormatVersion.currentCondition());
     private long recordCount;
@@ -63,26 +70,46 @@ final class AppendPlan {
         this.minute = ProducerState.minuteOf(now);
         this.maxPerProducer = maxPerProducer;
         int freeInTail = AppendDecision.MAX_TAIL_LENGTH - seen.head().tail().size();
-        this.room = Math.min(freeInTail, GroupCommitAppender.MAX_GROUP);
+        this.room = Math.min(freeInTail, MAX_ENTRIES);
     }
 
     List<PendingBatch> batches() {
         return batches;
     }
 
+    List<BatchReference.InObject> references() {
+        return references;
+    }
+
     long recordCount() {
         return recordCount;
     }
 
-    /**
-     * Returns whether the planned head update has no room for this batch. One update can append only a limited number
-     * of batches, both in total and per producer.
-     */
+    /** Returns whether this batch, and all batches after it, must wait for the next update. */
     boolean isFullFor(PendingBatch batch) {
-        return batches.size() == room
-                || newestOf(batch)
-                        .filter(newest -> newest.count() == maxPerProducer)
-                        .isPresent();
+        // After a lost reply, the first reference shows whether the update has applied. If an earlier update may have
+        // appended that batch, it shows nothing about other batches.
+        boolean mustStayAlone = !batches.isEmpty() && batches.get(0).isOutcomeUnknown();
+        boolean isNewProducer =
+                batch.content().producer().isPresent() && newestOf(batch).isEmpty();
+        return mustStayAlone
+                || (references.size() == room && joinedToLastRun(batch).isEmpty())
+                || (isNewProducer && producers.size() == MAX_ENTRIES);
+    }
+
+    /** Returns whether the update has as many batches of this batch's producer as it may have. */
+    boolean isFullForProducerOf(PendingBatch batch) {
+        return newestOf(batch)
+                .filter(newest -> newest.count() == maxPerProducer)
+                .isPresent();
+    }
+
+    private Optional<BatchReference.Run> joinedToLastRun(PendingBatch batch) {
+        return !references.isEmpty()
+                        && references.get(references.size() - 1) instanceof BatchReference.Run last
+                        && batch.reference().orElseThrow() instanceof BatchReference.Run next
+                ? last.join(next)
+                : Optional.empty();
     }
 
     /**
@@ -101,6 +128,10 @@ final class AppendPlan {
             return false;
         }
         append.producer().ifPresent(change -> add(change, batch, newest, head));
+        joinedToLastRun(batch)
+                .ifPresentOrElse(
+                        run -> references.set(references.size() - 1, run),
+                        () -> references.add(batch.reference().orElseThrow()));
         batches.add(batch);
         recordCount += batch.content().recordCount();
         return true;
@@ -154,22 +185,18 @@ final class AppendPlan {
                 .leaderToken()
                 .ifPresent(leaderToken ->
                         update.when(ItemCondition.equal(PartitionHead.LEADER_TOKEN, ItemValue.of(leaderToken))));
-        List<Bytes> references = new ArrayList<>();
-        long oldestMs = Long.MAX_VALUE;
-        long sizeBytes = 0;
-        for (PendingBatch batch : batches) {
-            references.add(batch.reference().orElseThrow().packed());
-            oldestMs = Math.min(oldestMs, batch.reference().orElseThrow().timeMs());
-            sizeBytes += batch.content().bytes().size();
-        }
-        return update.when(ItemCondition.atMost(
+        long oldestMs =
+                references.stream().mapToLong(BatchReference::timeMs).min().orElseThrow();
+        long sizeBytes =
+                references.stream().mapToLong(BatchReference::sizeBytes).sum();
+        return PartitionHead.appendToTail(update, references)
+                .when(ItemCondition.atMost(
                         PartitionHead.FENCING_COUNTER, seen.head().fencing().fencingCounter()))
                 .when(ItemCondition.atMost(PartitionHead.OBJECT_CUTOFF, oldestMs))
                 .when(ItemCondition.listShorterThan(
                         PartitionHead.TAIL, AppendDecision.MAX_TAIL_LENGTH + 1 - references.size()))
                 .add(PartitionHead.HIGH, recordCount)
                 .add(PartitionHead.SIZE, sizeBytes)
-                .append(PartitionHead.TAIL, references)
                 .build();
     }
 }

@@ -22,6 +22,7 @@ import io.tidemark.record.ProducerIdAndSequence;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.TopicName;
 import java.util.ArrayList;
@@ -30,7 +31,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -90,11 +90,11 @@ final class BatchAppendPipeline {
         this.appender = new GroupCommitAppender(tails, environment);
         this.partitionAdder = partitionAdder;
         this.environment = environment;
-        this.objects = new BatchObjectWriter(objects, heads, environment, this::appendTogether);
+        this.objects = new BatchObjectWriter(objects, heads, environment);
     }
 
-    /** Appends the batches in list order. When this method returns, each batch has a result. */
-    void run(List<PendingBatch> batches) {
+    /** Checks the producers, and stores the batches in one object, in list order. Call {@link #commit} next. */
+    void checkAndStore(List<PendingBatch> batches) {
         for (PendingBatch batch : batches) {
             if (usedSequences.get(UsedSequence.of(batch)).isPresent()) {
                 usedSequences.remove(UsedSequence.of(batch));
@@ -103,16 +103,6 @@ final class BatchAppendPipeline {
         }
         checkProducers(batches);
         store(unanswered(batches));
-        Map<PartitionId, List<PendingBatch>> byPartition = new LinkedHashMap<>();
-        for (PendingBatch batch : unanswered(batches)) {
-            byPartition
-                    .computeIfAbsent(batch.partition(), id -> new ArrayList<>())
-                    .add(batch);
-        }
-        ParallelTaskRunner.map(environment.executor(), List.copyOf(byPartition.values()), ofPartition -> {
-            commit(ofPartition);
-            return true;
-        });
     }
 
     private static List<PendingBatch> unanswered(List<PendingBatch> batches) {
@@ -127,22 +117,40 @@ final class BatchAppendPipeline {
      * Such a batch is checked when it is appended.
      */
     private void checkProducers(List<PendingBatch> batches) {
-        List<PendingBatch> first = new ArrayList<>(batches);
-        first.removeIf(batch -> !batch.isFirstOfProducer());
-        if (first.isEmpty()) {
-            return;
-        }
+        Map<PartitionId, List<PendingBatch>> unchecked = batches.stream()
+                .filter(batch -> batch.isFirstOfProducer() && !fitsCachedHead(batch))
+                .collect(groupingBy(PendingBatch::partition, LinkedHashMap::new, toList()));
+        Map<List<Object>, List<UnconfirmedTransaction>> byProducer =
+                ParallelTaskRunner.map(environment.executor(), List.copyOf(unchecked.values()), this::prepareAll)
+                        .stream()
+                        .flatMap(List::stream)
+                        .collect(groupingBy(begun -> begun.batch().transactionKey(), LinkedHashMap::new, toList()));
+        ParallelTaskRunner.map(environment.executor(), List.copyOf(byProducer.values()), begun -> {
+            addToTransaction(begun);
+            return true;
+        });
+    }
+
+    /** Most batches need no store call before their upload, and so no other thread. */
+    private boolean fitsCachedHead(PendingBatch batch) {
+        return heads.cached(batch.partition())
+                .filter(seen -> AppendDecision.decide(seen, batch) instanceof AppendDecision.Append)
+                .isPresent();
+    }
+
+    private List<UnconfirmedTransaction> prepareAll(List<PendingBatch> batches) {
         List<UnconfirmedTransaction> begun = new ArrayList<>();
-        ParallelTaskRunner.map(environment.executor(), first, batch -> {
-                    AtomicReference<Optional<UnconfirmedTransaction>> result = new AtomicReference<>(Optional.empty());
-                    batch.guard(() -> result.set(prepare(batch)));
-                    return result.get();
-                })
-                .forEach(transaction -> transaction.ifPresent(begun::add));
-        begun.stream()
-                .collect(groupingBy(UnconfirmedTransaction::key, LinkedHashMap::new, toList()))
-                .values()
-                .forEach(this::addToTransaction);
+        batches.forEach(batch -> batch.guard(() -> {
+            try {
+                prepare(batch).ifPresent(begun::add);
+            } catch (StoreUnavailableException e) {
+                // The commit checks the batch again. There, its pauses delay no other partition.
+                if (!ThrottlingPauses.isThrottled(e)) {
+                    throw e;
+                }
+            }
+        }));
+        return begun;
     }
 
     /**
@@ -196,19 +204,20 @@ final class BatchAppendPipeline {
     }
 
     /** Adds partitions to one producer's transaction, with a single call to the transaction coordinator. */
-    private void addToTransaction(List<UnconfirmedTransaction> partitions) {
+    private void addToTransaction(List<UnconfirmedTransaction> asked) {
+        failLate(asked.stream().map(UnconfirmedTransaction::batch).toList());
+        List<UnconfirmedTransaction> partitions =
+                asked.stream().filter(begun -> begun.batch().answer().isEmpty()).toList();
+        if (partitions.isEmpty()) {
+            return;
+        }
         PendingBatch first = partitions.get(0).batch();
         List<ResolvedPartition> found =
                 partitions.stream().map(begun -> begun.batch().found()).toList();
-        ResultOrError<ProducerAndTransactionNumber> answer = isLate(first)
-                ? ResultOrError.failure(TOO_LATE)
-                : PartitionErrorConverter.guard(
-                        first.name(),
-                        () -> partitionAdder.add(
-                                first.transactionalId().orElseThrow(),
-                                partitions.get(0).producer(),
-                                found,
-                                first.addsPartitions()));
+        ResultOrError<ProducerAndTransactionNumber> answer = PartitionErrorConverter.guard(
+                first.name(),
+                () -> partitionAdder.add(
+                        first.transactionalId().orElseThrow(), first.producerEpoch(), found, first.addsPartitions()));
         long logicalTime = heads.nextLogicalTime();
         for (UnconfirmedTransaction begun : partitions) {
             if (answer instanceof ResultOrError.Success<ProducerAndTransactionNumber> success) {
@@ -220,31 +229,15 @@ final class BatchAppendPipeline {
         }
     }
 
+    private void failLate(List<PendingBatch> batches) {
+        batches.stream().filter(this::isLate).forEach(batch -> batch.fail(TOO_LATE));
+    }
+
     private void store(List<PendingBatch> batches) {
-        for (PendingBatch batch : batches) {
-            if (isLate(batch)) {
-                batch.fail(TOO_LATE);
-            }
-        }
+        failLate(batches);
         List<PendingBatch> inTime = unanswered(batches);
         if (!inTime.isEmpty()) {
             objects.store(inTime).ifPresent(error -> inTime.forEach(batch -> batch.fail(error)));
-        }
-    }
-
-    /**
-     * Saves head updates by appending the batches of several requests together, right after their shared upload. This
-     * is only a shortcut: it makes one attempt, and handles only the partition of the first batch. Each request later
-     * appends its own remaining batches.
-     */
-    private void appendTogether(List<PendingBatch> stored) {
-        PartitionId partition = stored.get(0).partition();
-        List<PendingBatch> batches = stored.stream()
-                .filter(batch -> batch.partition().equals(partition))
-                .toList();
-        for (int from = 0; from < batches.size(); from += GroupCommitAppender.MAX_GROUP) {
-            int to = Math.min(from + GroupCommitAppender.MAX_GROUP, batches.size());
-            appender.tryOnce(batches.subList(from, to)).forEach(this::handleWithoutRetry);
         }
     }
 
@@ -272,7 +265,8 @@ final class BatchAppendPipeline {
      * batches together, to save head updates. Then it finishes the first remaining batch alone, because that batch may
      * need extra work, such as a new upload.
      */
-    private void commit(List<PendingBatch> batches) {
+    void commit(List<PendingBatch> ofPartition) {
+        List<PendingBatch> batches = unanswered(ofPartition);
         for (PendingBatch batch : batches) {
             batch.queuePosition()
                     .ifPresent(queuePosition -> queuePosition.awaitPreviousReady(environment.sleeper()::await));
@@ -287,10 +281,11 @@ final class BatchAppendPipeline {
     }
 
     private void commitAlone(PendingBatch batch) {
+        ThrottlingPauses pauses = new ThrottlingPauses(environment);
         for (int i = 0; i < MAX_ATTEMPTS && batch.answer().isEmpty(); i++) {
             Outcome outcome = appender.append(List.of(batch)).get(0).get();
             if (outcome == Outcome.NotConfirmed.DECIDE_AGAIN) {
-                decideAgain(batch);
+                decideAgain(batch, pauses);
             } else {
                 handle(outcome, batch);
             }
@@ -300,13 +295,22 @@ final class BatchAppendPipeline {
         }
     }
 
-    private void decideAgain(PendingBatch batch) {
+    private void decideAgain(PendingBatch batch, ThrottlingPauses pauses) {
         Optional<KafkaErrorDetails> failedBefore = batch.queuePosition()
                 .flatMap(queuePosition -> queuePosition.awaitPrevious(environment.sleeper()::await));
         if (failedBefore.isPresent()) {
             batch.fail(failedBefore.get());
-        } else {
-            prepare(batch).ifPresent(transaction -> addToTransaction(List.of(transaction)));
+            return;
+        }
+        while (true) {
+            try {
+                prepare(batch).ifPresent(transaction -> addToTransaction(List.of(transaction)));
+                return;
+            } catch (StoreUnavailableException e) {
+                if (!pauses.pauseAfter(e, List.of(batch))) {
+                    throw e;
+                }
+            }
         }
     }
 

@@ -24,20 +24,23 @@ import java.util.function.Supplier;
  *
  * <ol>
  *   <li>Validate the batches. An invalid batch is never stored.
+ *   <li>Wait for a flush, which performs the other stages for many requests together; see {@link FlushQueue}.
  *   <li>Check producer epochs and sequence numbers. A duplicate is acknowledged, but not stored again.
  *   <li>Tell the transaction coordinator to which partitions the transaction writes.
  *   <li>Store all batches in one object.
- *   <li>Commit each batch with an update of the head of its partition.
+ *   <li>Commit the batches of each partition with an update of its head.
  * </ol>
  *
  * <p>Thread-safe.
  */
 public final class BatchProduceService {
+    /** Uploads that may run at once. A local disk gets one, so that more requests share an object and its sync. */
+    private static final int MAX_UPLOADS = 3;
+
     private final TopicAndPartitionFinder partitions;
     private final BatchValidator validator;
-    private final ProducerBatchOrderEnforcer order = new ProducerBatchOrderEnforcer();
-    private final BatchAppendPipeline stages;
-    private final TailWriter tails;
+    private final FlushQueue queue;
+    private final TransactionPartitionAdder partitionAdder;
     private final RuntimeEnvironment environment;
 
     public BatchProduceService(
@@ -48,8 +51,12 @@ public final class BatchProduceService {
             RuntimeEnvironment environment) {
         this.partitions = partitions;
         this.validator = new BatchValidator(ProduceLimits.MAX_APPENDED_INFLATED_BYTES);
-        this.stages = new BatchAppendPipeline(objects, partitions, tails, partitionAdder, environment);
-        this.tails = tails;
+        this.queue = new FlushQueue(
+                new BatchAppendPipeline(objects, partitions, tails, partitionAdder, environment),
+                tails.heads(),
+                objects.isLocal() ? 1 : MAX_UPLOADS,
+                environment);
+        this.partitionAdder = partitionAdder;
         this.environment = environment;
     }
 
@@ -60,10 +67,10 @@ public final class BatchProduceService {
 
     /**
      * Validates several requests that a client has sent without waiting for responses. Queues their batches, so that
-     * they keep their order. Appends nothing yet.
+     * they keep their order. Starts no flush yet.
      *
      * @param source identifies the client, for example by its connection
-     * @return a supplier that appends the batches. Always call it. Otherwise later batches are blocked.
+     * @return a supplier that appends the batches. Always call it.
      */
     public Supplier<List<ResultOrError<BatchAppendResult>>> beginAll(List<ProduceRequest> requests, Object source) {
         List<ResultOrError<PendingBatch>> validated = new ArrayList<>();
@@ -71,8 +78,16 @@ public final class BatchProduceService {
         return begin(validated, Optional.of(source));
     }
 
+    FlushQueue queue() {
+        return queue;
+    }
+
+    TransactionBinder newTransactionBinder() {
+        return new TransactionBinder(partitionAdder);
+    }
+
     /** Checks the batches without storing anything. */
-    private List<ResultOrError<PendingBatch>> validate(ProduceRequest request) {
+    List<ResultOrError<PendingBatch>> validate(ProduceRequest request) {
         Set<TopicPartition> seen = new HashSet<>();
         List<ResultOrError<PendingBatch>> validated = new ArrayList<>();
         for (PartitionBatch batch : request.batches()) {
@@ -129,28 +144,16 @@ public final class BatchProduceService {
     }
 
     /**
-     * Puts the valid batches into a queue, so that they cannot overtake the client's earlier batches. Appends nothing
+     * Puts the valid batches into a queue, so that they cannot overtake the client's earlier batches. Starts no flush
      * yet.
      *
      * @param source identifies the client, for example by its connection
-     * @return a supplier that appends the batches, and returns the results in request order. Always call it. Otherwise
-     *     later batches keep waiting for these.
+     * @return a supplier that appends the batches, and returns the results in request order. Always call it.
      */
     Supplier<List<ResultOrError<BatchAppendResult>>> begin(
             List<ResultOrError<PendingBatch>> validated, Optional<Object> source) {
-        List<PendingBatch> valid = new ArrayList<>();
-        validated.forEach(batch -> batch.map(valid::add));
-        order.enter(valid, source, tails.heads().nextLogicalTime());
-        return () -> {
-            try {
-                stages.run(valid);
-            } finally {
-                valid.forEach(
-                        batch -> batch.queuePosition().ifPresent(ProducerBatchOrderEnforcer.QueuePosition::leave));
-            }
-            return validated.stream()
-                    .map(answer -> answer.then(batch -> batch.answer().orElseThrow()))
-                    .toList();
-        };
+        QueuedRequest request = new QueuedRequest(validated);
+        queue.add(request, source);
+        return () -> queue.await(request);
     }
 }

@@ -28,13 +28,16 @@ import org.slf4j.LoggerFactory;
  * one update of the {@link PartitionHead}. Thread-safe.
  */
 final class GroupCommitAppender {
-    /** Maximum number of batches in one head update, because the size of an update expression is limited. */
-    static final int MAX_GROUP = 32;
+    /** Callers join a group until it has this many batches, which usually fit into one head update. */
+    private static final int MAX_GROUP = AppendPlan.MAX_ENTRIES * ProducerState.MAX_BATCHES;
+
+    /** After this many conflicts, an update has only one batch of each producer. */
+    private static final int MAX_CONFLICTS = 3;
 
     /** Maximum number of failed store calls while appending one group of batches. */
     static final int MAX_FAILURES = 6;
 
-    /** Maximum number of attempts to update the head for one group of batches. */
+    /** Maximum number of attempts in a row to update the head that finish no batch of a group. */
     private static final int MAX_ROUNDS = 200;
 
     private static final int MAX_CACHED_PARTITIONS = 1_000;
@@ -67,7 +70,7 @@ final class GroupCommitAppender {
         /**
          * The batch is in the log, and its produce result is set.
          *
-         * @param added how many batches the head update has appended. Only the first batch gets this number, and the
+         * @param added how many references the head update has appended. Only the first batch gets this number, and the
          *     others get 0. So follow-up work, such as sealing, runs only once per update.
          */
         record Appended(PartitionHead head, int added) implements Outcome {}
@@ -110,24 +113,13 @@ final class GroupCommitAppender {
     private List<Supplier<List<Supplier<Outcome>>>> run(PartitionId partition, List<List<PendingBatch>> callers) {
         List<PendingBatch> all = new ArrayList<>();
         callers.forEach(all::addAll);
-        Map<PendingBatch, Supplier<Outcome>> outcomes = new Group(partition, all).run(MAX_ROUNDS);
+        Map<PendingBatch, Supplier<Outcome>> outcomes = new Group(partition, all).run();
         all.forEach(batch -> outcomes.putIfAbsent(batch, () -> Outcome.NotConfirmed.GAVE_UP));
         List<Supplier<List<Supplier<Outcome>>>> results = new ArrayList<>();
         for (List<PendingBatch> batches : callers) {
             results.add(() -> batches.stream().map(outcomes::get).toList());
         }
         return results;
-    }
-
-    /**
-     * Makes one attempt to append batches of one partition, with a single head update. Unlike {@link #append}, it
-     * starts at once, and does not combine the batches with those of other callers.
-     *
-     * @return the outcome of each batch. A batch without an entry was not appended, for example because the tail was
-     *     full.
-     */
-    Map<PendingBatch, Supplier<Outcome>> tryOnce(List<PendingBatch> batches) {
-        return new Group(batches.get(0).partition(), batches).run(1);
     }
 
     /** The state of one group commit, across its retries. Used by one thread. */
@@ -137,30 +129,23 @@ final class GroupCommitAppender {
         private List<PendingBatch> left;
         private int failures;
         private int fullTails;
-
-        /**
-         * Maximum number of batches per producer in one head update. Drops to 1 after a write conflict, so that the
-         * retry cannot conflict with appends of other producers.
-         *
-         * <p>With one batch per producer, DynamoDB computes the offsets during the update. With several, this process
-         * must compute the offsets in advance. Then the update fails if any other append commits first.
-         */
-        private int maxPerProducer = ProducerState.MAX_BATCHES;
+        private int conflicts;
+        private final ThrottlingPauses throttling = new ThrottlingPauses(environment);
 
         Group(PartitionId partition, List<PendingBatch> batches) {
             this.partition = partition;
             this.left = batches;
         }
 
-        /**
-         * Appends the batches in at most {@code maxRounds} attempts, and returns their outcomes. A batch that is still
-         * waiting after the last attempt has no entry in the result.
-         */
-        Map<PendingBatch, Supplier<Outcome>> run(int maxRounds) {
+        /** Appends the batches, and returns their outcomes. A batch that was given up has no entry in the result. */
+        Map<PendingBatch, Supplier<Outcome>> run() {
             try {
-                for (int round = 0; !left.isEmpty() && round < maxRounds && failures < MAX_FAILURES; round++) {
-                    appendNext();
+                int rounds = 0;
+                while (!left.isEmpty() && rounds < MAX_ROUNDS && failures < MAX_FAILURES) {
+                    int before = left.size();
+                    appendNextOrPause();
                     removeDone();
+                    rounds = left.size() < before ? 0 : rounds + 1;
                 }
             } catch (RuntimeException | Error e) {
                 // Some batches may already be in the log. Fail only the batches that have no outcome yet.
@@ -178,6 +163,16 @@ final class GroupCommitAppender {
 
         private void end(PendingBatch batch, Outcome outcome) {
             outcomes.put(batch, () -> outcome);
+        }
+
+        private void appendNextOrPause() {
+            try {
+                appendNext();
+            } catch (StoreUnavailableException e) {
+                if (!throttling.pauseAfter(e, left)) {
+                    throw e;
+                }
+            }
         }
 
         private void appendNext() {
@@ -202,10 +197,16 @@ final class GroupCommitAppender {
             }
         }
 
+        /**
+         * With one batch per producer, DynamoDB computes the offsets during the update. With several, this process must
+         * compute them in advance, and the update fails if any other append commits first. So after some conflicts, an
+         * update has only one batch per producer, which cannot conflict with other producers.
+         */
         private AppendPlan plan(CachedHead head) {
+            int maxPerProducer = conflicts < MAX_CONFLICTS ? ProducerState.MAX_BATCHES : 1;
             AppendPlan plan = new AppendPlan(head, environment.clock().instant(), maxPerProducer);
             for (PendingBatch batch : left) {
-                if (outcomes.containsKey(batch)) {
+                if (outcomes.containsKey(batch) || plan.isFullForProducerOf(batch)) {
                     continue;
                 }
                 if (plan.isFullFor(batch)) {
@@ -225,19 +226,22 @@ final class GroupCommitAppender {
                 if (heads.update(partition, plan.update())
                         instanceof ConditionalWriteResult.Applied<PartitionHead> applied) {
                     PartitionHead head = applied.item();
-                    appended(plan.batches(), head.offsets().high() - plan.recordCount(), head);
+                    appended(plan, head.offsets().high() - plan.recordCount(), head);
                 } else {
-                    maxPerProducer = 1;
+                    conflicts++;
                 }
             } catch (StoreUnavailableException e) {
                 LOG.debug("the store did not answer an append, partition={} effect={}", partition, e.effect());
+                if (ThrottlingPauses.isThrottled(e)) {
+                    throw e;
+                }
                 if (e.kind() == Kind.DISK && e.effect() == Effect.NONE) {
                     // the disk is full, so another try would fail, too
                     throw e;
                 }
                 failures++;
                 if (e.effect() == Effect.UNKNOWN) {
-                    resolveLostReply(plan.batches(), before);
+                    resolveLostReply(plan, before);
                 } else {
                     environment.sleeper().sleep(OUTAGE_PAUSE);
                 }
@@ -245,16 +249,17 @@ final class GroupCommitAppender {
         }
 
         /** Checks whether a head update was applied, after its response was lost. */
-        private void resolveLostReply(List<PendingBatch> sent, PartitionHead before) {
+        private void resolveLostReply(AppendPlan plan, PartitionHead before) {
+            List<PendingBatch> sent = plan.batches();
             boolean isLate = sent.stream().allMatch(batch -> batch.deadline().hasPassed(environment.clock()));
             UnknownAppendOutcomeChecker.Result result = isLate
                     ? new UnknownAppendOutcomeChecker.Result.Unclear()
                     : uncertainAppends.find(
                             partition,
-                            sent.get(0).reference().orElseThrow(),
+                            plan.references().get(0),
                             before.offsets().high());
             if (result instanceof UnknownAppendOutcomeChecker.Result.FoundInLog found) {
-                appended(sent, found.baseOffset(), found.head());
+                appended(plan, found.baseOffset(), found.head());
             } else if (result instanceof UnknownAppendOutcomeChecker.Result.Unclear) {
                 sent.forEach(batch -> end(batch, Outcome.NotConfirmed.UNCLEAR));
             }
@@ -264,10 +269,10 @@ final class GroupCommitAppender {
          * Sets the produce result of each appended batch. Call this before the next head update, because a producer's
          * next batch waits until the previous one has a result.
          */
-        private void appended(List<PendingBatch> batches, long baseOffset, PartitionHead head) {
+        private void appended(AppendPlan plan, long baseOffset, PartitionHead head) {
             long offset = baseOffset;
-            int added = batches.size();
-            for (PendingBatch batch : batches) {
+            int added = plan.references().size();
+            for (PendingBatch batch : plan.batches()) {
                 batch.appendedAt(offset, head);
                 end(batch, new Outcome.Appended(head, added));
                 offset += batch.content().recordCount();

@@ -99,17 +99,7 @@ final class PendingBatch {
      *
      * @param head the partition head, read before asking the coordinator
      */
-    record UnconfirmedTransaction(PendingBatch batch, PartitionHead head) {
-        ProducerEpoch producer() {
-            return TransactionalBatchRules.producerEpoch(
-                    batch.content().producer().orElseThrow());
-        }
-
-        /** Returns a value that is equal for all batches that one call to the transaction coordinator can confirm. */
-        List<Object> key() {
-            return List.of(producer(), batch.transactionalId(), batch.addsPartitions());
-        }
-    }
+    record UnconfirmedTransaction(PendingBatch batch, PartitionHead head) {}
 
     TopicPartition name() {
         return name;
@@ -125,6 +115,20 @@ final class PendingBatch {
 
     ValidatedBatch content() {
         return content;
+    }
+
+    int sizeBytes() {
+        return content.bytes().size();
+    }
+
+    /** Returns the producer of a batch that has one. */
+    ProducerEpoch producerEpoch() {
+        return TransactionalBatchRules.producerEpoch(content.producer().orElseThrow());
+    }
+
+    /** Returns a value that is equal for all batches that one call to the transaction coordinator can confirm. */
+    List<Object> transactionKey() {
+        return List.of(producerEpoch(), transactionalId(), addsPartitions());
     }
 
     Optional<String> transactionalId() {
@@ -171,14 +175,18 @@ final class PendingBatch {
         return reference;
     }
 
-    void storedIn(ObjectId object, int position) {
-        reference = Optional.of(new BatchReference.SingleBatch(
-                object,
-                content.transactional(),
-                position,
-                content.bytes().size(),
-                content.recordCount() - 1,
-                content.maxTimestampMs()));
+    /** @param asRun whether the store has layout 3, in which neighbouring batches share a reference */
+    void storedIn(ObjectId object, int position, boolean asRun) {
+        reference = Optional.of(
+                asRun
+                        ? BatchReference.Run.of(object, position, content)
+                        : new BatchReference.SingleBatch(
+                                object,
+                                content.transactional(),
+                                position,
+                                sizeBytes(),
+                                content.recordCount() - 1,
+                                content.maxTimestampMs()));
     }
 
     /**
@@ -257,6 +265,10 @@ final class PendingBatch {
     /** Remembers that the batch may already be in the log, because the reply to its append was lost. */
     void setOutcomeUnknown() {
         outcomeUnknown = true;
+    }
+
+    boolean isOutcomeUnknown() {
+        return outcomeUnknown;
     }
 
     /** Returns whether the log already contained the batch. If so, the client gets the original offsets. */

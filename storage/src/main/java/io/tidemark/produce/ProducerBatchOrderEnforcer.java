@@ -92,10 +92,13 @@ final class ProducerBatchOrderEnforcer {
             if (isFirst()) {
                 return previous.flatMap(before -> before.end().join()).isEmpty();
             }
-            return batches.stream()
-                    .flatMap(batch -> batch.queuePosition().stream())
-                    .anyMatch(queuePosition ->
-                            queuePosition.own.end() == previous.get().end());
+            // Search backwards, because the previous batch is usually among the last of a long list.
+            for (int i = batches.size() - 1; i >= 0; i--) {
+                if (batches.get(i).queuePosition().map(other -> other.own).equals(previous)) {
+                    return true;
+                }
+            }
+            return false;
         }
 
         /**

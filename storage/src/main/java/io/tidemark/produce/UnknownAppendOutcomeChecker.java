@@ -65,7 +65,7 @@ final class UnknownAppendOutcomeChecker {
     /**
      * Finds out whether an append was applied although its response was lost.
      *
-     * @param reference the first batch of the append
+     * @param reference the first reference of the append
      * @param from the high watermark before the append was sent. The batch cannot have a lower offset.
      */
     Result find(PartitionId partition, BatchReference.InObject reference, long from) {
@@ -114,7 +114,8 @@ final class UnknownAppendOutcomeChecker {
      * Searches the pages for the batch whose append got no response. Goes from the newest page back to offset
      * {@code from}.
      */
-    private Result searchPages(PartitionId partition, BatchReference reference, PartitionHead head, long from) {
+    private Result searchPages(
+            PartitionId partition, BatchReference.InObject reference, PartitionHead head, long from) {
         long searchedTo = head.offsets().sealed();
         if (searchedTo <= from) {
             return new Result.NotAppended();
@@ -136,10 +137,13 @@ final class UnknownAppendOutcomeChecker {
         return searchedTo <= from ? new Result.NotAppended() : new Result.Unclear();
     }
 
+    /** Compares only where the bytes begin. The other fields depend on the layout, and on the length of a run. */
     private static Optional<Result> find(
-            List<BatchReferenceWithOffset> batches, BatchReference reference, PartitionHead head) {
+            List<BatchReferenceWithOffset> batches, BatchReference.InObject reference, PartitionHead head) {
         return batches.stream()
-                .filter(candidate -> candidate.reference().equals(reference))
+                .filter(candidate -> candidate.reference() instanceof BatchReference.InObject stored
+                        && stored.object().equals(reference.object())
+                        && stored.position() == reference.position())
                 .findFirst()
                 .map(candidate -> new Result.FoundInLog(candidate.baseOffset(), head));
     }

@@ -157,7 +157,7 @@ final class AppendDecisionTest {
                 .as("the batch has no object yet")
                 .isInstanceOf(AppendDecision.Append.class);
 
-        batch.storedIn(ObjectId.create(Instant.ofEpochMilli(OBJECT_MS), new Random(1)), 0);
+        batch.storedIn(ObjectId.create(Instant.ofEpochMilli(OBJECT_MS), new Random(1)), 0, /* asRun= */ true);
 
         assertThat(decide(headWithObjectCutoff(OBJECT_MS), batch)).isInstanceOf(AppendDecision.Append.class);
         assertThat(decide(headWithObjectCutoff(OBJECT_MS + 1), batch)).isEqualTo(Prerequisite.NEW_OBJECT);

@@ -162,7 +162,9 @@ final class GroupCommitAppenderTest {
 
         List<Long> offsets = append(batches);
 
-        assertThat(headUpdates()).isEqualTo(5);
+        assertThat(headUpdates())
+                .as("the first batch, three conflicts, three single batches")
+                .isEqualTo(7);
         assertDuplicatesReturn(offsets, List.of(batches));
     }
 

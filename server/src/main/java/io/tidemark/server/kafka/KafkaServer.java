@@ -1,8 +1,12 @@
 package io.tidemark.server.kafka;
 
+import io.prometheus.metrics.core.metrics.CounterWithCallback;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.tidemark.Tidemark;
 import io.tidemark.concurrent.HeapShare;
 import io.tidemark.concurrent.MemoryBudget;
+import io.tidemark.concurrent.Scheduler;
+import io.tidemark.produce.IntervalWriter;
 import io.tidemark.server.kafka.admin.Broker;
 import io.tidemark.server.kafka.admin.BrokerSettings;
 import io.tidemark.server.kafka.admin.ClusterMembership;
@@ -60,6 +64,7 @@ public final class KafkaServer implements AutoCloseable {
     private final NetworkThread connections;
     private final ThreadPoolExecutor workers;
     private final ThreadPoolExecutor appenders;
+    private final IntervalWriter writer;
     private final ScheduledExecutorService timer;
     private final EmbeddedGroupCoordinator groups;
     private final List<Thread> threads;
@@ -76,10 +81,11 @@ public final class KafkaServer implements AutoCloseable {
         this.servers = servers;
         this.workers = new WorkerPool(MAX_WORKERS, task -> daemon(task, "kafka-worker"));
         this.appenders = new WorkerPool(MAX_APPENDS, task -> daemon(task, "kafka-append"));
+        this.writer = tidemark.newIntervalWriter(Scheduler.on(appenders));
         this.timer = Executors.newSingleThreadScheduledExecutor(task -> daemon(task, "kafka-timer"));
         this.groups = new EmbeddedGroupCoordinator(tidemark, servers, settings, workers, timer, offsetMemory);
         RequestHandlerRegistry served = new RequestHandlerRegistryFactory(tidemark, servers, settings, groups, workers)
-                .served(timer, appenders, Clock.systemUTC());
+                .served(timer, writer, Clock.systemUTC());
         this.connections = new NetworkThread(served, limits, LISTENER, PlaintextChannels.create(LISTENER, limits));
         this.threads = List.of(daemon(connections, "kafka-network"), daemon(this::accept, "kafka-accept"));
     }
@@ -169,7 +175,24 @@ public final class KafkaServer implements AutoCloseable {
         return all;
     }
 
-    /** Closes the port and all connections. Then gives in-flight requests some seconds to finish their appends. */
+    /** Returns how many Produce requests did not wait for the commit interval, because their client was prompt. */
+    public long promptRequests() {
+        return writer.promptRequests();
+    }
+
+    public void addMetricsTo(PrometheusRegistry registry) {
+        CounterWithCallback.builder()
+                .name("tidemark_produce_prompt_requests_total")
+                .help("Produce requests that did not wait for the commit interval, because their client waits for each"
+                        + " answer. Each costs a write of its own")
+                .callback(counter -> counter.call((double) promptRequests()))
+                .register(registry);
+    }
+
+    /**
+     * Closes the port, flushes the requests that wait for the commit interval, and closes all connections. Then gives
+     * in-flight requests some seconds to finish.
+     */
     @Override
     public void close() {
         try {
@@ -177,16 +200,18 @@ public final class KafkaServer implements AutoCloseable {
         } catch (IOException e) {
             LOG.warn("cannot close the Kafka port", e);
         }
+        flush();
         connections.close();
         groups.close();
         servers.close();
         timer.shutdownNow();
         workers.shutdown();
-        appenders.shutdown();
         try {
             for (Thread thread : threads) {
                 thread.join(MAX_STOP.toMillis());
             }
+            flush();
+            appenders.shutdown();
             if (!appenders.awaitTermination(MAX_STOP.toMillis(), TimeUnit.MILLISECONDS)
                     || !workers.awaitTermination(MAX_STOP.toMillis(), TimeUnit.MILLISECONDS)) {
                 LOG.warn("shutdown timed out while waiting for Kafka requests");
@@ -194,5 +219,11 @@ public final class KafkaServer implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    private void flush() {
+        writer.stopWaiting()
+                .completeOnTimeout(false, MAX_STOP.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
     }
 }

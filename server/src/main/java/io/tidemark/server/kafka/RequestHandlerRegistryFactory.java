@@ -2,6 +2,7 @@ package io.tidemark.server.kafka;
 
 import io.tidemark.Tidemark;
 import io.tidemark.admin.TopicAdmin;
+import io.tidemark.produce.IntervalWriter;
 import io.tidemark.server.kafka.admin.AlterConfigsApi;
 import io.tidemark.server.kafka.admin.ApiVersionsApi;
 import io.tidemark.server.kafka.admin.BrokerSettings;
@@ -74,15 +75,15 @@ record RequestHandlerRegistryFactory(
      *
      * @param timer polls for records that other processes have appended, and wakes waiting fetches
      */
-    RequestHandlerRegistry served(ScheduledExecutorService timer, Executor appenders, Clock clock) {
+    RequestHandlerRegistry served(ScheduledExecutorService timer, IntervalWriter writer, Clock clock) {
         RequestHandlerRegistry served = new RequestHandlerRegistry(workers, servers::isHeartbeatOverdue);
         FetchApi fetch = new FetchApi(tidemark, workers, timer);
         served.add(ApiKeys.API_VERSIONS, ApiVersionsRequest.class, new ApiVersionsApi(served)::handle);
-        served.add(ApiKeys.PRODUCE, ProduceRequest.class, new ProduceApi(tidemark, appenders)::handle);
+        served.add(ApiKeys.PRODUCE, ProduceRequest.class, new ProduceApi(tidemark, writer)::handle);
         served.add(ApiKeys.FETCH, FetchRequest.class, fetch::handle);
         addRecords(served);
         addTopics(served);
-        addTransactions(served, clock);
+        addTransactions(served, writer, clock);
         new GroupRequestForwarder(groups, served, workers).addAll(tidemark);
         return served;
     }
@@ -133,15 +134,15 @@ record RequestHandlerRegistryFactory(
                         request.getErrorResponse(new SecurityDisabledException("This server has no ACLs.")));
     }
 
-    private void addTransactions(RequestHandlerRegistry served, Clock clock) {
+    private void addTransactions(RequestHandlerRegistry served, IntervalWriter writer, Clock clock) {
         served.addTransactional(
                 ApiKeys.INIT_PRODUCER_ID, InitProducerIdRequest.class, new InitProducerIdApi(tidemark)::answer);
         served.addTransactional(
                 ApiKeys.ADD_PARTITIONS_TO_TXN,
                 AddPartitionsToTxnRequest.class,
-                new AddPartitionsToTxnApi(tidemark)::answer);
+                new AddPartitionsToTxnApi(tidemark, writer)::answer);
         served.limit(ApiKeys.ADD_PARTITIONS_TO_TXN, AddPartitionsToTxnApi.MAX_VERSION);
-        served.addTransactional(ApiKeys.END_TXN, EndTxnRequest.class, new EndTxnApi(tidemark)::answer);
+        served.addTransactional(ApiKeys.END_TXN, EndTxnRequest.class, new EndTxnApi(tidemark, writer)::answer);
         served.addTransactional(
                 ApiKeys.ADD_OFFSETS_TO_TXN,
                 AddOffsetsToTxnRequest.class,

@@ -2,13 +2,12 @@ package io.tidemark.simulation.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.layout.BatchReference;
 import io.tidemark.layout.BatchReferenceWithOffset;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.TimeIndexEntry;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.record.StoredRecord;
+import io.tidemark.simulation.ReferencedBatches;
 import io.tidemark.simulation.TopicEnvironment;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -142,14 +141,9 @@ final class PartitionSimulationModel {
     }
 
     private void addBatch(BatchReferenceWithOffset batch) {
-        BatchReference.InObject reference = (BatchReference.InObject) batch.reference();
-        Bytes bytes = env.objects()
-                .get(reference.object().objectKey(), reference.position(), reference.sizeBytes())
-                .orElseThrow(() -> new AssertionError("no object of " + batch));
         batches.add(batch);
-        for (StoredRecord found :
-                StoredBatch.at(batch.baseOffset(), bytes).verified().records()) {
-            records.put(found.offset(), found);
+        for (StoredBatch stored : ReferencedBatches.read(env.objects(), batch)) {
+            stored.records().forEach(found -> records.put(found.offset(), found));
         }
         assertThat(records).as("offsets have no gap").hasSize((int) batch.lastOffset() + 1);
     }

@@ -7,11 +7,11 @@ import io.tidemark.layout.BatchReference;
 import io.tidemark.layout.BatchReferenceWithOffset;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.producer.ProducerAndTransactionNumber;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.ProducerIdAndSequence;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.record.TransactionResult;
+import io.tidemark.simulation.ReferencedBatches;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.simulation.run.ModelHistory;
 import io.tidemark.topic.PartitionId;
@@ -96,18 +96,17 @@ final class ExpectedPartitionRecords {
             takeMarker(batch.baseOffset(), marker);
             return;
         }
-        BatchReference.InObject reference = (BatchReference.InObject) batch.reference();
-        Bytes bytes = env.objects()
-                .get(reference.object().objectKey(), reference.position(), reference.sizeBytes())
-                .orElseThrow(() -> new AssertionError("no object of " + batch));
-        StoredBatch stored = StoredBatch.at(batch.baseOffset(), bytes).verified();
+        ReferencedBatches.read(env.objects(), batch).forEach(stored -> takeBatch(stored, head));
+    }
+
+    private void takeBatch(StoredBatch stored, PartitionHead head) {
         Optional<ProducerAndTransactionNumber> transaction = stored.producer()
                 .filter(idAndSequence -> stored.isTransactional())
                 .map(idAndSequence -> openOf(idAndSequence, head));
-        transaction.ifPresent(k -> takeInTransaction(k, batch.baseOffset()));
+        transaction.ifPresent(k -> takeInTransaction(k, stored.baseOffset()));
         List<StoredRecord> records = stored.records();
         records.forEach(found -> addRecord(found, stored.producer().isPresent()));
-        entries.add(new BatchOrMarker(batch.baseOffset(), batch.lastOffset(), transaction, records));
+        entries.add(new BatchOrMarker(stored.baseOffset(), stored.lastOffset(), transaction, records));
     }
 
     private static ProducerAndTransactionNumber openOf(ProducerIdAndSequence idAndSequence, PartitionHead head) {

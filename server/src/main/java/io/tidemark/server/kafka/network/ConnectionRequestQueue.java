@@ -20,10 +20,10 @@ import org.apache.kafka.common.network.Send;
 final class ConnectionRequestQueue {
     /**
      * Maximum number of unanswered requests per connection. At this limit, the server stops reading from the socket,
-     * and cannot notice a disconnect. Normal clients should never reach it: by default, the Java producer has at most 5
-     * unanswered requests.
+     * and cannot notice a disconnect. Normal clients should never reach it. The Java producer has at most 5
+     * unanswered requests. librdkafka sends a request for each partition, so hundreds can wait for one commit interval.
      */
-    static final int MAX_UNANSWERED = 32;
+    static final int MAX_UNANSWERED = 1_024;
 
     /**
      * A busy connection must transfer this many bytes, or a whole message, within {@link NetworkLimits#maxStall}.

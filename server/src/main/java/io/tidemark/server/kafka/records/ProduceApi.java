@@ -2,6 +2,7 @@ package io.tidemark.server.kafka.records;
 
 import io.tidemark.Tidemark;
 import io.tidemark.produce.BatchAppendResult;
+import io.tidemark.produce.IntervalWriter;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.KafkaError;
@@ -19,7 +20,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidRequiredAcksException;
@@ -42,11 +42,11 @@ public final class ProduceApi {
     private static final short VERSION_WITH_ABORTABLE = 11;
 
     private final TopicNameResolver topics;
-    private final ProduceQueue log;
+    private final IntervalWriter writer;
 
-    public ProduceApi(Tidemark tidemark, Executor workers) {
+    public ProduceApi(Tidemark tidemark, IntervalWriter writer) {
         this.topics = new TopicNameResolver(tidemark.topics());
-        this.log = new ProduceQueue(tidemark, workers, ProduceQueue.MAX_WAIT);
+        this.writer = writer;
     }
 
     public CompletableFuture<KafkaReply> handle(ProduceRequest request, ClientRequestContext source) {
@@ -54,7 +54,9 @@ public final class ProduceApi {
             throw new InvalidRequiredAcksException("acks is " + request.acks() + ", but must be -1, 0 or 1.");
         }
         List<ResultOrError<PartitionBatch>> checked = new ArrayList<>();
-        return log.produce(source.connectionId(), sizeBytes(request), () -> {
+        IntervalWriter.Sender sender = new IntervalWriter.Sender(
+                source.connectionId(), Optional.ofNullable(request.transactionalId()), request.acks() != ACKS_NONE);
+        return writer.produce(sender, () -> {
                     checked.addAll(check(request));
                     return toLog(request, checked, source);
                 })
@@ -69,16 +71,6 @@ public final class ProduceApi {
         boolean addsPartitions = ProduceRequest.isTransactionV2Requested(request.version());
         RequestDeadline deadline = transactionalId.isPresent() ? source.transactionDeadline() : RequestDeadline.NONE;
         return new io.tidemark.produce.ProduceRequest(transactionalId, batches, addsPartitions, deadline);
-    }
-
-    private static int sizeBytes(ProduceRequest request) {
-        int sizeBytes = 0;
-        for (TopicProduceData topic : request.data().topicData()) {
-            for (PartitionProduceData data : topic.partitionData()) {
-                sizeBytes += data.records() instanceof MemoryRecords records ? records.sizeInBytes() : 0;
-            }
-        }
-        return sizeBytes;
     }
 
     /** Returns the batch of each partition, or the reason why it cannot be appended. */

@@ -1,6 +1,7 @@
 package io.tidemark.server.kafka.transaction;
 
 import io.tidemark.Tidemark;
+import io.tidemark.produce.IntervalWriter;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.RequestDeadline;
@@ -29,9 +30,11 @@ public final class AddPartitionsToTxnApi {
     private static final int FIRST_VERSION_WITH_FENCED = 2;
 
     private final Tidemark tidemark;
+    private final IntervalWriter writer;
 
-    public AddPartitionsToTxnApi(Tidemark tidemark) {
+    public AddPartitionsToTxnApi(Tidemark tidemark, IntervalWriter writer) {
         this.tidemark = tidemark;
+        this.writer = writer;
     }
 
     public AbstractResponse answer(AddPartitionsToTxnRequest request, ClientRequestContext source) {
@@ -39,6 +42,7 @@ public final class AddPartitionsToTxnApi {
         List<org.apache.kafka.common.TopicPartition> partitions =
                 AddPartitionsToTxnRequest.getPartitions(asked.v3AndBelowTopics());
         List<ResultOrError<TopicPartition>> answers = add(asked, partitions, source.transactionDeadline());
+        writer.answered(asked.v3AndBelowTransactionalId());
         Map<org.apache.kafka.common.TopicPartition, Errors> errors = new HashMap<>();
         for (int i = 0; i < partitions.size(); i++) {
             errors.put(partitions.get(i), error(request, answers.get(i)));

@@ -1,6 +1,7 @@
 package io.tidemark.server.kafka.transaction;
 
 import io.tidemark.Tidemark;
+import io.tidemark.produce.IntervalWriter;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.transaction.EndTransactionRequest;
@@ -16,9 +17,11 @@ public final class EndTxnApi {
     private static final int FIRST_VERSION_WITH_EPOCH = 5;
 
     private final Tidemark tidemark;
+    private final IntervalWriter writer;
 
-    public EndTxnApi(Tidemark tidemark) {
+    public EndTxnApi(Tidemark tidemark, IntervalWriter writer) {
         this.tidemark = tidemark;
+        this.writer = writer;
     }
 
     public AbstractResponse answer(EndTxnRequest request, ClientRequestContext source) {
@@ -29,6 +32,7 @@ public final class EndTxnApi {
                 request.data().committed(),
                 request.version() >= FIRST_VERSION_WITH_EPOCH,
                 source.transactionDeadline()));
+        writer.answered(request.data().transactionalId());
         EndTxnResponseData response = new EndTxnResponseData();
         if (ended instanceof ResultOrError.Failure<EndTransactionResult> refused) {
             boolean knowsFenced = request.version() >= FIRST_VERSION_WITH_FENCED;

@@ -1,0 +1,269 @@
+package io.tidemark.produce;
+
+import io.tidemark.partition.ParallelTaskRunner;
+import io.tidemark.partition.PartitionHeadStore;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.topic.PartitionId;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Groups the batches of all requests of this process into flushes. A flush stores its batches in one object, and
+ * appends them with one head update for each partition. Thread-safe.
+ *
+ * <p>A batch waits until its partition is <i>due</i> and an upload is free. A flush takes the batches of a partition in
+ * arrival order. So a batch never waits for a predecessor that is still in the queue.
+ *
+ * <p>The queue has no thread and no clock. A thread that waits for its request runs the flush itself, which is all that
+ * a function needs. {@link IntervalWriter} adds the commit interval and the threads of a server.
+ */
+final class FlushQueue {
+    /** A flush takes at most this many bytes, or one larger batch. If so many bytes wait, they are flushed at once. */
+    static final int MAX_FLUSH_BYTES = 8 << 20;
+
+    /** The order of the partitions in an object. A merge reads neighbouring partitions with one request. */
+    private static final Comparator<PartitionId> OBJECT_ORDER =
+            Comparator.comparing((PartitionId id) -> id.topic().value()).thenComparingInt(PartitionId::partition);
+
+    private static final Logger LOG = LoggerFactory.getLogger(FlushQueue.class);
+
+    private final BatchAppendPipeline pipeline;
+    private final PartitionHeadStore heads;
+    private final int maxUploads;
+    private final RuntimeEnvironment environment;
+    private final ProducerBatchOrderEnforcer order = new ProducerBatchOrderEnforcer();
+
+    // All fields below are guarded by this.
+    private final Map<PartitionId, Deque<Entry>> waiting = new LinkedHashMap<>();
+    private final Set<PartitionId> due = new LinkedHashSet<>();
+    private final Deque<Caller> callers = new ArrayDeque<>();
+    private Optional<Executor> background = Optional.empty();
+    private long waitingBytes;
+    private int uploads;
+
+    /** Whether a thread was chosen for the next flush, but has not taken its batches yet. */
+    private boolean isStarting;
+
+    private record Entry(PendingBatch batch, QueuedRequest request) {}
+
+    /**
+     * A thread that waits for its request, and can run a flush.
+     *
+     * @param turn completes with true if the thread must run a flush, and with false if its request is finished
+     */
+    private record Caller(QueuedRequest request, CompletableFuture<Boolean> turn) {}
+
+    FlushQueue(BatchAppendPipeline pipeline, PartitionHeadStore heads, int maxUploads, RuntimeEnvironment environment) {
+        this.pipeline = pipeline;
+        this.heads = heads;
+        this.maxUploads = maxUploads;
+        this.environment = environment;
+    }
+
+    /**
+     * Queues the batches of a request. They join this queue and the queues of their producers under one lock, so both
+     * have the same order. Makes nothing due.
+     *
+     * @param source orders the batches without a producer id, such as a connection; empty if they need no order
+     */
+    synchronized void add(QueuedRequest request, Optional<Object> source) {
+        order.enter(request.batches(), source, heads.nextLogicalTime());
+        for (PendingBatch batch : request.batches()) {
+            waiting.computeIfAbsent(batch.partition(), id -> new ArrayDeque<>()).add(new Entry(batch, request));
+            waitingBytes += batch.sizeBytes();
+        }
+    }
+
+    /** Flushes the partitions of a queued request as soon as possible, and returns its results. */
+    List<ResultOrError<BatchAppendResult>> await(QueuedRequest request) {
+        while (awaitTurn(request)) {
+            flush();
+        }
+        await(request.results());
+        return request.resultsOrThrow();
+    }
+
+    /** Returns true when this thread must run a flush, and false if other threads have taken the request's batches. */
+    private boolean awaitTurn(QueuedRequest request) {
+        CompletableFuture<Boolean> turn = new CompletableFuture<>();
+        synchronized (this) {
+            if (!request.isWaiting()) {
+                return false;
+            }
+            request.batches().forEach(batch -> makeDue(batch.partition()));
+            if (reserveUpload()) {
+                return true;
+            }
+            callers.add(new Caller(request, turn));
+        }
+        CompletableFuture<?> unused = request.results().whenComplete((results, failure) -> turn.complete(false));
+        await(turn);
+        return turn.join();
+    }
+
+    private void await(CompletableFuture<?> future) {
+        if (!future.isDone()) {
+            environment.sleeper().await(future);
+        }
+    }
+
+    /** Sets the threads for flushes that no caller waits for. */
+    synchronized void runFlushesOn(Executor threads) {
+        background = Optional.of(threads);
+    }
+
+    synchronized void makeDue(PartitionId partition) {
+        if (waiting.containsKey(partition)) {
+            due.add(partition);
+        }
+    }
+
+    /** Makes all other partitions due. Returns whether any batch waits, also in a skipped partition. */
+    synchronized boolean makeAllDueExcept(Set<PartitionId> skipped) {
+        waiting.keySet().stream().filter(id -> !skipped.contains(id)).forEach(due::add);
+        return !waiting.isEmpty();
+    }
+
+    /** Runs a flush on this thread, if one is due and an upload is free. */
+    void flushIfDue() {
+        if (reserveUpload()) {
+            flush();
+        }
+    }
+
+    /** Starts a flush on another thread, if one is due and an upload is free. */
+    void startFlushIfDue() {
+        Optional<Caller> caller;
+        Optional<Executor> threads;
+        synchronized (this) {
+            threads = background;
+            if ((callers.isEmpty() && threads.isEmpty()) || !reserveUpload()) {
+                return;
+            }
+            caller = Optional.ofNullable(callers.poll());
+        }
+        if (caller.isPresent()) {
+            caller.get().turn().complete(true);
+            return;
+        }
+        try {
+            threads.orElseThrow().execute(this::flush);
+        } catch (RejectedExecutionException | OutOfMemoryError e) {
+            LOG.warn("no thread for a flush; its batches wait for the next one, reason={}", e.toString());
+            synchronized (this) {
+                isStarting = false;
+                uploads--;
+            }
+            if (hasCallers()) {
+                startFlushIfDue();
+            }
+        }
+    }
+
+    private synchronized boolean hasCallers() {
+        return !callers.isEmpty();
+    }
+
+    /** If this returns true, some thread must call {@link #flush}. */
+    private synchronized boolean reserveUpload() {
+        if (isStarting || uploads == maxUploads || (due.isEmpty() && waitingBytes < MAX_FLUSH_BYTES)) {
+            return false;
+        }
+        isStarting = true;
+        uploads++;
+        return true;
+    }
+
+    private void flush() {
+        List<List<Entry>> partitions = take();
+        try {
+            store(partitions);
+        } catch (RuntimeException | Error e) {
+            partitions.forEach(entries -> finish(entries, Optional.of(e)));
+            return;
+        }
+        ParallelTaskRunner.map(environment.executor(), partitions, entries -> {
+            finish(entries, commit(entries));
+            return true;
+        });
+    }
+
+    /** Removes the batches of the next flush from the queue. Returns them by partition, in the order of the object. */
+    private synchronized List<List<Entry>> take() {
+        Set<PartitionId> candidates = new LinkedHashSet<>(due);
+        if (waitingBytes >= MAX_FLUSH_BYTES) {
+            candidates.addAll(waiting.keySet());
+        }
+        Map<PartitionId, List<Entry>> taken = new TreeMap<>(OBJECT_ORDER);
+        long sizeBytes = 0;
+        for (PartitionId partition : candidates) {
+            Deque<Entry> entries =
+                    Optional.ofNullable(waiting.remove(partition)).orElseThrow();
+            boolean wasDue = due.remove(partition);
+            while (!entries.isEmpty()
+                    && (sizeBytes == 0 || sizeBytes + entries.getFirst().batch().sizeBytes() <= MAX_FLUSH_BYTES)) {
+                Entry next = entries.removeFirst();
+                next.request().batchTaken();
+                sizeBytes += next.batch().sizeBytes();
+                taken.computeIfAbsent(partition, id -> new ArrayList<>()).add(next);
+            }
+            if (!entries.isEmpty()) {
+                // The flush is full. The rest goes to the end, so that one busy partition cannot starve the others.
+                waiting.put(partition, entries);
+                if (wasDue) {
+                    due.add(partition);
+                }
+                break;
+            }
+        }
+        waitingBytes -= sizeBytes;
+        callers.removeIf(caller -> !caller.request().isWaiting());
+        isStarting = false;
+        return List.copyOf(taken.values());
+    }
+
+    private void store(List<List<Entry>> partitions) {
+        try {
+            startFlushIfDue();
+            pipeline.checkAndStore(
+                    partitions.stream().flatMap(List::stream).map(Entry::batch).toList());
+        } finally {
+            synchronized (this) {
+                uploads--;
+            }
+            startFlushIfDue();
+        }
+    }
+
+    /** Appends the batches of one partition. Returns what was thrown, which must reach the threads of the requests. */
+    private Optional<Throwable> commit(List<Entry> entries) {
+        try {
+            pipeline.commit(entries.stream().map(Entry::batch).toList());
+            return Optional.empty();
+        } catch (RuntimeException | Error e) {
+            return Optional.of(e);
+        }
+    }
+
+    private static void finish(List<Entry> entries, Optional<Throwable> thrown) {
+        for (Entry entry : entries) {
+            entry.batch().queuePosition().ifPresent(ProducerBatchOrderEnforcer.QueuePosition::leave);
+            entry.request().batchFinished(entry.batch().answer().isPresent() ? Optional.empty() : thrown);
+        }
+    }
+}

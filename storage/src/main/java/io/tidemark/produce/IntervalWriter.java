@@ -1,0 +1,254 @@
+package io.tidemark.produce;
+
+import io.tidemark.concurrent.LruCache;
+import io.tidemark.concurrent.Scheduler;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.topic.PartitionId;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Supplier;
+
+/**
+ * Appends the requests of Kafka connections, with one flush in each commit interval. An idle writer flushes at once.
+ * {@link ClientPace} chooses the clients that do not wait. A waiting request holds no thread. Thread-safe.
+ */
+public final class IntervalWriter {
+    /** Without an interval, a client's requests wait about this long for the others that it usually sends with them. */
+    static final Duration GATHER_TIME = Duration.ofMillis(3);
+
+    private static final int MAX_IDLE_CONNECTIONS = 2_000;
+
+    private final BatchProduceService append;
+    private final FlushQueue queue;
+    private final Timing timing;
+    private final Scheduler scheduler;
+    private final Clock clock;
+    private final TransactionPace transactions = new TransactionPace();
+
+    // All fields below, and the state of the connections, are guarded by this.
+    private final Map<String, Connection> busy = new HashMap<>();
+    private final LruCache<String, Connection> idle = new LruCache<>(MAX_IDLE_CONNECTIONS);
+    private final Set<Received> unanswered = new HashSet<>();
+
+    /** The next regular flush skips these partitions. It would split the requests that a bulk producer sends at once. */
+    private final Set<PartitionId> flushedEarly = new HashSet<>();
+
+    private boolean isIntervalRunning;
+    private boolean isStopping;
+    private long exemptRequests;
+
+    /**
+     * @param interval the time between two regular flushes; zero if requests do not wait for other clients
+     * @param promptWindow a client that sends again within this time after an answer has waited for that answer
+     */
+    public record Timing(Duration interval, Duration promptWindow) {}
+
+    /**
+     * The sender of a request.
+     *
+     * @param wantsAnswer false for {@code acks=0}
+     */
+    public record Sender(String connectionId, Optional<String> transactionalId, boolean wantsAnswer) {}
+
+    private record Received(
+            Sender sender,
+            ClientPace.Arrival arrival,
+            Supplier<ProduceRequest> request,
+            CompletableFuture<List<ResultOrError<BatchAppendResult>>> answer) {}
+
+    private static final class Connection {
+        private final ClientPace pace = new ClientPace();
+        private final List<Received> unread = new ArrayList<>();
+
+        /** Whether a thread validates and queues the requests. Only one does, so they keep their order. */
+        private boolean hasReader;
+    }
+
+    public IntervalWriter(BatchProduceService append, Timing timing, Scheduler scheduler, Clock clock) {
+        this.append = append;
+        this.queue = append.queue();
+        this.timing = timing;
+        this.scheduler = scheduler;
+        this.clock = clock;
+        queue.runFlushesOn(scheduler);
+    }
+
+    /**
+     * Appends the batches of a request. Does not block. Call this in the order in which the requests have arrived.
+     *
+     * @param request builds the request. It runs on another thread, so it may read from the stores.
+     * @return one result for each batch, in the order of the request
+     */
+    public CompletableFuture<List<ResultOrError<BatchAppendResult>>> produce(
+            Sender sender, Supplier<ProduceRequest> request) {
+        CompletableFuture<List<ResultOrError<BatchAppendResult>>> answer = new CompletableFuture<>();
+        Connection connection;
+        synchronized (this) {
+            connection = busy.computeIfAbsent(sender.connectionId(), id -> idle.getOrPut(id, Connection::new));
+            Received received = new Received(sender, arrived(connection, sender), request, answer);
+            connection.unread.add(received);
+            unanswered.add(received);
+            if (connection.hasReader) {
+                return answer;
+            }
+            connection.hasReader = true;
+        }
+        try {
+            scheduler.execute(() -> read(connection));
+        } catch (RejectedExecutionException | OutOfMemoryError e) {
+            for (List<Received> lost = takeUnread(connection); !lost.isEmpty(); lost = takeUnread(connection)) {
+                lost.forEach(received -> fail(connection, received, e));
+            }
+        }
+        return answer;
+    }
+
+    private ClientPace.Arrival arrived(Connection connection, Sender sender) {
+        Optional<Instant> otherAnswer = sender.transactionalId().flatMap(transactions::lastAnswer);
+        ClientPace.Arrival arrival =
+                connection.pace.arrived(clock.instant(), sender.wantsAnswer(), otherAnswer, timing.promptWindow());
+        if (arrival.isExempt() && hasInterval()) {
+            exemptRequests++;
+        }
+        sender.transactionalId().ifPresent(id -> transactions.produced(id, arrival.isExempt()));
+        return arrival;
+    }
+
+    private boolean hasInterval() {
+        return !timing.interval().isZero();
+    }
+
+    /** Queues the requests of a connection. Then runs their flush, if it is due, which saves a change of threads. */
+    private void read(Connection connection) {
+        List<Received> next = takeUnread(connection);
+        while (!next.isEmpty()) {
+            TransactionBinder binder = append.newTransactionBinder();
+            next.forEach(received -> enqueue(connection, received, binder));
+            next = takeUnread(connection);
+            if (!next.isEmpty()) {
+                queue.startFlushIfDue();
+            }
+        }
+        queue.flushIfDue();
+    }
+
+    /** Returns the requests that are not queued yet. If there are none, the calling thread stops being the reader. */
+    private synchronized List<Received> takeUnread(Connection connection) {
+        List<Received> taken = List.copyOf(connection.unread);
+        connection.unread.clear();
+        connection.hasReader = !taken.isEmpty();
+        return taken;
+    }
+
+    private void enqueue(Connection connection, Received received, TransactionBinder binder) {
+        QueuedRequest request;
+        boolean mayWait;
+        try {
+            request = new QueuedRequest(append.validate(received.request().get()));
+            mayWait = !hasInterval() || (!received.arrival().isExempt() && binder.bind(request.batches()));
+        } catch (RuntimeException | Error e) {
+            fail(connection, received, e);
+            return;
+        }
+        synchronized (this) {
+            queue.add(request, Optional.of(received.sender().connectionId()));
+            connection.pace.hold(request, received.arrival());
+            if (!mayWait || isStopping) {
+                connection.pace.release().forEach(queue::makeDue);
+            } else if (hasInterval() ? connection.pace.isBulk(request) : connection.pace.hasSentAll()) {
+                flushEarly(connection.pace.release());
+            } else if (!isIntervalRunning) {
+                beginFirstInterval();
+            }
+        }
+        CompletableFuture<?> unused = request.results().whenComplete((results, failure) -> {
+            if (failure == null) {
+                forget(connection, received);
+                received.answer().complete(results);
+            } else {
+                fail(connection, received, failure);
+            }
+        });
+    }
+
+    private void flushEarly(Set<PartitionId> partitions) {
+        partitions.forEach(queue::makeDue);
+        if (isIntervalRunning) {
+            flushedEarly.addAll(partitions);
+        }
+    }
+
+    private void beginFirstInterval() {
+        if (hasInterval()) {
+            queue.makeAllDueExcept(Set.of());
+        }
+        beginInterval();
+    }
+
+    private void beginInterval() {
+        isIntervalRunning = true;
+        scheduler.schedule(hasInterval() ? timing.interval() : GATHER_TIME, this::endInterval);
+    }
+
+    private void endInterval() {
+        synchronized (this) {
+            isIntervalRunning = false;
+            if (queue.makeAllDueExcept(flushedEarly) || !flushedEarly.isEmpty()) {
+                beginInterval();
+            }
+            flushedEarly.clear();
+        }
+        queue.flushIfDue();
+    }
+
+    private void fail(Connection connection, Received received, Throwable failure) {
+        forget(connection, received);
+        received.answer().completeExceptionally(failure);
+    }
+
+    private synchronized void forget(Connection connection, Received received) {
+        unanswered.remove(received);
+        connection.pace.answered(clock.instant());
+        if (connection.pace.isIdle()) {
+            busy.remove(received.sender().connectionId());
+            idle.put(received.sender().connectionId(), connection);
+        }
+    }
+
+    /** Notes that the server has answered a request of this transactional id. The next Produce may then be prompt. */
+    public void answered(String transactionalId) {
+        transactions.answered(transactionalId, clock.instant());
+    }
+
+    /** Returns how many requests did not wait for the interval, because their client waits for each answer. */
+    public synchronized long promptRequests() {
+        return exemptRequests;
+    }
+
+    /**
+     * Flushes all that waits, and lets no later request wait. For a server that stops.
+     *
+     * @return completes with true when all earlier requests are answered
+     */
+    public CompletableFuture<Boolean> stopWaiting() {
+        CompletableFuture<?> allAnswered;
+        synchronized (this) {
+            isStopping = true;
+            queue.makeAllDueExcept(Set.of());
+            allAnswered = CompletableFuture.allOf(
+                    unanswered.stream().map(Received::answer).toArray(CompletableFuture<?>[]::new));
+        }
+        queue.startFlushIfDue();
+        return allAnswered.handle((done, failure) -> true);
+    }
+}
