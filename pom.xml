@@ -140,8 +140,9 @@
       </dependency>
       <dependency>
         <groupId>io.tidemark</groupId>
-        <artifactId>tidemark-functions</artifactId>
+        <artifactId>tidemark-api</artifactId>
         <version>${project.version}</version>
+        <type>test-jar</type>
       </dependency>
       <dependency>
         <groupId>io.tidemark</groupId>

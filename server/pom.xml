@@ -10,7 +10,7 @@
 
   <artifactId>tidemark-server</artifactId>
   <name>Tidemark server</name>
-  <description>The long-running server: the functions behind HTTP, and Kafka's protocol.</description>
+  <description>The long-running server: the HTTP API, and Kafka's protocol.</description>
 
   <dependencies>
     <dependency>
@@ -24,16 +24,6 @@
     <dependency>
       <groupId>io.tidemark</groupId>
       <artifactId>tidemark-api</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.tidemark</groupId>
-      <artifactId>tidemark-functions</artifactId>
-      <exclusions>
-        <exclusion>
-          <groupId>io.quarkus</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.tidemark</groupId>
@@ -101,6 +91,17 @@
     <dependency>
       <groupId>com.fasterxml.jackson.dataformat</groupId>
       <artifactId>jackson-dataformat-yaml</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.networknt</groupId>
+      <artifactId>json-schema-validator</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.tidemark</groupId>
+      <artifactId>tidemark-api</artifactId>
+      <type>test-jar</type>
       <scope>test</scope>
     </dependency>
     <dependency>

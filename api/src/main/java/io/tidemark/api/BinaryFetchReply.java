@@ -3,8 +3,6 @@ package io.tidemark.api;
 import static java.util.stream.Collectors.joining;
 
 import io.tidemark.api.http.ApiReply;
-import io.tidemark.api.http.HttpError;
-import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.HttpLimits;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.FetchedBatches.AbortedRecords;
@@ -13,21 +11,20 @@ import io.tidemark.record.StoredBatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Creates the binary response to a fetch request. The body contains record batches, and the headers contain offsets and
  * aborted transactions.
  */
-public final class BinaryFetchReply {
+final class BinaryFetchReply {
     private BinaryFetchReply() {}
 
     /**
      * Returns a response with as many fetched batches as Lambda's size limit allows. A header contains the offset at
-     * which the client must continue to read.
-     *
-     * @throws HttpErrorException 413 if not even the first batch fits
+     * which the client must continue to read. Absent if not even the first batch fits.
      */
-    public static ApiReply of(FetchedBatches fetched) {
+    static Optional<ApiReply> of(FetchedBatches fetched) {
         List<Bytes> batches = new ArrayList<>();
         long sizeBytes = 0;
         long nextOffset = fetched.nextOffset();
@@ -41,13 +38,9 @@ public final class BinaryFetchReply {
             batches.add(batch.bytesWithOffset());
         }
         if (batches.isEmpty() && !fetched.batches().isEmpty()) {
-            throw new HttpErrorException(new HttpError(
-                    41300,
-                    "The batch at offset " + nextOffset + " is too large for one answer, or it overlaps more than "
-                            + HttpLimits.MAX_ABORTED_TRANSACTIONS + " aborted transactions. Read it with Accept:"
-                            + " application/json."));
+            return Optional.empty();
         }
-        return ApiReply.binary(Bytes.concat(batches)).with(headers(fetched, nextOffset));
+        return Optional.of(ApiReply.binary(Bytes.concat(batches)).with(headers(fetched, nextOffset)));
     }
 
     private static Map<String, String> headers(FetchedBatches fetched, long nextOffset) {

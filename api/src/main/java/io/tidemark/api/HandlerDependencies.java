@@ -4,11 +4,8 @@ import io.tidemark.Tidemark;
 import io.tidemark.api.delivery.SubscriberInvocationConfig;
 import io.tidemark.api.http.ApiRequest;
 import io.tidemark.api.http.HttpErrorConverter;
-import io.tidemark.api.http.HttpEventDispatcher;
-import io.tidemark.api.http.RouteHandler;
 import io.tidemark.api.invocation.InvocationObserver;
 import io.tidemark.api.invocation.InvocationRunner;
-import io.tidemark.api.route.HttpLambdaFunction;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.log.ListOffsetsRequest;
 import io.tidemark.log.OffsetLookupResult;
@@ -17,7 +14,6 @@ import io.tidemark.topic.TopicPartition;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -75,17 +71,13 @@ public record HandlerDependencies(
         return new HandlerDependencies(tidemark, clusterId, clock, invocations, maintenanceMargin, access);
     }
 
-    public HttpEventDispatcher dispatcher(HttpLambdaFunction function, Map<String, RouteHandler> operations) {
-        return new HttpEventDispatcher(function, clusterId, invocations, operations);
-    }
-
     /**
      * Looks up an offset in one partition, like Kafka's ListOffsets.
      *
      * @param target epoch milliseconds, or a special ListOffsets timestamp such as -1 (latest)
      * @throws io.tidemark.api.http.HttpErrorException if the partition does not exist
      */
-    public OffsetLookupResult lookUp(
+    OffsetLookupResult lookUp(
             TopicPartition partition, long target, IsolationLevel isolation, boolean includeTimestamps) {
         ListOffsetsRequest.OffsetQuery entry = new ListOffsetsRequest.OffsetQuery(partition, target, Optional.empty());
         return HttpErrorConverter.valueOf(
@@ -98,7 +90,7 @@ public record HandlerDependencies(
      *
      * @throws io.tidemark.api.http.HttpErrorException if the topic does not exist
      */
-    public Topic topic(ApiRequest request) {
+    Topic topic(ApiRequest request) {
         return HttpErrorConverter.valueOf(tidemark.topics().describe(request.topic()));
     }
 }

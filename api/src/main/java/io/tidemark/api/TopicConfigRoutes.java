@@ -15,18 +15,18 @@ import java.util.List;
 import java.util.Map;
 
 /** HTTP operations that read and change the configs of a topic. */
-public final class TopicConfigRoutes {
+final class TopicConfigRoutes {
     private static final String NAME = "name";
 
     private final HandlerDependencies service;
     private final TopicReplyJson resources;
 
-    public TopicConfigRoutes(HandlerDependencies service) {
+    TopicConfigRoutes(HandlerDependencies service) {
         this.service = service;
         this.resources = new TopicReplyJson(service.clusterId());
     }
 
-    public Map<String, RouteHandler> byId() {
+    Map<String, RouteHandler> byId() {
         return Map.of(
                 "listTopicConfigs", this::list,
                 "getTopicConfig", this::get,

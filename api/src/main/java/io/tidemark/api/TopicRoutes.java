@@ -8,8 +8,10 @@ import io.tidemark.api.http.HttpError;
 import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.RouteHandler;
+import io.tidemark.api.json.DeleteRecordsJson;
 import io.tidemark.api.json.TopicReplyJson;
 import io.tidemark.api.json.TopicRequestJson;
+import io.tidemark.log.DeleteRecordsRequest;
 import io.tidemark.log.PartitionOffsetsAndSize;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.Topic;
@@ -21,18 +23,18 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /** HTTP operations for the cluster, its topics and their partitions. */
-public final class TopicRoutes {
+final class TopicRoutes {
     private static final int CREATED = 201;
 
     private final HandlerDependencies service;
     private final TopicReplyJson resources;
 
-    public TopicRoutes(HandlerDependencies service) {
+    TopicRoutes(HandlerDependencies service) {
         this.service = service;
         this.resources = new TopicReplyJson(service.clusterId());
     }
 
-    public Map<String, RouteHandler> byId() {
+    Map<String, RouteHandler> byId() {
         return Map.of(
                 "listClusters", this::listClusters,
                 "getCluster", this::getCluster,
@@ -42,7 +44,8 @@ public final class TopicRoutes {
                 "updateTopic", this::updateTopic,
                 "deleteTopic", this::deleteTopic,
                 "listPartitions", this::listPartitions,
-                "getPartition", this::getPartition);
+                "getPartition", this::getPartition,
+                "deleteRecords", this::deleteRecords);
     }
 
     private ApiReply listClusters(ApiRequest request) {
@@ -107,6 +110,13 @@ public final class TopicRoutes {
         }
         PartitionOffsetsAndSize status = status(List.of(request.partition())).get(0);
         return ApiReply.json(200, resources.partition(topic, partition, status));
+    }
+
+    private ApiReply deleteRecords(ApiRequest request) {
+        DeleteRecordsRequest deletion = DeleteRecordsJson.read(request.topic(), request.text());
+        List<ResultOrError<Long>> answers = service.tidemark().deleteRecords(deletion);
+        request.invocation().addErrors(answers);
+        return ApiReply.json(200, DeleteRecordsJson.toJson(deletion, answers));
     }
 
     private List<PartitionOffsetsAndSize> status(List<TopicPartition> partitions) {

@@ -1,6 +1,7 @@
 package io.tidemark.functions;
 
 import io.tidemark.api.HandlerDependencies;
+import io.tidemark.api.background.MaintenanceJob;
 import io.tidemark.api.delivery.DeliverySettings;
 import io.tidemark.api.route.HttpLambdaFunction;
 import io.tidemark.functions.invocation.MetricLogLine;
@@ -66,7 +67,7 @@ record FunctionSettings(
     /** Names of all handlers. The environment variable QUARKUS_LAMBDA_HANDLER must contain one of them. */
     private static final List<String> HANDLERS = Stream.concat(
                     Arrays.stream(HttpLambdaFunction.values()).map(HttpLambdaFunction::handlerName),
-                    Stream.concat(Stream.of(MaintenanceHandler.NAME), DELIVERY_HANDLERS.stream()))
+                    Stream.concat(Stream.of(MaintenanceJob.NAME), DELIVERY_HANDLERS.stream()))
             .toList();
 
     private static final String AWS = "aws";

@@ -1,122 +1,15 @@
 package io.tidemark.functions;
 
-import com.amazonaws.services.lambda.runtime.Context;
-import com.amazonaws.services.lambda.runtime.RequestHandler;
-import com.amazonaws.services.lambda.runtime.events.APIGatewayV2HTTPEvent;
-import com.amazonaws.services.lambda.runtime.events.APIGatewayV2HTTPResponse;
 import io.tidemark.api.HandlerDependencies;
-import io.tidemark.api.http.ApiReply;
-import io.tidemark.api.http.ApiRequest;
-import io.tidemark.api.http.HttpErrorException;
-import io.tidemark.api.http.HttpEventDispatcher;
-import io.tidemark.api.http.QueryParameters;
-import io.tidemark.api.json.ListOffsetsJson;
-import io.tidemark.api.json.PartitionOffsetsJson;
-import io.tidemark.api.json.TimestampParser;
 import io.tidemark.api.route.HttpLambdaFunction;
-import io.tidemark.log.IsolationLevel;
-import io.tidemark.log.OffsetLookupResult;
-import io.tidemark.record.ResultOrError;
-import io.tidemark.topic.TopicPartition;
 import jakarta.inject.Inject;
 import jakarta.inject.Named;
-import java.util.List;
-import java.util.Map;
 
-/** Lambda handler that looks up offsets: earliest, latest, or by timestamp. */
+/** Lambda handler that looks up offsets. */
 @Named("lookup")
-public final class OffsetLookupHandler implements RequestHandler<APIGatewayV2HTTPEvent, APIGatewayV2HTTPResponse> {
-    static final long LATEST = -1;
-    static final long EARLIEST = -2;
-    private static final String BOTH = "earliest_and_latest";
-    private static final String AT_TIMESTAMP = "timestamp";
-
-    /**
-     * Maps each allowed value of the query parameter {@code offset_type} to its special timestamp in Kafka's
-     * ListOffsets request. "earliest_and_latest" and "timestamp" have no special timestamp, so their 0 is never used.
-     */
-    private static final Map<String, Long> TYPES = Map.of(
-            BOTH,
-            0L,
-            AT_TIMESTAMP,
-            0L,
-            "latest",
-            LATEST,
-            "earliest",
-            EARLIEST,
-            "max_timestamp",
-            -3L,
-            "earliest_local",
-            -4L,
-            "latest_tiered",
-            -5L,
-            "earliest_pending_upload",
-            -6L);
-
-    private static final Map<String, Boolean> FLAGS = Map.of("true", true, "false", false);
-
-    private final HandlerDependencies service;
-    private final HttpEventDispatcher dispatcher;
-
+public final class OffsetLookupHandler extends HttpEventHandler {
     @Inject
     public OffsetLookupHandler(HandlerDependencies service) {
-        this.service = service;
-        this.dispatcher = service.dispatcher(
-                HttpLambdaFunction.LOOKUP,
-                Map.of("getPartitionOffset", this::partitionOffset, "listOffsets", this::listOffsets));
-    }
-
-    @Override
-    public APIGatewayV2HTTPResponse handleRequest(APIGatewayV2HTTPEvent event, Context context) {
-        return dispatcher.answer(event, context);
-    }
-
-    private ApiReply partitionOffset(ApiRequest request) {
-        TopicPartition partition = request.partition();
-        QueryParameters query = request.query();
-        IsolationLevel isolation = query.choice("isolation_level", ListOffsetsJson.ISOLATION_LEVELS)
-                .orElse(IsolationLevel.READ_UNCOMMITTED);
-        boolean includeTimestamps = query.choice("include_timestamps", FLAGS).orElse(false);
-        long target = target(query);
-        if (query.required("offset_type").equals(BOTH)) {
-            return both(partition, isolation);
-        }
-        OffsetLookupResult listed = service.lookUp(partition, target, isolation, includeTimestamps);
-        return ApiReply.json(200, PartitionOffsetsJson.partitionOffset(partition, listed));
-    }
-
-    /** Returns the earliest and the latest offset of a partition, in the JSON format of Confluent's REST v3. */
-    private ApiReply both(TopicPartition partition, IsolationLevel isolation) {
-        OffsetLookupResult earliest = service.lookUp(partition, EARLIEST, isolation, false);
-        OffsetLookupResult latest = service.lookUp(partition, LATEST, isolation, false);
-        return ApiReply.json(
-                200, PartitionOffsetsJson.earliestAndLatest(service.clusterId(), partition, earliest, latest));
-    }
-
-    private ApiReply listOffsets(ApiRequest request) {
-        ListOffsetsJson body = ListOffsetsJson.read(request.text());
-        List<ResultOrError<OffsetLookupResult>> answers = service.tidemark().listSeveralOffsets(body.toRequest());
-        request.invocation().addErrors(answers);
-        return ApiReply.json(200, body.toJson(answers));
-    }
-
-    /**
-     * Converts the query to the timestamp field of Kafka's ListOffsets request. For example, {@code offset_type=latest}
-     * gives -1, and {@code offset_type=timestamp} gives the value of the parameter {@code timestamp}.
-     */
-    private static long target(QueryParameters query) {
-        long number = query.requiredChoice("offset_type", TYPES);
-        String type = query.required("offset_type");
-        boolean atTimestamp = type.equals(AT_TIMESTAMP);
-        if (atTimestamp != query.text("timestamp").isPresent()) {
-            throw HttpErrorException.badRequest(
-                    atTimestamp
-                            ? "The query parameter timestamp is missing: " + TimestampParser.EXPECTED + "."
-                            : "The query parameter timestamp is only allowed with offset_type=timestamp.");
-        }
-        if (!atTimestamp) {
-            return number;
-        }
-        return TimestampParser.required(query, "timestamp");
+        super(HttpLambdaFunction.LOOKUP, service);
     }
 }

@@ -1,9 +1,5 @@
 /**
- * Lambda handlers. Each handler decodes the request, makes one call to the log, and encodes the response. The rules of
- * the log and the stored formats are in the module {@code storage}.
- *
- * <p>To read the code, begin with the package {@code route} (all HTTP routes). Then read {@code http} (requests,
- * responses and errors), {@code json} (bodies), and the handlers in this package.
+ * The Lambda host: its handlers, their settings, and SnapStart. A handler passes its event to the module {@code api}.
  */
 @NullMarked
 package io.tidemark.functions;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tidemark.Tidemark;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.api.HandlerDependencies;
+import io.tidemark.api.background.MaintenanceFailedException;
 import io.tidemark.produce.ProduceRecordsRequest;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;

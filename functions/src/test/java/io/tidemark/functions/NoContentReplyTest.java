@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.tidemark.Tidemark;
 import io.tidemark.api.HandlerDependencies;
 import io.tidemark.api.ProductionRuntimeEnvironment;
+import io.tidemark.api.suite.OpenApiChecker;
 import io.tidemark.store.embedded.EmbeddedStore;
 import java.time.Clock;
 import java.time.Duration;
@@ -56,8 +57,7 @@ class NoContentReplyTest {
     /** Sends a request to the admin Lambda handler. Returns the response as the JSON that API Gateway would get. */
     private JsonNode send(String method, String path, String body) {
         APIGatewayV2HTTPResponse response = admin.handleRequest(
-                InMemoryApiClient.event(method, path, JSON, body, false),
-                FixedLambdaContext.with(Duration.ofSeconds(25)));
+                LambdaApiHost.event(method, path, JSON, body, false), FixedLambdaContext.with(Duration.ofSeconds(25)));
         return new ObjectMapper().valueToTree(response);
     }
 

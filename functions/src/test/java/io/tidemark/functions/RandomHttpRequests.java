@@ -3,7 +3,8 @@ package io.tidemark.functions;
 import io.tidemark.api.http.HttpLimits;
 import io.tidemark.api.route.Route;
 import io.tidemark.api.route.RouteTable;
-import io.tidemark.functions.InMemoryApiClient.HttpAnswer;
+import io.tidemark.api.suite.InMemoryApiClient;
+import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.CompressionCodec;
@@ -97,7 +98,7 @@ final class RandomHttpRequests {
     }
 
     GeneratedRequest next() {
-        Route route = pick(RouteTable.ALL);
+        Route route = pick(RouteTable.ON_LAMBDA);
         String method = chance(40) ? pick(METHODS) : route.method();
         boolean octets = route.operationId().equals("produceBatch");
         String target = damage(path(route) + query(route), 12);

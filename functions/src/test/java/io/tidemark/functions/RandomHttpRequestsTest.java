@@ -2,7 +2,8 @@ package io.tidemark.functions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.functions.InMemoryApiClient.HttpAnswer;
+import io.tidemark.api.suite.InMemoryApiClient;
+import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
 import io.tidemark.store.SeededTestRunner;
 import java.util.Map;
 import java.util.Random;

@@ -8,6 +8,7 @@ import io.tidemark.Tidemark;
 import io.tidemark.api.HandlerDependencies;
 import io.tidemark.api.ProductionRuntimeEnvironment;
 import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.functions.invocation.LambdaCalls;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.InterceptedItemStore;
@@ -113,13 +114,16 @@ class SnapStartHooksTest {
 
     private static boolean isCold(HandlerDependencies service) {
         return service.invocations()
-                .run("fetch", FixedLambdaContext.with(Duration.ofSeconds(25)), call -> call.coldStart());
+                .run(
+                        "fetch",
+                        LambdaCalls.of(FixedLambdaContext.with(Duration.ofSeconds(25))),
+                        call -> call.coldStart());
     }
 
     private static long producerId(HandlerDependencies service) {
         APIGatewayV2HTTPResponse response = new TransactionsHandler(service)
                 .handleRequest(
-                        InMemoryApiClient.event(
+                        LambdaApiHost.event(
                                 "POST",
                                 "/v3/clusters/test/producers",
                                 Map.of("content-type", "application/json"),

@@ -2,23 +2,24 @@ package io.tidemark.server;
 
 import io.tidemark.Tidemark;
 import io.tidemark.TidemarkSettings;
+import io.tidemark.api.HandlerDependencies;
 import io.tidemark.api.ProductionRuntimeEnvironment;
+import io.tidemark.api.background.DeliveryTriggerJob;
+import io.tidemark.api.background.Job;
+import io.tidemark.api.background.MaintenanceJob;
 import io.tidemark.cli.Main;
 import io.tidemark.server.groups.GroupHttpApiAndLagMetric;
 import io.tidemark.server.http.HttpListener;
 import io.tidemark.server.http.HttpRequestDispatcher;
-import io.tidemark.server.http.LargeRequestConcurrencyLimiter;
 import io.tidemark.server.kafka.KafkaServer;
 import io.tidemark.server.kafka.admin.BrokerSettings;
-import io.tidemark.server.lambda.LambdaInvokeApi;
-import io.tidemark.server.lambda.LocalApiGateway;
-import io.tidemark.server.lambda.ScheduledFunctionInvoker;
 import io.tidemark.store.RuntimeEnvironment;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -28,15 +29,14 @@ import org.slf4j.LoggerFactory;
 
 /** The server of {@code tidemark local}: it serves the HTTP API and Kafka clients. */
 public final class LocalServer implements AutoCloseable {
+    static final String CLUSTER_ID = "local";
+
     private static final int USUAL_KAFKA_PORT = 9092;
 
     /** How long the server waits for running requests before it stops. */
     private static final Duration GRACE = Duration.ofSeconds(10);
 
     private static final Duration STORE_CALL_GRACE = Duration.ofSeconds(2);
-
-    /** Maximum number of concurrent requests with large bodies. The start script sizes the heap for this limit. */
-    private static final int MAX_LARGE_CALLS = 8;
 
     /**
      * Size of the cache for the newest batches. Consumers at the end of a partition get their records from this cache,
@@ -88,47 +88,39 @@ public final class LocalServer implements AutoCloseable {
 
     private static LocalServer start(ItemAndObjectStores stores, RuntimeEnvironment system, ServerOptions options)
             throws StartupException {
-        LargeRequestConcurrencyLimiter largeCalls = new LargeRequestConcurrencyLimiter(MAX_LARGE_CALLS);
-        RuntimeEnvironment environment = new RuntimeEnvironment(
-                system.clock(),
-                system.random(),
-                largeCalls.releasingPermitDuringSleep(system.sleeper()),
-                system.executor());
         BrokerSettings settings = options.brokerSettings();
         LocalSubscriptionDelivery delivery = new LocalSubscriptionDelivery(options.location());
         Tidemark tidemark = new Tidemark(
                 stores.objects(),
                 delivery.watched(stores.items()),
-                environment,
+                system,
                 new TidemarkSettings(
                                 options.maintenanceSettings(),
                                 settings.maxTransactionTimeout(),
                                 CACHE_BYTES,
                                 /* sealsInBackground= */ true)
                         .withCommitInterval(options.commitIntervalOrDefault()));
-        LocalFunctions functions = LocalFunctions.create(tidemark, system.clock(), delivery.access());
-        LambdaInvokeApi invoke = new LambdaInvokeApi(functions.all(), system.clock(), system.random());
-        LocalApiGateway gateway = new LocalApiGateway(functions, system.clock(), system.random());
-        HttpRequestDispatcher dispatcher = new HttpRequestDispatcher(largeCalls, invoke, gateway);
+        HandlerDependencies service =
+                new HandlerDependencies(tidemark, CLUSTER_ID, system.clock()).with(delivery.access());
+        Job maintain = new MaintenanceJob(service);
+        Job wake = new DeliveryTriggerJob(service);
+        HttpRequestDispatcher dispatcher = new HttpRequestDispatcher(service, List.of(maintain, wake));
         HttpListener listener =
                 open("--port", options.port(), port -> HttpListener.open(port, options.access(), dispatcher));
         try {
             KafkaServer kafka = openKafkaPort(
                     options,
                     port -> KafkaServer.start(
-                            new InetSocketAddress(options.access().host(), port),
-                            tidemark,
-                            LocalFunctions.CLUSTER_ID,
-                            settings));
+                            new InetSocketAddress(options.access().host(), port), tidemark, CLUSTER_ID, settings));
             kafka.addMetricsTo(dispatcher.registry());
             ScheduledFunctionInvoker maintenance =
-                    new ScheduledFunctionInvoker(functions.maintenance(), system, options.maintenanceInterval());
+                    new ScheduledFunctionInvoker(maintain, service.invocations(), options.maintenanceInterval());
             Optional<GroupHttpApiAndLagMetric> groups = settings.hasGroups()
                     ? Optional.of(new GroupHttpApiAndLagMetric(
-                            LocalFunctions.CLUSTER_ID, kafka.bootstrapServers(), system.clock(), dispatcher.registry()))
+                            CLUSTER_ID, kafka.bootstrapServers(), system.clock(), dispatcher.registry()))
                     : Optional.empty();
-            groups.ifPresent(endpoints -> dispatcher.setGroups(endpoints::answer));
-            delivery.start(tidemark.subscriptions(), functions.wake(), system);
+            groups.ifPresent(endpoints -> dispatcher.add(endpoints.handlers()));
+            delivery.start(tidemark.subscriptions(), wake, service.invocations());
             return new LocalServer(
                     stores, listener, kafka, new Background(groups, maintenance, delivery, system.executor()));
         } catch (StartupException e) {

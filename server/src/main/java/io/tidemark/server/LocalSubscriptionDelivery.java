@@ -1,14 +1,13 @@
 package io.tidemark.server;
 
+import io.tidemark.api.background.Job;
 import io.tidemark.api.delivery.HttpSubscriberInvoker;
 import io.tidemark.api.delivery.SubscriberInvocationConfig;
+import io.tidemark.api.invocation.InvocationRunner;
 import io.tidemark.delivery.SubscriberInvoker;
 import io.tidemark.delivery.SubscriptionService;
 import io.tidemark.record.RequestDeadline;
-import io.tidemark.server.lambda.LocalLambdaFunction;
-import io.tidemark.server.lambda.ScheduledFunctionInvoker;
 import io.tidemark.store.ItemStore;
-import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.subscription.HeadChangeNotifyingItemStore;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.SubscriptionAndPartition;
@@ -43,7 +42,7 @@ final class LocalSubscriptionDelivery implements AutoCloseable {
 
     private final boolean isActive;
     private final HttpSubscriberInvoker invoker =
-            new HttpSubscriberInvoker(LocalFunctions.CLUSTER_ID, SubscriberInvoker.CALL_TIMEOUT);
+            new HttpSubscriberInvoker(LocalServer.CLUSTER_ID, SubscriberInvoker.CALL_TIMEOUT);
     private final ExecutorService threads = Executors.newCachedThreadPool(task -> {
         Thread thread = new Thread(task, "tidemark-delivery");
         thread.setDaemon(true);
@@ -75,13 +74,13 @@ final class LocalSubscriptionDelivery implements AutoCloseable {
     /**
      * Starts to deliver records.
      *
-     * @param wake the Lambda handler that restarts deliveries, for example after a failure. This class invokes it every
+     * @param wake the job that restarts deliveries, for example after a failure. This class invokes it every
      *     minute, as a schedule does on AWS.
      */
-    void start(SubscriptionService all, LocalLambdaFunction<?, ?> wake, RuntimeEnvironment environment) {
+    void start(SubscriptionService all, Job wake, InvocationRunner invocations) {
         if (isActive) {
             subscriptions = Optional.of(all);
-            schedule = Optional.of(new ScheduledFunctionInvoker(wake, environment, Optional.of(SCHEDULE)));
+            schedule = Optional.of(new ScheduledFunctionInvoker(wake, invocations, Optional.of(SCHEDULE)));
             run(() -> all.wakeAll(this::deliver));
         }
     }

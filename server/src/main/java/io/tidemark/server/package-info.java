@@ -1,9 +1,6 @@
 /**
- * The local server: runs the Lambda functions behind an HTTP server, without AWS.
- *
- * <p>It replaces API Gateway and Lambda. The package {@code http} accepts requests and limits their number and size.
- * The package {@code lambda} converts each request to an API Gateway event, calls the function, and converts its
- * response. The functions do not know that they run locally.
+ * The long-running host: one process with an HTTP port, Kafka's port and schedules. The package {@code http} passes
+ * requests to the module {@code api}, and the package {@code kafka} speaks Kafka's protocol.
  */
 @NullMarked
 package io.tidemark.server;

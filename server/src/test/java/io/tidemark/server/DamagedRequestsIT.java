@@ -28,7 +28,7 @@ class DamagedRequestsIT {
     private static final int REQUESTS = SeededTestRunner.size(150, 400);
     private static final int PARALLEL = 10;
     private static final String HEAD = " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n";
-    private static final String PREFIX = "/v3/clusters/" + LocalFunctions.CLUSTER_ID;
+    private static final String PREFIX = "/v3/clusters/" + LocalServer.CLUSTER_ID;
     private static final String RECORD = "{\"value\":{\"type\":\"STRING\",\"data\":\"x\"}}";
 
     /** Valid requests. The tests send copies of them with random damage. */

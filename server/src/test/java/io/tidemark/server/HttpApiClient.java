@@ -23,7 +23,7 @@ final class HttpApiClient {
     private final String cluster;
 
     HttpApiClient(URI url) {
-        this.cluster = url + "/v3/clusters/" + LocalFunctions.CLUSTER_ID;
+        this.cluster = url + "/v3/clusters/" + LocalServer.CLUSTER_ID;
     }
 
     /** An HTTP response. */

@@ -15,6 +15,14 @@ public enum HeapShare {
     KAFKA_RESPONSES(12),
     /** Records in Fetch responses that are not sent yet. Most of them are outside the heap. */
     KAFKA_FETCHED_RECORDS(8),
+    /** The heads of open HTTP requests, small bodies, and their replies. */
+    HTTP_REQUESTS(32),
+    /** The first part of large HTTP bodies that wait for memory. */
+    HTTP_WAITING_UPLOADS(64),
+    /** Large HTTP bodies. */
+    HTTP_UPLOADS(24),
+    /** Replies to large HTTP requests that are not sent yet. */
+    HTTP_REPLIES(13),
     /** The committed offsets of all groups, which Kafka's coordinator keeps in memory. */
     COMMITTED_OFFSETS(6),
     /** Batches that were read for a fetch that is expected. */
@@ -36,6 +44,11 @@ public enum HeapShare {
 
     /** Returns the limit in this process. */
     public long bytes() {
-        return Runtime.getRuntime().maxMemory() / divisor;
+        return bytesOf(Runtime.getRuntime().maxMemory());
+    }
+
+    /** Returns the limit for a heap of this size. */
+    public long bytesOf(long heapBytes) {
+        return heapBytes / divisor;
     }
 }

@@ -1,22 +1,38 @@
 package io.tidemark.api.http;
 
-import com.amazonaws.services.lambda.runtime.events.APIGatewayV2HTTPResponse;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.api.route.MediaType;
 import io.tidemark.record.Bytes;
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * The response to an HTTP request.
  *
  * @param headers values by header name; the names are in lower case
+ * @param next present only on a server, if the request goes on. The next reply of an event stream has its next part.
+ *     Any other reply is replaced by the next one, and is sent only if the server cannot wait.
  */
-public record ApiReply(int status, Map<String, String> headers, MediaType type, Bytes body) {
+public record ApiReply(int status, Map<String, String> headers, Bytes body, Optional<Next> next) {
+    private static final String CONTENT_TYPE = "content-type";
+
+    /**
+     * A reply that can be made later. Nothing holds a thread until then.
+     *
+     * @param due completes when it is time for the reply. The host cancels it if the client has gone.
+     */
+    public record Next(CompletableFuture<?> due, Supplier<ApiReply> reply) {}
+
     public ApiReply {
         headers = Map.copyOf(headers);
+    }
+
+    public static ApiReply of(int status, String contentType, Bytes body) {
+        return new ApiReply(status, Map.of(CONTENT_TYPE, contentType), body, Optional.empty());
     }
 
     public static ApiReply json(int status, JsonNode body) {
@@ -24,48 +40,50 @@ public record ApiReply(int status, Map<String, String> headers, MediaType type, 
     }
 
     public static ApiReply json(int status, Bytes body) {
-        return new ApiReply(status, Map.of(), MediaType.JSON, body);
+        return of(status, MediaType.JSON.value(), body);
     }
 
     public static ApiReply binary(Bytes body) {
-        return new ApiReply(200, Map.of(), MediaType.OCTETS, body);
+        return of(200, MediaType.OCTETS.value(), body);
+    }
+
+    public static ApiReply empty(int status) {
+        return new ApiReply(status, Map.of(), Bytes.EMPTY, Optional.empty());
     }
 
     /** Returns a response with status 204 and an empty body. */
     public static ApiReply noContent() {
-        return new ApiReply(204, Map.of(), MediaType.JSON, Bytes.EMPTY);
+        return empty(204);
     }
 
     public ApiReply with(Map<String, String> more) {
         Map<String, String> all = new TreeMap<>(headers);
         all.putAll(more);
-        return new ApiReply(status, all, type, body);
+        return new ApiReply(status, all, body, next);
     }
 
-    /**
-     * Converts the response to API Gateway's payload format 2.0. A JSON body is sent as text, and a binary body as
-     * base64.
-     */
-    APIGatewayV2HTTPResponse toEvent() {
-        Map<String, String> all = new TreeMap<>(headers);
-        APIGatewayV2HTTPResponse event = new APIGatewayV2HTTPResponse();
-        event.setStatusCode(status);
-        if (status != 204) {
-            all.put("content-type", type.value());
+    public ApiReply followedBy(CompletableFuture<?> due, Supplier<ApiReply> reply) {
+        return new ApiReply(status, headers, body, Optional.of(new Next(due, reply)));
+    }
+
+    /** Applies a change to this reply and to all that follow it. */
+    public ApiReply mapAll(UnaryOperator<ApiReply> change) {
+        ApiReply changed = change.apply(this);
+        return next.map(later -> changed.followedBy(
+                        later.due(), () -> later.reply().get().mapAll(change)))
+                .orElse(changed);
+    }
+
+    public boolean is(MediaType type) {
+        return type.value().equals(headers.get(CONTENT_TYPE));
+    }
+
+    /** Returns whether the body fits into a Lambda response, after base64 encoding or JSON escaping. */
+    boolean fitsIntoLambdaResponse() {
+        if (is(MediaType.OCTETS)) {
+            return body.size() <= HttpLimits.MAX_BINARY_BYTES;
         }
-        byte[] bytes = body.toByteArray();
-        boolean binary = type == MediaType.OCTETS;
-        event.setIsBase64Encoded(binary);
-        // API Gateway does not accept null as body. A response without content has an empty string.
-        event.setBody(binary ? Base64.getEncoder().encodeToString(bytes) : new String(bytes, StandardCharsets.UTF_8));
-        event.setHeaders(all);
-        return event;
-    }
-
-    /** Returns the size of the body in the Lambda response, after base64 encoding or JSON escaping. */
-    long carriedBytes() {
-        return type == MediaType.OCTETS
-                ? (body.size() + 2L) / 3 * 4
-                : JsonStringSizeEstimator.sizeOf(body.toByteArray());
+        return body.size() <= HttpLimits.MAX_CARRIED_BYTES / JsonStringSizeEstimator.LONGEST_ESCAPE
+                || JsonStringSizeEstimator.sizeOf(body.toByteArray()) <= HttpLimits.MAX_CARRIED_BYTES;
     }
 }

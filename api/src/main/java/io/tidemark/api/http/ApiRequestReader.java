@@ -1,130 +1,64 @@
 package io.tidemark.api.http;
 
-import com.amazonaws.services.lambda.runtime.events.APIGatewayV2HTTPEvent;
 import io.tidemark.api.invocation.FunctionInvocation;
 import io.tidemark.api.invocation.InvocationMetric;
 import io.tidemark.api.route.MediaType;
-import io.tidemark.api.route.PathTemplate;
 import io.tidemark.api.route.Route;
-import io.tidemark.api.route.RouteTable;
-import io.tidemark.api.route.StrictUtf8Codec;
 import io.tidemark.record.Bytes;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
-import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.zip.GZIPInputStream;
 
-/** Reads an HTTP request from an API Gateway event (payload format 2.0) and finds its route. */
+/** Checks the query, the media types and the body of a request against its route. */
 final class ApiRequestReader {
-    /** The route key of an event for which API Gateway has found no route. */
-    private static final String DEFAULT_ROUTE = "$default";
-
     private ApiRequestReader() {}
 
-    record RoutedRequest(Route route, ApiRequest request) {}
-
     /**
-     * Reads the request and finds its route.
+     * Reads the request.
      *
-     * @throws HttpErrorException if the request is invalid; the status is 400, 404, 405, 406, 413 or 415
+     * @throws HttpErrorException if the request is invalid; the status is 400, 406, 413 or 415
      */
-    static RoutedRequest read(APIGatewayV2HTTPEvent event, FunctionInvocation invocation) {
-        String method = method(event);
-        List<String> segments = segments(event);
-        List<Route> atPath = RouteTable.at(segments);
-        if (atPath.isEmpty()) {
-            throw new HttpErrorException(new HttpError(40404, "There is nothing at this path."));
+    static ApiRequest read(
+            RequestHead head, RouteMatch.Found found, Supplier<Bytes> content, FunctionInvocation invocation) {
+        Route route = found.route();
+        Map<String, String> headers = head.headers();
+        if (route.is(Route.Trait.LENIENT)) {
+            QueryParameters none = QueryParameters.parse("", List.of());
+            return new ApiRequest(found.variables(), none, headers, content.get(), MediaType.JSON, invocation);
         }
-        Route route = atPath.stream()
-                .filter(candidate -> candidate.method().equals(method))
-                .findFirst()
-                .orElseThrow(() -> new HttpErrorException(methodNotAllowed(method, atPath)));
-        Map<String, String> path = route.path().match(segments).orElseThrow();
-        invocation.setSubject(new FunctionInvocation.Subject(
-                route.operationId(), shortened(path, "topic_name"), shortened(path, "partition_id")));
-        Map<String, String> headers = headers(event);
-        Bytes body = body(event, route, headers);
+        Bytes body = route.consumes().isEmpty() ? Bytes.EMPTY : body(content, route, headers);
         invocation.add(InvocationMetric.BYTES_IN, body.size());
-        String query = Optional.ofNullable(event.getRawQueryString()).orElse("");
-        return new RoutedRequest(
-                route,
-                new ApiRequest(
-                        path,
-                        QueryParameters.parse(query, route.queryParameters()),
-                        headers,
-                        body,
-                        answerType(route, headers),
-                        invocation));
+        return new ApiRequest(
+                found.variables(),
+                QueryParameters.parse(head.query(), route.queryParameters()),
+                headers,
+                body,
+                answerType(route, headers.getOrDefault("accept", "*/*"), head.allowsStream()),
+                invocation);
     }
 
-    /**
-     * Splits the path at its slashes, and returns the percent-decoded parts.
-     *
-     * <p>If API Gateway matched a route, it has already decoded the path. A second decoding could change the path to
-     * that of another route, for which the caller has no permission.
-     */
-    private static List<String> segments(APIGatewayV2HTTPEvent event) {
-        String path = Optional.ofNullable(event.getRawPath()).orElse("");
-        String route = Optional.ofNullable(event.getRouteKey()).orElse(DEFAULT_ROUTE);
-        if (!route.equals(DEFAULT_ROUTE)) {
-            return PathTemplate.split(path);
+    private static MediaType answerType(Route route, String accept, boolean allowsStream) {
+        // Clients that are generated from the API description list events after JSON, and expect JSON.
+        if (allowsStream
+                && route.produces().contains(MediaType.EVENTS)
+                && accept.strip().startsWith(MediaType.EVENTS.value())) {
+            return MediaType.EVENTS;
         }
-        return PathTemplate.segmentsOf(path)
-                .orElseThrow(() -> HttpErrorException.badRequest(
-                        "The path is badly encoded: a % needs two hex digits, and the bytes must be UTF-8."));
-    }
-
-    private static Optional<String> shortened(Map<String, String> path, String variable) {
-        return Optional.ofNullable(path.get(variable)).map(ErrorTextShortener::text);
-    }
-
-    private static String method(APIGatewayV2HTTPEvent event) {
-        return Optional.ofNullable(event.getRequestContext())
-                .map(APIGatewayV2HTTPEvent.RequestContext::getHttp)
-                .map(APIGatewayV2HTTPEvent.RequestContext.Http::getMethod)
-                .map(method -> method.toUpperCase(Locale.ROOT))
-                .orElseThrow(() -> HttpErrorException.badRequest(
-                        "The event has no requestContext.http.method: send API Gateway's payload format 2.0."));
-    }
-
-    private static HttpError methodNotAllowed(String method, List<Route> atPath) {
-        String allowed = atPath.stream().map(Route::method).sorted().collect(Collectors.joining(", "));
-        return new HttpError(
-                40500,
-                "This path does not allow the method " + ErrorTextShortener.text(method) + ". Allowed: " + allowed
-                        + ".",
-                Optional.empty(),
-                Map.of("allow", allowed));
-    }
-
-    private static Map<String, String> headers(APIGatewayV2HTTPEvent event) {
-        Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-        Optional.ofNullable(event.getHeaders())
-                .ifPresent(given -> given.forEach((name, value) -> {
-                    if (value != null) {
-                        headers.put(name, value);
-                    }
-                }));
-        return headers;
-    }
-
-    private static MediaType answerType(Route route, Map<String, String> headers) {
-        return AcceptHeader.choose(headers.getOrDefault("accept", "*/*"), route.produces())
+        List<MediaType> offers = route.produces().stream()
+                .filter(type -> type != MediaType.EVENTS)
+                .toList();
+        return AcceptHeader.choose(accept, offers)
                 .orElseThrow(() -> new HttpErrorException(
-                        new HttpError(40600, "The answer can only be " + names(route.produces(), " or ") + ".")));
+                        new HttpError(40600, "The answer can only be " + names(offers, " or ") + ".")));
     }
 
-    private static Bytes body(APIGatewayV2HTTPEvent event, Route route, Map<String, String> headers) {
-        if (route.consumes().isEmpty()) {
-            return Bytes.EMPTY;
-        }
+    private static Bytes body(Supplier<Bytes> content, Route route, Map<String, String> headers) {
         String type = headers.getOrDefault("content-type", "");
         String essence = type.split(";", 2)[0].strip().toLowerCase(Locale.ROOT);
         if (route.consumes().stream().noneMatch(consumed -> consumed.value().equals(essence))) {
@@ -133,16 +67,13 @@ final class ApiRequestReader {
                     "The content type is \"" + ErrorTextShortener.text(type) + "\": send "
                             + names(route.consumes(), " or ") + "."));
         }
+        int maxBytes =
+                essence.equals(MediaType.OCTETS.value()) ? HttpLimits.MAX_BINARY_BYTES : HttpLimits.MAX_CARRIED_BYTES;
         String encoding =
                 headers.getOrDefault("content-encoding", "identity").strip().toLowerCase(Locale.ROOT);
         return switch (encoding) {
-            case "identity" -> content(event);
-            case "gzip" ->
-                unzip(
-                        content(event),
-                        essence.equals(MediaType.OCTETS.value())
-                                ? HttpLimits.MAX_BINARY_BYTES
-                                : HttpLimits.MAX_CARRIED_BYTES);
+            case "identity" -> atMost(content.get(), maxBytes);
+            case "gzip" -> unzip(atMost(content.get(), HttpLimits.MAX_BINARY_BYTES), maxBytes);
             default ->
                 throw new HttpErrorException(new HttpError(
                         41500,
@@ -153,39 +84,17 @@ final class ApiRequestReader {
 
     private static Bytes unzip(Bytes zipped, int maxBytes) {
         try (InputStream content = new GZIPInputStream(new ByteArrayInputStream(zipped.toByteArray()))) {
-            byte[] bytes = content.readNBytes(maxBytes + 1);
-            if (bytes.length > maxBytes) {
-                throw tooLarge();
-            }
-            return Bytes.wrap(bytes);
+            return atMost(Bytes.wrap(content.readNBytes(maxBytes + 1)), maxBytes);
         } catch (IOException e) {
             throw HttpErrorException.badRequest("The content encoding is gzip, but the body is not valid gzip.");
         }
     }
 
-    private static Bytes content(APIGatewayV2HTTPEvent event) {
-        String body = Optional.ofNullable(event.getBody()).orElse("");
-        byte[] carried = StrictUtf8Codec.encode(body)
-                .orElseThrow(() -> HttpErrorException.badRequest("The body has an unpaired surrogate."));
-        if (carried.length > HttpLimits.MAX_CARRIED_BYTES) {
-            throw tooLarge();
+    private static Bytes atMost(Bytes body, int maxBytes) {
+        if (body.size() > maxBytes) {
+            throw new HttpErrorException(HttpError.BODY_TOO_LARGE);
         }
-        if (!event.getIsBase64Encoded()) {
-            return Bytes.wrap(carried);
-        }
-        try {
-            return Bytes.wrap(Base64.getDecoder().decode(carried));
-        } catch (IllegalArgumentException e) {
-            throw HttpErrorException.badRequest("The event says that its body is base64, but it is not valid base64.");
-        }
-    }
-
-    private static HttpErrorException tooLarge() {
-        return new HttpErrorException(new HttpError(
-                41300,
-                "The body is too large: the limit is " + HttpLimits.MAX_CARRIED_BYTES + " bytes of text or "
-                        + HttpLimits.MAX_BINARY_BYTES + " bytes of binary data. Send the records in several requests,"
-                        + " or compressed, as a Kafka record batch."));
+        return body;
     }
 
     private static String names(List<MediaType> types, String separator) {

@@ -15,12 +15,26 @@ import java.util.Optional;
  */
 public record HttpError(
         int errorCode, String message, Optional<KafkaErrorDetails> refusal, Map<String, String> headers) {
+    public static final HttpError NOTHING_AT_PATH = new HttpError(40404, "There is nothing at this path.");
+
+    public static final HttpError BODY_TOO_LARGE = new HttpError(
+            41300,
+            "The body is too large: the limit is " + HttpLimits.MAX_CARRIED_BYTES + " bytes of text or "
+                    + HttpLimits.MAX_BINARY_BYTES + " bytes of binary data. Send the records in several requests, or"
+                    + " as a compressed Kafka record batch. Send a single record that is larger with a Kafka client,"
+                    + " to the Kafka port of a server.");
+
     public HttpError {
         headers = Map.copyOf(headers);
     }
 
     public HttpError(int errorCode, String message) {
         this(errorCode, message, Optional.empty(), Map.of());
+    }
+
+    /** Returns an error with status 503 that tells the client to send the request again. */
+    public static HttpError unavailable(String message) {
+        return new HttpError(50300, message, Optional.empty(), Map.of("retry-after", "1"));
     }
 
     public int status() {

@@ -1,6 +1,6 @@
 package io.tidemark.api.http;
 
-/** Thrown to answer a request with an error. {@link HttpEventDispatcher} catches it and sends the error. */
+/** Thrown to answer a request with an error. {@link HttpApi} catches it and sends the error. */
 public final class HttpErrorException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -5,7 +5,7 @@ package io.tidemark.api.http;
  * as such a string, so the escaped size counts toward Lambda's limit.
  */
 public final class JsonStringSizeEstimator {
-    private static final int LONGEST_ESCAPE = "\\u0000".length();
+    static final int LONGEST_ESCAPE = "\\u0000".length();
 
     private JsonStringSizeEstimator() {}
 

@@ -11,14 +11,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * One invocation of a Lambda function, with its deadline, metrics and {@link Subject} (operation, topic, partition).
- * The deadline is shortly before Lambda's timeout, so that a write that has started can still finish.
+ * One call of the API or of a job, with its caller, deadline, metrics and {@link Subject} (operation, topic,
+ * partition). The deadline is shortly before the time limit, so that a write that has started can still finish.
  *
  * <p>Only the thread that runs the handler may add metrics. Other threads may read the subject and the deadline.
  */
 public final class FunctionInvocation {
     private final String function;
-    private final String requestId;
+    private final CallContext context;
     private final boolean coldStart;
     private final RequestDeadline deadline;
     private final Clock clock;
@@ -28,9 +28,9 @@ public final class FunctionInvocation {
     private volatile Subject subject = new Subject("", Optional.empty(), Optional.empty());
 
     public FunctionInvocation(
-            String function, String requestId, boolean coldStart, RequestDeadline deadline, Clock clock) {
+            String function, CallContext context, boolean coldStart, RequestDeadline deadline, Clock clock) {
         this.function = function;
-        this.requestId = requestId;
+        this.context = context;
         this.coldStart = coldStart;
         this.deadline = deadline;
         this.clock = clock;
@@ -51,9 +51,9 @@ public final class FunctionInvocation {
         return function;
     }
 
-    /** Returns the id that Lambda has given to this invocation. */
-    public String requestId() {
-        return requestId;
+    /** Returns the caller, the request id and the time limit. */
+    public CallContext context() {
+        return context;
     }
 
     /** Returns whether this is the first invocation since the process was started or restored from a snapshot. */
@@ -65,12 +65,12 @@ public final class FunctionInvocation {
         return deadline;
     }
 
-    /** Returns whether it is too late to start a write, because Lambda could time out before the write ends. */
+    /** Returns whether it is too late to start a write, because the call could time out before the write ends. */
     public boolean isLate() {
         return deadline.hasPassed(clock);
     }
 
-    /** Returns {@code time}, or less if the deadline (shortly before Lambda's timeout) comes sooner. */
+    /** Returns {@code time}, or less if the deadline comes sooner. */
     public Duration capToTimeLeft(Duration time) {
         return deadline.left(clock, time);
     }

@@ -1,6 +1,5 @@
 package io.tidemark.api.invocation;
 
-import com.amazonaws.services.lambda.runtime.Context;
 import io.tidemark.record.RequestDeadline;
 import java.time.Clock;
 import java.time.Duration;
@@ -9,7 +8,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 
 /**
- * Wraps each Lambda invocation in this process. Calls an observer before and after the handler, for example to print
+ * Wraps each call in this process. Calls an observer before and after the handler, for example to print
  * metrics. Thread-safe.
  */
 public final class InvocationRunner {
@@ -21,7 +20,7 @@ public final class InvocationRunner {
     /**
      * Creates a runner.
      *
-     * @param commitMargin time that is reserved before Lambda's timeout, so that a write can finish. With less time
+     * @param commitMargin time that is reserved before the time limit, so that a write can finish. With less time
      *     left, HTTP requests are rejected and no append starts.
      */
     public InvocationRunner(Clock clock, Duration commitMargin, InvocationObserver observer) {
@@ -31,20 +30,16 @@ public final class InvocationRunner {
     }
 
     /**
-     * Runs one invocation of a Lambda function.
+     * Runs one call.
      *
      * @param function the name of the handler
      * @param work the code of the handler
      */
-    public <T> T run(String function, Context context, Function<FunctionInvocation, T> work) {
+    public <T> T run(String function, CallContext context, Function<FunctionInvocation, T> work) {
         Instant started = clock.instant();
-        Instant end = started.plusMillis(context.getRemainingTimeInMillis());
+        Instant end = started.plus(context.timeLimit());
         FunctionInvocation invocation = new FunctionInvocation(
-                function,
-                context.getAwsRequestId(),
-                cold.getAndSet(false),
-                new RequestDeadline(end.minus(commitMargin)),
-                clock);
+                function, context, cold.getAndSet(false), new RequestDeadline(end.minus(commitMargin)), clock);
         observer.started(invocation);
         try {
             return work.apply(invocation);

@@ -1,4 +1,6 @@
-/** The deadline and the metrics of a call. */
+/**
+ * The caller, the deadline and the metrics of a call.
+ */
 @NullMarked
 package io.tidemark.api.invocation;
 

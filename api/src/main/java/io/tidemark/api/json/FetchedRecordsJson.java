@@ -2,8 +2,6 @@ package io.tidemark.api.json;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tidemark.api.http.HttpError;
-import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.HttpLimits;
 import io.tidemark.api.http.JsonStringSizeEstimator;
 import io.tidemark.api.http.StrictJsonMapper;
@@ -12,9 +10,10 @@ import io.tidemark.log.FetchedBatches;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.record.StoredRecord;
-import java.io.ByteArrayOutputStream;
-import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -23,14 +22,22 @@ import java.util.Optional;
  */
 public final class FetchedRecordsJson {
     private static final int RESERVED_FOR_HEAD_BYTES = 1_000;
-    private static final byte[] DATA = ",\"data\":[".getBytes(StandardCharsets.UTF_8);
-    private static final byte[] END = "]}".getBytes(StandardCharsets.UTF_8);
+    private static final Bytes DATA = Bytes.utf8(",\"data\":[");
+    private static final Bytes COMMA = Bytes.utf8(",");
+    private static final Bytes END = Bytes.utf8("]}");
 
     private final FetchRequest request;
+    private final FetchedBatches fetched;
     private final Formats formats;
-    private final ByteArrayOutputStream data = new ByteArrayOutputStream();
+    private final long limit;
+    private final List<Entry> entries = new ArrayList<>();
     private long carriedBytes = RESERVED_FOR_HEAD_BYTES;
-    private long recordsLeft;
+
+    /** The offset of the first record that was left out. */
+    private Optional<Long> cutAt = Optional.empty();
+
+    /** One record as a JSON object. */
+    public record Entry(long offset, Bytes json) {}
 
     /**
      * The formats in which the client wants to get keys and values. If a format is absent, the server chooses the most
@@ -38,58 +45,63 @@ public final class FetchedRecordsJson {
      */
     public record Formats(Optional<RecordDataFormat> key, Optional<RecordDataFormat> value) {}
 
-    private FetchedRecordsJson(FetchRequest request, Formats formats, long limit) {
+    private FetchedRecordsJson(FetchRequest request, FetchedBatches fetched, Formats formats, long limit) {
         this.request = request;
+        this.fetched = fetched;
         this.formats = formats;
-        this.recordsLeft = limit;
+        this.limit = limit;
     }
 
     /**
-     * Returns the JSON response to a fetch request.
+     * Converts as many records as fit into one response.
      *
-     * @param limit maximum number of records
-     * @throws HttpErrorException 413 if not even the first record fits into a response
+     * @param limit maximum number of records; at least 1
      */
-    public static Bytes encode(FetchRequest request, FetchedBatches fetched, Formats formats, long limit) {
-        return new FetchedRecordsJson(request, formats, limit).encode(fetched);
-    }
-
-    private Bytes encode(FetchedBatches fetched) {
-        Optional<Long> cutAt = Optional.empty();
+    public static FetchedRecordsJson of(FetchRequest request, FetchedBatches fetched, Formats formats, long limit) {
+        FetchedRecordsJson records = new FetchedRecordsJson(request, fetched, formats, limit);
         for (StoredBatch batch : fetched.visibleBatches(request.isolation())) {
-            cutAt = writeRecords(batch);
-            if (cutAt.isPresent()) {
+            batch.read(HttpLimits.MAX_CARRIED_BYTES, records.new RecordJsonWriter(batch));
+            if (records.cutAt.isPresent()) {
                 break;
             }
         }
-        ByteArrayOutputStream answer = new ByteArrayOutputStream(data.size() + RESERVED_FOR_HEAD_BYTES);
-        byte[] head = StrictJsonMapper.bytes(StrictJsonMapper.object()
+        return records;
+    }
+
+    public List<Entry> entries() {
+        return Collections.unmodifiableList(entries);
+    }
+
+    /** Returns the offset at which the next fetch must begin. */
+    public long nextOffset() {
+        return cutAt.orElse(fetched.nextOffset());
+    }
+
+    /** Returns whether the record at {@link #nextOffset} is too large even for a response of its own. */
+    public boolean isBlocked() {
+        return entries.isEmpty() && cutAt.isPresent();
+    }
+
+    /** Returns the JSON response to the fetch request. */
+    public Bytes toResponse() {
+        Bytes head = Bytes.wrap(StrictJsonMapper.bytes(StrictJsonMapper.object()
                 .put("kind", "KafkaRecordList")
                 .put("high_watermark", fetched.highWatermark())
                 .put("last_stable_offset", fetched.lastStableOffset())
                 .put("log_start_offset", fetched.logStartOffset())
-                .put("next_offset", cutAt.orElse(fetched.nextOffset())));
-        answer.write(head, 0, head.length - 1);
-        answer.writeBytes(DATA);
-        answer.writeBytes(data.toByteArray());
-        answer.writeBytes(END);
-        return Bytes.wrap(answer.toByteArray());
-    }
-
-    /**
-     * Adds the records of a batch to the response. Returns the offset of the first record that does not fit; absent if
-     * all fit.
-     */
-    private Optional<Long> writeRecords(StoredBatch batch) {
-        RecordJsonWriter writer = new RecordJsonWriter(batch);
-        batch.read(HttpLimits.MAX_CARRIED_BYTES, writer);
-        return writer.cutAt;
+                .put("next_offset", nextOffset())));
+        List<Bytes> parts = new ArrayList<>(List.of(head.slice(0, head.size() - 1), DATA));
+        for (int i = 0; i < entries.size(); i++) {
+            parts.add(i == 0 ? Bytes.EMPTY : COMMA);
+            parts.add(entries.get(i).json());
+        }
+        parts.add(END);
+        return Bytes.concat(parts);
     }
 
     /** Adds the records of one batch to the response. Stops at the first record that does not fit. */
     private final class RecordJsonWriter implements StoredBatch.RecordSink {
         private final StoredBatch batch;
-        private Optional<Long> cutAt = Optional.empty();
 
         RecordJsonWriter(StoredBatch batch) {
             this.batch = batch;
@@ -100,20 +112,15 @@ public final class FetchedRecordsJson {
             if (record.offset() < request.offset()) {
                 return true;
             }
-            if (recordsLeft == 0) {
-                cutAt = Optional.of(record.offset());
-                return false;
+            if (entries.size() == limit) {
+                return cut(record.offset());
             }
             byte[] json = StrictJsonMapper.bytes(toJson(batch, record));
             carriedBytes += JsonStringSizeEstimator.sizeOf(json) + 1;
             if (carriedBytes > HttpLimits.MAX_CARRIED_BYTES) {
                 return cut(record.offset());
             }
-            if (data.size() > 0) {
-                data.write(',');
-            }
-            data.writeBytes(json);
-            recordsLeft--;
+            entries.add(new Entry(record.offset(), Bytes.wrap(json)));
             return true;
         }
 
@@ -123,12 +130,6 @@ public final class FetchedRecordsJson {
         }
 
         private boolean cut(long offset) {
-            if (data.size() == 0) {
-                throw new HttpErrorException(new HttpError(
-                        41300,
-                        "The record at offset " + offset + " is too large for a JSON answer: read it with Accept:"
-                                + " application/octet-stream."));
-            }
             cutAt = Optional.of(offset);
             return false;
         }

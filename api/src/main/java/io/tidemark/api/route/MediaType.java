@@ -4,7 +4,9 @@ package io.tidemark.api.route;
 public enum MediaType {
     JSON("application/json"),
     /** One or more Kafka record batches (version 2), one after the other. */
-    OCTETS("application/octet-stream");
+    OCTETS("application/octet-stream"),
+    /** Server-sent events. Only a server sends them. */
+    EVENTS("text/event-stream");
 
     private final String value;
 

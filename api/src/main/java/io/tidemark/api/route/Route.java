@@ -1,28 +1,94 @@
 package io.tidemark.api.route;
 
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 
 /**
  * One operation of the HTTP API.
  *
  * @param method the HTTP method in upper case
- * @param function the Lambda function that answers the requests
+ * @param function the Lambda function that answers the requests; absent if only a server has this route
  * @param operationId the name of the operation in the API description
  * @param queryParameters the allowed query parameters; any other one is an error
  * @param consumes the allowed types of the request body; empty if there is no body
  * @param produces the possible types of the answer, beginning with the default; errors are always JSON
+ * @param traits how the requests differ from usual ones
  */
 public record Route(
         String method,
         PathTemplate path,
-        HttpLambdaFunction function,
+        Optional<HttpLambdaFunction> function,
         String operationId,
         List<String> queryParameters,
         List<MediaType> consumes,
-        List<MediaType> produces) {
+        List<MediaType> produces,
+        Set<Trait> traits) {
+
+    /** A way in which the requests of a route differ from usual ones. */
+    public enum Trait {
+        /** The query, the media types and a slash at the end of the path are ignored. */
+        LENIENT,
+        /** The reply needs no store and never waits. */
+        INSTANT,
+        /** The reply often has some megabytes. */
+        LARGE
+    }
+
     public Route {
         queryParameters = List.copyOf(queryParameters);
         consumes = List.copyOf(consumes);
         produces = List.copyOf(produces);
+        traits = Set.copyOf(traits);
+    }
+
+    /** Returns a route of both hosts that takes no query and no body, and answers with JSON. */
+    static Route onBothHosts(String method, String path, HttpLambdaFunction function, String operationId) {
+        return new Route(
+                method,
+                new PathTemplate(path),
+                Optional.of(function),
+                operationId,
+                List.of(),
+                List.of(),
+                List.of(MediaType.JSON),
+                Set.of());
+    }
+
+    /** Returns a route that only a server has. */
+    static Route serverOnly(String method, String path, String operationId) {
+        return new Route(
+                method,
+                new PathTemplate(path),
+                Optional.empty(),
+                operationId,
+                List.of(),
+                List.of(),
+                List.of(MediaType.JSON),
+                Set.of());
+    }
+
+    Route query(String... names) {
+        return new Route(method, path, function, operationId, List.of(names), consumes, produces, traits);
+    }
+
+    Route body(MediaType type) {
+        return new Route(method, path, function, operationId, queryParameters, List.of(type), produces, traits);
+    }
+
+    Route answers(MediaType... types) {
+        return new Route(method, path, function, operationId, queryParameters, consumes, List.of(types), traits);
+    }
+
+    Route with(Trait... all) {
+        return new Route(method, path, function, operationId, queryParameters, consumes, produces, Set.of(all));
+    }
+
+    public boolean isServerOnly() {
+        return function.isEmpty();
+    }
+
+    public boolean is(Trait trait) {
+        return traits.contains(trait);
     }
 }

@@ -5,12 +5,18 @@ import static io.tidemark.api.route.HttpLambdaFunction.FETCH;
 import static io.tidemark.api.route.HttpLambdaFunction.LOOKUP;
 import static io.tidemark.api.route.HttpLambdaFunction.PRODUCE;
 import static io.tidemark.api.route.HttpLambdaFunction.TRANSACTIONS;
+import static io.tidemark.api.route.MediaType.EVENTS;
 import static io.tidemark.api.route.MediaType.JSON;
 import static io.tidemark.api.route.MediaType.OCTETS;
+import static io.tidemark.api.route.Route.Trait.INSTANT;
+import static io.tidemark.api.route.Route.Trait.LARGE;
+import static io.tidemark.api.route.Route.Trait.LENIENT;
+import static io.tidemark.api.route.Route.onBothHosts;
+import static io.tidemark.api.route.Route.serverOnly;
 
 import java.util.List;
 
-/** The list of all HTTP routes. */
+/** The list of all HTTP routes. A host answers no request that is not listed here. */
 public final class RouteTable {
     private static final String CLUSTERS = "/v3/clusters";
     private static final String CLUSTER = CLUSTERS + "/{cluster_id}";
@@ -20,6 +26,8 @@ public final class RouteTable {
     private static final String PARTITION = TOPIC + "/partitions/{partition_id}";
     private static final String SUBSCRIPTION = TOPIC + "/subscriptions/{subscription_name}";
     private static final String TRANSACTION = CLUSTER + "/transactions/{transactional_id}";
+    private static final String GROUPS = CLUSTER + "/consumer-groups";
+    private static final String GROUP = GROUPS + "/{consumer_group_id}";
 
     /**
      * Placeholder in a path that means: the transactional id is in the query string. Example:
@@ -28,23 +36,16 @@ public final class RouteTable {
      */
     public static final String ID_IN_QUERY_PLACEHOLDER = "-";
 
+    /** The routes of a server. */
     public static final List<Route> ALL = List.of(
-            post(TOPIC + "/records", PRODUCE, "produceRecords", JSON),
-            post(TOPIC + "/records:batch", PRODUCE, "produceRecordsBatch", JSON),
-            new Route(
-                    "POST",
-                    new PathTemplate(PARTITION + "/records"),
-                    PRODUCE,
-                    "produceBatch",
-                    List.of("transactional_id"),
-                    List.of(OCTETS),
-                    List.of(JSON)),
-            new Route(
-                    "GET",
-                    new PathTemplate(PARTITION + "/records"),
-                    FETCH,
-                    "fetchRecords",
-                    List.of(
+            onBothHosts("POST", TOPIC + "/records", PRODUCE, "produceRecords").body(JSON),
+            onBothHosts("POST", TOPIC + "/records:batch", PRODUCE, "produceRecordsBatch")
+                    .body(JSON),
+            onBothHosts("POST", PARTITION + "/records", PRODUCE, "produceBatch")
+                    .query("transactional_id")
+                    .body(OCTETS),
+            onBothHosts("GET", PARTITION + "/records", FETCH, "fetchRecords")
+                    .query(
                             "offset",
                             "from",
                             "limit",
@@ -52,124 +53,81 @@ public final class RouteTable {
                             "isolation_level",
                             "max_wait_ms",
                             "key_format",
-                            "value_format"),
-                    List.of(),
-                    List.of(JSON, OCTETS)),
-            new Route(
-                    "GET",
-                    new PathTemplate(PARTITION + "/offset"),
-                    LOOKUP,
-                    "getPartitionOffset",
-                    List.of("offset_type", "timestamp", "isolation_level", "include_timestamps"),
-                    List.of(),
-                    List.of(JSON)),
-            post(CLUSTER + "/offsets:list", LOOKUP, "listOffsets", JSON),
-            post(CLUSTER + "/producers", TRANSACTIONS, "initProducer", JSON),
-            list(CLUSTER + "/transactions", TRANSACTIONS, "listTransactions"),
-            new Route(
-                    "GET",
-                    new PathTemplate(TRANSACTION),
-                    TRANSACTIONS,
-                    "getTransaction",
-                    List.of("transactional_id"),
-                    List.of(),
-                    List.of(JSON)),
-            new Route(
-                    "POST",
-                    new PathTemplate(TRANSACTION + ":end"),
-                    TRANSACTIONS,
-                    "endTransaction",
-                    List.of("transactional_id"),
-                    List.of(JSON),
-                    List.of(JSON)),
-            get(CLUSTERS, ADMIN, "listClusters"),
-            get(CLUSTER, ADMIN, "getCluster"),
-            list(TOPICS, ADMIN, "listTopics"),
-            post(TOPICS, ADMIN, "createTopic", JSON),
-            get(TOPIC, ADMIN, "getTopic"),
-            new Route("PATCH", new PathTemplate(TOPIC), ADMIN, "updateTopic", List.of(), List.of(JSON), List.of(JSON)),
-            delete(TOPIC, "deleteTopic"),
-            get(TOPIC + "/configs", ADMIN, "listTopicConfigs"),
-            post(TOPIC + "/configs:alter", ADMIN, "alterTopicConfigs", JSON),
-            get(CONFIG, ADMIN, "getTopicConfig"),
-            new Route(
-                    "PUT",
-                    new PathTemplate(CONFIG),
-                    ADMIN,
-                    "updateTopicConfig",
-                    List.of(),
-                    List.of(JSON),
-                    List.of(JSON)),
-            delete(CONFIG, "resetTopicConfig"),
-            get(TOPIC + "/partitions", ADMIN, "listPartitions"),
-            get(PARTITION, ADMIN, "getPartition"),
-            post(TOPIC + "/records:delete", ADMIN, "deleteRecords", JSON),
-            get(TOPIC + "/subscriptions", ADMIN, "listSubscriptions"),
-            get(SUBSCRIPTION, ADMIN, "getSubscription"),
-            new Route(
-                    "PUT",
-                    new PathTemplate(SUBSCRIPTION),
-                    ADMIN,
-                    "putSubscription",
-                    List.of(),
-                    List.of(JSON),
-                    List.of(JSON)),
-            delete(SUBSCRIPTION, "deleteSubscription"),
-            post(SUBSCRIPTION + ":seek", ADMIN, "seekSubscription", JSON),
-            command(SUBSCRIPTION + ":pause", "pauseSubscription"),
-            command(SUBSCRIPTION + ":resume", "resumeSubscription"),
-            command(SUBSCRIPTION + ":redrive", "redriveSubscription"));
+                            "value_format")
+                    .answers(JSON, OCTETS, EVENTS)
+                    .with(LARGE),
+            onBothHosts("GET", PARTITION + "/offset", LOOKUP, "getPartitionOffset")
+                    .query("offset_type", "timestamp", "isolation_level", "include_timestamps"),
+            onBothHosts("POST", CLUSTER + "/offsets:list", LOOKUP, "listOffsets")
+                    .body(JSON),
+            onBothHosts("POST", CLUSTER + "/producers", TRANSACTIONS, "initProducer")
+                    .body(JSON),
+            onBothHosts("GET", CLUSTER + "/transactions", TRANSACTIONS, "listTransactions")
+                    .query("page_token"),
+            onBothHosts("GET", TRANSACTION, TRANSACTIONS, "getTransaction").query("transactional_id"),
+            onBothHosts("POST", TRANSACTION + ":end", TRANSACTIONS, "endTransaction")
+                    .query("transactional_id")
+                    .body(JSON),
+            onBothHosts("GET", CLUSTERS, ADMIN, "listClusters"),
+            onBothHosts("GET", CLUSTER, ADMIN, "getCluster"),
+            onBothHosts("GET", TOPICS, ADMIN, "listTopics").query("page_token"),
+            onBothHosts("POST", TOPICS, ADMIN, "createTopic").body(JSON),
+            onBothHosts("GET", TOPIC, ADMIN, "getTopic"),
+            onBothHosts("PATCH", TOPIC, ADMIN, "updateTopic").body(JSON),
+            onBothHosts("DELETE", TOPIC, ADMIN, "deleteTopic"),
+            onBothHosts("GET", TOPIC + "/configs", ADMIN, "listTopicConfigs"),
+            onBothHosts("POST", TOPIC + "/configs:alter", ADMIN, "alterTopicConfigs")
+                    .body(JSON),
+            onBothHosts("GET", CONFIG, ADMIN, "getTopicConfig"),
+            onBothHosts("PUT", CONFIG, ADMIN, "updateTopicConfig").body(JSON),
+            onBothHosts("DELETE", CONFIG, ADMIN, "resetTopicConfig"),
+            onBothHosts("GET", TOPIC + "/partitions", ADMIN, "listPartitions"),
+            onBothHosts("GET", PARTITION, ADMIN, "getPartition"),
+            onBothHosts("POST", TOPIC + "/records:delete", ADMIN, "deleteRecords")
+                    .body(JSON),
+            onBothHosts("GET", TOPIC + "/subscriptions", ADMIN, "listSubscriptions"),
+            onBothHosts("GET", SUBSCRIPTION, ADMIN, "getSubscription"),
+            onBothHosts("PUT", SUBSCRIPTION, ADMIN, "putSubscription").body(JSON),
+            onBothHosts("DELETE", SUBSCRIPTION, ADMIN, "deleteSubscription"),
+            onBothHosts("POST", SUBSCRIPTION + ":seek", ADMIN, "seekSubscription")
+                    .body(JSON),
+            onBothHosts("POST", SUBSCRIPTION + ":pause", ADMIN, "pauseSubscription"),
+            onBothHosts("POST", SUBSCRIPTION + ":resume", ADMIN, "resumeSubscription"),
+            onBothHosts("POST", SUBSCRIPTION + ":redrive", ADMIN, "redriveSubscription"),
+            serverOnly("GET", GROUPS, "listConsumerGroups").with(LENIENT),
+            serverOnly("GET", GROUP, "getConsumerGroup").with(LENIENT),
+            serverOnly("GET", GROUP + "/consumers", "listConsumers").with(LENIENT),
+            serverOnly("GET", GROUP + "/lags", "listConsumerLags").with(LENIENT),
+            serverOnly("GET", GROUP + "/lag-summary", "getConsumerGroupLagSummary")
+                    .with(LENIENT),
+            serverOnly("POST", GROUP + "/offsets:reset", "resetConsumerGroupOffsets")
+                    .body(JSON)
+                    .with(LENIENT),
+            serverOnly("POST", "/2015-03-31/functions/{function_name}/invocations", "invokeFunction")
+                    .body(JSON)
+                    .with(LENIENT, LARGE),
+            serverOnly("GET", "/healthz", "getHealth").with(LENIENT, INSTANT),
+            serverOnly("HEAD", "/healthz", "getHealth").with(LENIENT, INSTANT),
+            serverOnly("GET", "/metrics", "getMetrics").with(LENIENT, INSTANT),
+            serverOnly("HEAD", "/metrics", "getMetrics").with(LENIENT, INSTANT),
+            serverOnly("GET", "/", "getPage").with(LENIENT, INSTANT),
+            serverOnly("HEAD", "/", "getPage").with(LENIENT, INSTANT),
+            serverOnly("GET", "/ui/{file}", "getPageFile").with(LENIENT, INSTANT),
+            serverOnly("HEAD", "/ui/{file}", "getPageFile").with(LENIENT, INSTANT));
+
+    /** The routes of the Lambda functions. */
+    public static final List<Route> ON_LAMBDA =
+            ALL.stream().filter(route -> !route.isServerOnly()).toList();
 
     private RouteTable() {}
 
     /**
-     * Returns the Lambda function that must answer a request. If only the HTTP method is wrong, returns a function that
-     * serves the path; it answers with 405. If no route has the path, returns the admin function; it answers with 400
-     * or 404.
-     *
-     * @param method the HTTP method in upper case
-     * @param rawPath the percent-encoded path
-     */
-    public static HttpLambdaFunction functionFor(String method, String rawPath) {
-        List<Route> atPath =
-                PathTemplate.segmentsOf(rawPath).map(RouteTable::at).orElse(List.of());
-        return atPath.stream()
-                .filter(route -> route.method().equals(method))
-                .findFirst()
-                .or(() -> atPath.stream().findFirst())
-                .map(Route::function)
-                .orElse(ADMIN);
-    }
-
-    /**
-     * Returns the routes that match a path. There can be several, because each HTTP method has its own route.
+     * Returns those of {@code routes} that match a path. There can be several, because each HTTP method has its own
+     * route.
      *
      * @param segments the decoded parts of the path
      */
-    public static List<Route> at(List<String> segments) {
-        return ALL.stream().filter(route -> route.path().matches(segments)).toList();
-    }
-
-    private static Route get(String path, HttpLambdaFunction function, String operationId) {
-        return new Route("GET", new PathTemplate(path), function, operationId, List.of(), List.of(), List.of(JSON));
-    }
-
-    private static Route list(String path, HttpLambdaFunction function, String operationId) {
-        return new Route(
-                "GET", new PathTemplate(path), function, operationId, List.of("page_token"), List.of(), List.of(JSON));
-    }
-
-    private static Route delete(String path, String operationId) {
-        return new Route("DELETE", new PathTemplate(path), ADMIN, operationId, List.of(), List.of(), List.of(JSON));
-    }
-
-    /** Returns a POST route of the admin function that takes no body, such as "pause a subscription". */
-    private static Route command(String path, String operationId) {
-        return new Route("POST", new PathTemplate(path), ADMIN, operationId, List.of(), List.of(), List.of(JSON));
-    }
-
-    private static Route post(String path, HttpLambdaFunction function, String operationId, MediaType body) {
-        return new Route(
-                "POST", new PathTemplate(path), function, operationId, List.of(), List.of(body), List.of(JSON));
+    public static List<Route> at(List<Route> routes, List<String> segments) {
+        return routes.stream().filter(route -> route.path().matches(segments)).toList();
     }
 }

@@ -1,6 +1,5 @@
 /**
- * Maps each HTTP route to the Lambda function that serves it. The handlers, the local server, the deployment and the
- * OpenAPI description are all checked against this mapping.
+ * All HTTP routes of both hosts. The handlers, the deployment and the OpenAPI description are checked against them.
  */
 @NullMarked
 package io.tidemark.api.route;

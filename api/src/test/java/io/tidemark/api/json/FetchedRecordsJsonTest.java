@@ -82,7 +82,8 @@ class FetchedRecordsJsonTest {
                 Bytes.concat(batches.stream().map(StoredBatch::bytesWithOffset).toList());
         FetchedBatches fetched = new FetchedBatches(9, 9, 0, 9, batches, bytes.asByteBuffer(), aborted);
         List<Long> offsets = new ArrayList<>();
-        StrictJsonMapper.read(FetchedRecordsJson.encode(request, fetched, BINARY, Long.MAX_VALUE)
+        StrictJsonMapper.read(FetchedRecordsJson.of(request, fetched, BINARY, Long.MAX_VALUE)
+                        .toResponse()
                         .utf8())
                 .path("data")
                 .forEach(record -> offsets.add(record.path("offset").longValue()));

@@ -8,6 +8,7 @@ import io.tidemark.api.invocation.InvocationMetric;
 import io.tidemark.delivery.SubscriberInvoker;
 import io.tidemark.delivery.SubscriberInvoker.Answer;
 import io.tidemark.functions.delivery.StartDeliveryEvent;
+import io.tidemark.functions.invocation.LambdaCalls;
 import io.tidemark.record.RequestDeadline;
 import io.tidemark.topic.SubscriptionAndPartition;
 import jakarta.inject.Inject;
@@ -35,7 +36,7 @@ public final class SubscriptionDeliveryHandler implements RequestHandler<Map<Str
 
     @Override
     public Map<String, Object> handleRequest(Map<String, Object> event, Context context) {
-        return service.invocations().run(NAME, context, invocation -> {
+        return service.invocations().run(NAME, LambdaCalls.of(context), invocation -> {
             Optional<SubscriptionAndPartition> partition = StartDeliveryEvent.read(event);
             if (partition.isEmpty()) {
                 invocation.setIdle();

@@ -69,7 +69,7 @@ public final class JsonLogFormatter extends ExtFormatter {
      * partition, if they are known.
      */
     static void putSubject(ObjectNode line, FunctionInvocation invocation) {
-        line.put("request_id", invocation.requestId());
+        line.put("request_id", invocation.context().requestId());
         line.put("function", invocation.function());
         line.put("cold_start", invocation.coldStart());
         FunctionInvocation.Subject subject = invocation.subject();

@@ -1,4 +1,6 @@
-/** The deadline, the log lines and the metrics of an invocation. All handlers use this package. */
+/**
+ * The log lines and the CloudWatch metrics of an invocation.
+ */
 @NullMarked
 package io.tidemark.functions.invocation;
 

@@ -73,7 +73,7 @@ class InvocationLoggerTest {
 
     @Test
     void functionNameIsTheOnlyMetricDimensionByDefault() {
-        invocations(Map.of()).run("fetch", FixedLambdaContext.with(Duration.ofSeconds(25)), call -> "");
+        invocations(Map.of()).run("fetch", LambdaCalls.of(FixedLambdaContext.with(Duration.ofSeconds(25))), call -> "");
 
         assertThat(last().at("/_aws/CloudWatchMetrics/0/Dimensions"))
                 .isEqualTo(StrictJsonMapper.read("[[\"FunctionName\"]]"));
@@ -175,7 +175,7 @@ class InvocationLoggerTest {
     }
 
     private void run(Duration left, Consumer<FunctionInvocation> work) {
-        invocations.run("fetch", FixedLambdaContext.with(left), call -> {
+        invocations.run("fetch", LambdaCalls.of(FixedLambdaContext.with(left)), call -> {
             work.accept(call);
             return "";
         });

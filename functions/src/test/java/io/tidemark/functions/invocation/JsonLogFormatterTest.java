@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.api.invocation.CallContext;
+import io.tidemark.api.invocation.Caller;
 import io.tidemark.api.invocation.FunctionInvocation;
 import io.tidemark.record.RequestDeadline;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.logging.Level;
@@ -103,6 +106,11 @@ class JsonLogFormatterTest {
     }
 
     private static FunctionInvocation invocation() {
-        return new FunctionInvocation("produce", "request-7", true, RequestDeadline.NONE, Clock.systemUTC());
+        return new FunctionInvocation(
+                "produce",
+                new CallContext("request-7", Caller.ANONYMOUS, Duration.ZERO),
+                true,
+                RequestDeadline.NONE,
+                Clock.systemUTC());
     }
 }

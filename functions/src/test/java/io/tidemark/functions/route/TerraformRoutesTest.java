@@ -20,7 +20,7 @@ class TerraformRoutesTest {
     @Test
     void terraformDeploysExactlyTheRoutesOfTheFunctions() throws IOException {
         assertThat(deployed())
-                .containsExactlyInAnyOrderElementsOf(RouteTable.ALL.stream()
+                .containsExactlyInAnyOrderElementsOf(RouteTable.ON_LAMBDA.stream()
                         .collect(Collectors.toMap(
                                 // Paths that differ only in a suffix such as :pause share one API Gateway route.
                                 route -> route.method() + route.path().deployed(),
@@ -40,7 +40,7 @@ class TerraformRoutesTest {
                 route.operationId(),
                 route.method(),
                 route.path().deployed(),
-                route.function().handlerName());
+                route.function().orElseThrow().handlerName());
     }
 
     private static String described(JsonNode route) {

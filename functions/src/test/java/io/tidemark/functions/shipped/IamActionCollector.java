@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.Tidemark;
 import io.tidemark.api.HandlerDependencies;
+import io.tidemark.api.background.DeliveryTriggerJob;
 import io.tidemark.api.delivery.SubscriberInvocationConfig;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.route.HttpLambdaFunction;
@@ -240,7 +241,7 @@ final class IamActionCollector {
     private void wake(Map<String, Object> event) {
         started.clear();
         new DeliveryTriggerHandler(service).handleRequest(event, FixedLambdaContext.with(Duration.ofMinutes(1)));
-        recordActions(DeliveryTriggerHandler.NAME);
+        recordActions(DeliveryTriggerJob.NAME);
         for (SubscriptionAndPartition partition : started) {
             Map<String, Object> start = Map.of(
                     "topic_id", partition.partition().topic().toString(),
@@ -284,11 +285,11 @@ final class IamActionCollector {
     private JsonNode call(ObjectNode event) {
         String path = event.path("rawPath").asText();
         String method = event.at("/requestContext/http/method").asText();
-        Route route = RouteTable.at(PathTemplate.split(path)).stream()
+        Route route = RouteTable.at(RouteTable.ON_LAMBDA, PathTemplate.split(path)).stream()
                 .filter(each -> each.method().equals(method))
                 .findFirst()
                 .orElseThrow();
-        APIGatewayV2HTTPResponse response = handler(route.function())
+        APIGatewayV2HTTPResponse response = handler(route.function().orElseThrow())
                 .handleRequest(
                         MAPPER.convertValue(event, APIGatewayV2HTTPEvent.class),
                         FixedLambdaContext.with(Duration.ofMinutes(2)));
@@ -296,7 +297,7 @@ final class IamActionCollector {
             throw new IllegalStateException(method + " " + path + " returned " + response);
         }
         operations.add(route.operationId());
-        recordActions(route.function().handlerName());
+        recordActions(route.function().orElseThrow().handlerName());
         return response.getBody().isEmpty()
                 ? MAPPER.nullNode()
                 : StrictJsonMapper.readSeveral(response.getBody(), 1).get(0);
@@ -318,7 +319,7 @@ final class IamActionCollector {
 
     private void checkCoverage() {
         Set<String> missing = new HashSet<>();
-        RouteTable.ALL.forEach(route -> missing.add(route.operationId()));
+        RouteTable.ON_LAMBDA.forEach(route -> missing.add(route.operationId()));
         missing.removeAll(operations);
         for (MaintenanceStepName step : MaintenanceStepName.values()) {
             if (!steps.contains(step.text())) {

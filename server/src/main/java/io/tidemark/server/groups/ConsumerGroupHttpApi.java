@@ -1,15 +1,14 @@
 package io.tidemark.server.groups;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.api.http.ApiReply;
+import io.tidemark.api.http.ApiRequest;
 import io.tidemark.api.http.HttpError;
 import io.tidemark.api.http.HttpErrorException;
+import io.tidemark.api.http.RouteHandler;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.json.RestResourcePathAndName;
-import io.tidemark.api.route.PercentEncoding;
-import io.tidemark.record.Bytes;
 import io.tidemark.server.groups.ConsumerGroupStateReader.Lag;
-import io.tidemark.server.lambda.HttpReply;
-import io.tidemark.server.lambda.HttpRequest;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -49,61 +48,55 @@ public final class ConsumerGroupHttpApi {
         this.groups = new ConsumerGroupStateReader(admin);
     }
 
-    /** Returns the response; empty if the request does not concern consumer groups. */
-    public Optional<HttpReply> answer(HttpRequest request) {
-        String prefix = cluster.path() + "/" + COLLECTION;
-        String path = request.target().rawPath();
-        if (!path.equals(prefix) && !path.startsWith(prefix + "/")) {
-            return Optional.empty();
-        }
-        List<String> parts = new ArrayList<>();
-        for (String part : path.substring(prefix.length()).split("/", -1)) {
-            PercentEncoding.decode(part).filter(text -> !text.isEmpty()).ifPresent(parts::add);
-        }
-        try {
-            return Optional.of(HttpReply.json(200, Bytes.wrap(StrictJsonMapper.bytes(answer(request, parts)))));
-        } catch (HttpErrorException e) {
-            return Optional.of(error(e.problem()));
-        } catch (ExecutionException e) {
-            return Optional.of(error(Optional.ofNullable(e.getCause()).orElse(e)));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return Optional.of(HttpReply.error(503, "The server stops."));
-        }
+    /** An operation that asks the group coordinator. */
+    private interface Operation {
+        ObjectNode answer(ApiRequest request) throws ExecutionException, InterruptedException;
     }
 
-    private ObjectNode answer(HttpRequest request, List<String> parts) throws ExecutionException, InterruptedException {
-        String resource = parts.size() < 2 ? "" : parts.get(1);
-        boolean resets = resource.equals("offsets:reset");
-        if (parts.size() > 2
-                || !List.of("", "consumers", "lags", "lag-summary", "offsets:reset")
-                        .contains(resource)) {
-            throw new HttpErrorException(new HttpError(40400, "There is no such resource of a consumer group."));
-        }
-        String method = resets ? "POST" : "GET";
-        if (!request.method().equals(method)) {
-            throw new HttpErrorException(new HttpError(40500, "HTTP 405 Method Not Allowed: use " + method + "."));
-        }
-        if (parts.isEmpty()) {
-            List<ObjectNode> all = new ArrayList<>();
-            List<String> ids = groups.ids();
-            Map<String, ConsumerGroupDescription> described = groups.describe(ids);
-            ids.forEach(id -> Optional.ofNullable(described.get(id)).ifPresent(group -> all.add(describe(group))));
-            return cluster.list(COLLECTION, "KafkaConsumerGroupList", Optional.empty(), all);
-        }
-        String id = parts.get(0);
-        if (resets) {
-            return offsets(
-                    id, GroupOffsetResetRequest.read(request.body().utf8()).apply(admin, id));
-        }
-        ConsumerGroupDescription group =
-                Optional.ofNullable(groups.describe(List.of(id)).get(id)).orElseThrow();
-        return switch (resource) {
-            case "consumers" -> consumers(group);
-            case "lags" -> lags(id, groups.lags(group));
-            case "lag-summary" -> summary(id, groups.lags(group));
-            default -> describe(group);
+    Map<String, RouteHandler> byId() {
+        return Map.of(
+                "listConsumerGroups", handler(request -> list()),
+                "getConsumerGroup", handler(request -> describe(group(request))),
+                "listConsumers", handler(request -> consumers(group(request))),
+                "listConsumerLags", handler(request -> lags(id(request), groups.lags(group(request)))),
+                "getConsumerGroupLagSummary", handler(request -> summary(id(request), groups.lags(group(request)))),
+                "resetConsumerGroupOffsets", handler(this::reset));
+    }
+
+    private static RouteHandler handler(Operation operation) {
+        return request -> {
+            try {
+                return ApiReply.json(200, operation.answer(request));
+            } catch (ExecutionException e) {
+                throw new HttpErrorException(
+                        error(Optional.ofNullable(e.getCause()).orElse(e)));
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new HttpErrorException(HttpError.unavailable("The server stops."));
+            }
         };
+    }
+
+    private static String id(ApiRequest request) {
+        return request.variable("consumer_group_id");
+    }
+
+    private ConsumerGroupDescription group(ApiRequest request) throws ExecutionException, InterruptedException {
+        return Optional.ofNullable(groups.describe(List.of(id(request))).get(id(request)))
+                .orElseThrow();
+    }
+
+    private ObjectNode list() throws ExecutionException, InterruptedException {
+        List<ObjectNode> all = new ArrayList<>();
+        List<String> ids = groups.ids();
+        Map<String, ConsumerGroupDescription> described = groups.describe(ids);
+        ids.forEach(id -> Optional.ofNullable(described.get(id)).ifPresent(group -> all.add(describe(group))));
+        return cluster.list(COLLECTION, "KafkaConsumerGroupList", Optional.empty(), all);
+    }
+
+    private ObjectNode reset(ApiRequest request) throws ExecutionException, InterruptedException {
+        return offsets(
+                id(request), GroupOffsetResetRequest.read(request.body().utf8()).apply(admin, id(request)));
     }
 
     private RestResourcePathAndName resource(String groupId) {
@@ -196,20 +189,14 @@ public final class ConsumerGroupHttpApi {
         return resource(groupId).list("offsets", "KafkaConsumerGroupOffsetList", Optional.empty(), all);
     }
 
-    private static HttpReply error(HttpError error) {
-        return HttpReply.json(error.status(), Bytes.wrap(StrictJsonMapper.bytes(error.toJson())));
-    }
-
-    private static HttpReply error(Throwable failure) {
+    private static HttpError error(Throwable failure) {
         String message = String.valueOf(failure.getMessage());
         if (failure instanceof GroupIdNotFoundException || failure instanceof UnknownTopicOrPartitionException) {
-            return HttpReply.error(404, message);
+            return new HttpError(40400, message);
         }
         if (failure instanceof UnknownMemberIdException || failure instanceof GroupNotEmptyException) {
-            return HttpReply.error(409, "The group has members. Stop them first, and then reset the offsets.");
+            return new HttpError(40900, "The group has members. Stop them first, and then reset the offsets.");
         }
-        return failure instanceof RetriableException
-                ? HttpReply.error(503, message).with("Retry-After", "1")
-                : HttpReply.error(500, message);
+        return failure instanceof RetriableException ? HttpError.unavailable(message) : new HttpError(50000, message);
     }
 }

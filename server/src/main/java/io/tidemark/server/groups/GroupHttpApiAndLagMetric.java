@@ -1,12 +1,10 @@
 package io.tidemark.server.groups;
 
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
-import io.tidemark.server.lambda.HttpReply;
-import io.tidemark.server.lambda.HttpRequest;
+import io.tidemark.api.http.RouteHandler;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
@@ -52,9 +50,9 @@ public final class GroupHttpApiAndLagMetric implements AutoCloseable {
                 timer.scheduleWithFixedDelay(lags, MEASURE.toMillis(), MEASURE.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** Handles a consumer group request. Returns empty for any other request. */
-    public Optional<HttpReply> answer(HttpRequest request) {
-        return api.answer(request);
+    /** Returns the handlers of the routes for groups, by operation id. */
+    public Map<String, RouteHandler> handlers() {
+        return api.byId();
     }
 
     @Override

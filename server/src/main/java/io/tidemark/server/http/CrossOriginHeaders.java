@@ -1,10 +1,11 @@
 package io.tidemark.server.http;
 
-import io.tidemark.server.lambda.HttpReply;
+import io.tidemark.api.http.ApiReply;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -27,7 +28,7 @@ record CrossOriginHeaders(Set<String> allowedOrigins) {
     }
 
     /** Returns the response to a CORS preflight request from an allowed origin, or empty for any other request. */
-    Optional<HttpReply> preflight(HttpServerRequest request) {
+    Optional<ApiReply> preflight(HttpServerRequest request) {
         boolean isPreflight = request.method().equals(HttpMethod.OPTIONS)
                 && request.headers().contains(HttpHeaders.ACCESS_CONTROL_REQUEST_METHOD);
         if (!isPreflight || allowedOrigin(request).isEmpty()) {
@@ -35,10 +36,11 @@ record CrossOriginHeaders(Set<String> allowedOrigins) {
         }
         String headers = Optional.ofNullable(request.getHeader(HttpHeaders.ACCESS_CONTROL_REQUEST_HEADERS))
                 .orElse("");
-        return Optional.of(HttpReply.empty(204)
-                .with("Access-Control-Allow-Methods", METHODS)
-                .with("Access-Control-Allow-Headers", headers)
-                .with("Access-Control-Max-Age", MAX_AGE_SECONDS));
+        return Optional.of(ApiReply.noContent()
+                .with(Map.of(
+                        "access-control-allow-methods", METHODS,
+                        "access-control-allow-headers", headers,
+                        "access-control-max-age", MAX_AGE_SECONDS)));
     }
 
     private Optional<String> allowedOrigin(HttpServerRequest request) {

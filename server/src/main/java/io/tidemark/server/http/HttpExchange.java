@@ -1,59 +1,122 @@
 package io.tidemark.server.http;
 
+import io.tidemark.api.http.ApiReply;
+import io.tidemark.api.http.HttpError;
+import io.tidemark.api.http.HttpLimits;
+import io.tidemark.api.http.RequestHead;
+import io.tidemark.api.http.RouteMatch;
+import io.tidemark.api.invocation.Caller;
+import io.tidemark.api.route.MediaType;
+import io.tidemark.api.route.Route;
+import io.tidemark.api.route.RouteTable;
 import io.tidemark.record.Bytes;
-import io.tidemark.server.lambda.HttpReply;
-import io.tidemark.server.lambda.HttpRequest;
-import io.tidemark.server.lambda.LambdaPayloadLimit;
-import io.tidemark.server.lambda.PathAndQuery;
 import io.vertx.core.Context;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
-import io.vertx.core.http.HttpVersion;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One HTTP request and its response. The methods {@link #send}, {@link #sendEvents}, {@link #endEvents}, {@link #ended}
- * and {@link #cutOff} are thread-safe. All other methods run on the event loop of the connection.
+ * One HTTP request and its response. Only the API runs on other threads. All methods run on the event loop of the
+ * connection, except for {@link #tick} and {@link #stop}.
  */
 final class HttpExchange {
-    /** Idle timeout of a connection while the client is sending a large request body. */
-    private static final Duration MAX_STALL = Duration.ofSeconds(2);
+    static final HttpError NO_MEMORY =
+            HttpError.unavailable("The server is busy: it has no memory for this request now. Send it again.");
+
+    /** An estimate of the objects that an open request needs, beside its head and body. */
+    private static final int OVERHEAD_BYTES = 2 * 1024;
+
+    /** How many ticks a client may send nothing, while other requests need its memory. */
+    private static final int MAX_SENDER_STALL = 2;
+
+    /** How many ticks a client may read nothing, while other requests need its memory. */
+    private static final int MAX_READER_STALL = 10;
+
+    /** How many ticks a request waits for memory before it is rejected. */
+    private static final int MAX_MEMORY_WAIT = 30;
 
     /** How long a client may continue to send its request after the server has rejected it. */
     private static final Duration MAX_DISCARD = Duration.ofSeconds(5);
 
+    private static final Bytes NEWLINE = Bytes.utf8("\n");
     private static final Logger LOG = LoggerFactory.getLogger(HttpExchange.class);
+
+    private enum State {
+        RECEIVING,
+        WAITING_FOR_MEMORY,
+        WORKING,
+        WAITING_FOR_RECORDS,
+        SENDING
+    }
 
     private final Context context;
     private final HttpServerRequest request;
     private final HttpRequestDispatcher requests;
-    private final RequestBodyMemoryLimiter largeBodies;
     private final HttpAccessSettings access;
+    private final RequestHead head;
+    private final RequestBodyReceiver body;
+    private final ReplySender sender;
+    private final MemoryQueue.Share headMemory;
     private final long startNanos = System.nanoTime();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
-    private final Buffer body = Buffer.buffer();
+    private MemoryQueue replyBudget;
+    private MemoryQueue.Share replyMemory;
+    private State state = State.RECEIVING;
+
+    /** The latest reply of a long poll, or the latest part of a stream without its body. */
+    private Optional<ApiReply> unfinished = Optional.empty();
+
     private boolean isLarge;
-    private boolean isAnswered;
+    private boolean isStopping;
+    private long progress;
+    private int ticksWithoutProgress;
 
     HttpExchange(
-            Context context,
-            HttpServerRequest request,
-            HttpRequestDispatcher requests,
-            RequestBodyMemoryLimiter largeBodies,
-            HttpAccessSettings access) {
+            Context context, HttpServerRequest request, HttpRequestDispatcher requests, HttpAccessSettings access) {
         this.context = context;
         this.request = request;
         this.requests = requests;
-        this.largeBodies = largeBodies;
         this.access = access;
+        this.head = head(request);
+        this.body = new RequestBodyReceiver(request, this::onEventLoop, requests.capacity());
+        this.sender = new ReplySender(request.response());
+        this.headMemory = requests.capacity().requests().newShare();
+        this.replyBudget = requests.capacity().requests();
+        this.replyMemory = replyBudget.newShare();
+    }
+
+    private static RequestHead head(HttpServerRequest request) {
+        PathAndQuery target = PathAndQuery.of(request.uri());
+        Map<String, String> headers = new HashMap<>();
+        for (Map.Entry<String, String> header : request.headers()) {
+            headers.merge(
+                    header.getKey().toLowerCase(Locale.ROOT), header.getValue(), (some, more) -> some + "," + more);
+        }
+        RandomGenerator random = ThreadLocalRandom.current();
+        return new RequestHead(
+                new UUID(random.nextLong(), random.nextLong()).toString(),
+                target.rawPath(),
+                target.rawQuery(),
+                headers,
+                RouteMatch.of(RouteTable.ALL, request.method().name(), target.rawPath()),
+                true);
     }
 
     /** Returns a future that completes when the client has received the response or has disconnected. */
@@ -62,74 +125,29 @@ final class HttpExchange {
     }
 
     void start() {
-        request.response().closeHandler(closed -> ended.complete(null));
-        request.exceptionHandler(lost -> ended.complete(null));
+        request.response().closeHandler(closed -> end());
+        request.exceptionHandler(lost -> end());
         request.handler(this::receive);
         request.endHandler(end -> received());
-        Optional<HttpReply> rejection = RequestHeaderValidator.rejection(request, access);
+        Optional<HttpError> rejection = RequestHeaderValidator.rejection(request, access);
         if (rejection.isPresent()) {
             reject(rejection.get());
+        } else if (!headMemory.tryAdd(OVERHEAD_BYTES + 2 * RequestHeaderValidator.sizeBytes(request))) {
+            reject(NO_MEMORY);
         } else if ("100-continue".equalsIgnoreCase(request.getHeader(HttpHeaders.EXPECT))) {
             request.response().writeContinue();
         }
     }
 
     private void receive(Buffer part) {
-        if (isAnswered) {
-            return;
+        if (state == State.RECEIVING && !ended.isDone()) {
+            body.add(part).ifPresent(this::reject);
         }
-        body.appendBuffer(part);
-        if (body.length() > LambdaPayloadLimit.LIMIT_BYTES) {
-            reject(HttpReply.error(413, LambdaPayloadLimit.TOO_LARGE));
-        } else if (!isLarge && body.length() > HttpRequestDispatcher.SMALL_BODY_BYTES) {
-            isLarge = true;
-            request.pause();
-            largeBodies.acquire(() -> context.runOnContext(free -> receiveLargeBody()));
-        }
-    }
-
-    private void receiveLargeBody() {
-        CompletableFuture<?> unused = ended.whenComplete((done, failure) -> largeBodies.release());
-        if (!ended.isDone()) {
-            request.resume();
-            closeIfStalled(body.length());
-        }
-    }
-
-    private void closeIfStalled(int receivedBefore) {
-        context.owner().setTimer(MAX_STALL.toMillis(), timer -> {
-            if (request.isEnded() || ended.isDone()) {
-                return;
-            }
-            if (body.length() == receivedBefore) {
-                LOG.info("the client stalled while sending its request, client={}", request.remoteAddress());
-                cutOff();
-            } else {
-                closeIfStalled(body.length());
-            }
-        });
-    }
-
-    private void received() {
-        if (isAnswered) {
-            return;
-        }
-        crossOrigin().preflight(request).ifPresentOrElse(this::write, () -> requests.handle(complete(), this));
-    }
-
-    private HttpRequest complete() {
-        return new HttpRequest(
-                request.method().name(),
-                PathAndQuery.of(request.uri()),
-                request.version() == HttpVersion.HTTP_1_0 ? "HTTP/1.0" : "HTTP/1.1",
-                request.remoteAddress().hostAddress(),
-                HttpRequest.lowerCased(request.headers()),
-                Bytes.wrap(body.getBytes()));
     }
 
     /** Rejects a request before its body is complete. Ignores the rest of the body, and closes the connection. */
-    private void reject(HttpReply reply) {
-        write(reply.with("Connection", "close"));
+    private void reject(HttpError error) {
+        send(error.toReply().with(Map.of("connection", "close")));
         Runnable close = () -> request.connection().close();
         if (request.isEnded()) {
             CompletableFuture<?> unused = ended.thenRun(close);
@@ -137,84 +155,266 @@ final class HttpExchange {
             request.endHandler(end -> close.run());
             context.owner().setTimer(MAX_DISCARD.toMillis(), timer -> close.run());
         }
+        body.release();
     }
 
-    /** Sends the response, unless the client has disconnected. */
-    void send(HttpReply reply) {
-        try {
-            context.runOnContext(ready -> write(reply));
-        } catch (RejectedExecutionException e) {
-            LOG.debug("the server has stopped before the answer was ready", e);
-            ended.complete(null);
-        }
-    }
-
-    private void write(HttpReply reply) {
-        HttpServerResponse response = request.response();
-        if (isAnswered || response.closed()) {
+    private void received() {
+        if (state != State.RECEIVING || ended.isDone()) {
             return;
         }
-        isAnswered = true;
-        response.setStatusCode(reply.status());
-        reply.headers().forEach(response::putHeader);
-        crossOrigin().addTo(request, response);
-        boolean hasBody = !reply.body().isEmpty() && !request.method().equals(HttpMethod.HEAD);
-        Buffer bytes = hasBody ? Buffer.buffer(reply.body().toByteArray()) : Buffer.buffer();
-        report(reply.status(), bytes.length());
-        response.end(bytes).onComplete(sent -> ended.complete(null));
+        Optional<ApiReply> preflight = crossOrigin().preflight(request);
+        if (preflight.isPresent()) {
+            send(preflight.get());
+            return;
+        }
+        Bytes content = body.take();
+        Supplier<ApiReply> answer = () -> requests.answer(head, content, Caller.ANONYMOUS);
+        if (hasTrait(Route.Trait.INSTANT)) {
+            answered(answer.get());
+            return;
+        }
+        // A small compressed body can become large when it is decompressed.
+        isLarge = body.isLarge() || head.headers().containsKey("content-encoding") || hasTrait(Route.Trait.LARGE);
+        if (isLarge) {
+            replyBudget = requests.capacity().replies();
+            replyMemory = replyBudget.newShare();
+        }
+        schedule(answer);
     }
 
-    private void report(int status, int sizeBytes) {
+    private boolean hasTrait(Route.Trait trait) {
+        return head.route().filter(route -> route.is(trait)).isPresent();
+    }
+
+    /** Lets a worker thread make a reply. A large request first waits until there is memory for the largest reply. */
+    private void schedule(Supplier<ApiReply> answer) {
+        if (!isLarge) {
+            work(() -> replyBudget.isOverdrawn() ? NO_MEMORY.toReply() : answer.get());
+            return;
+        }
+        enter(State.WAITING_FOR_MEMORY);
+        replyMemory.addWhenFree(
+                HttpLimits.MAX_CARRIED_BYTES,
+                () -> onEventLoop(() -> {
+                    if (state == State.WAITING_FOR_MEMORY && !ended.isDone()) {
+                        work(answer);
+                    }
+                }));
+    }
+
+    private void work(Supplier<ApiReply> answer) {
+        enter(State.WORKING);
+        try {
+            CompletableFuture<?> unused = CompletableFuture.supplyAsync(answer, requests.threads(isLarge))
+                    .exceptionally(this::failed)
+                    .thenAccept(reply -> onEventLoop(() -> answered(reply)));
+        } catch (RejectedExecutionException e) {
+            answered(HttpError.unavailable("The server is stopping").toReply());
+        }
+    }
+
+    private ApiReply failed(Throwable failure) {
+        LOG.error("{} {} failed, request={}", request.method(), head.path(), head.id(), failure);
+        return new HttpError(50000, "Internal Server Error").toReply();
+    }
+
+    private void answered(ApiReply reply) {
+        enter(State.SENDING);
+        body.release();
+        if (ended.isDone()) {
+            unfinished = Optional.of(reply);
+            release();
+            return;
+        }
+        boolean isPart = reply.is(MediaType.EVENTS);
+        if (reply.next().isPresent() && unfinished.isEmpty() && !tryToGoOn(reply, isPart)) {
+            return;
+        }
+        if (isPart) {
+            sendPart(reply);
+        } else if (request.response().headWritten()) {
+            // The stream has already sent its status. The client sees the error when it connects again.
+            endStream();
+        } else if (reply.next().isPresent()) {
+            unfinished = Optional.of(reply);
+            awaitNext(reply.next().get());
+        } else {
+            send(reply);
+        }
+    }
+
+    /** Counts this request as a stream or a long poll. If there are too many, rejects it and returns false. */
+    private boolean tryToGoOn(ApiReply reply, boolean isStream) {
+        Semaphore permits = requests.permits(isStream);
+        if (permits.tryAcquire()) {
+            CompletableFuture<?> unused = ended.thenRun(permits::release);
+            return true;
+        }
+        reply.next().ifPresent(next -> next.due().cancel(false));
+        String limit = isStream
+                ? HttpRequestDispatcher.MAX_STREAMS + " event streams"
+                : HttpRequestDispatcher.MAX_LONG_POLLS + " requests that wait for records";
+        send(HttpError.unavailable("The server is busy: it handles at most " + limit + " at a time")
+                .toReply());
+        return false;
+    }
+
+    private void sendPart(ApiReply part) {
+        boolean isFirst = !request.response().headWritten();
+        if (isFirst) {
+            writeHead(part, 0).setChunked(true);
+        }
+        Optional<ApiReply.Next> next = part.next();
+        unfinished = Optional.of(new ApiReply(part.status(), part.headers(), Bytes.EMPTY, next));
+        replyMemory.set(part.body().size());
+        Runnable goOn = () -> next.ifPresentOrElse(this::awaitNext, this::endStream);
+        if (isFirst || !part.body().isEmpty()) {
+            sender.sendPart(part.body(), goOn);
+        } else {
+            goOn.run();
+        }
+    }
+
+    private void awaitNext(ApiReply.Next next) {
+        enter(State.WAITING_FOR_RECORDS);
+        replyMemory.set(0);
+        if (isStopping) {
+            stopWaiting();
+            return;
+        }
+        CompletableFuture<?> unused = next.due()
+                .thenRun(() -> onEventLoop(() -> {
+                    if (state == State.WAITING_FOR_RECORDS && !ended.isDone()) {
+                        schedule(next.reply());
+                    }
+                }));
+    }
+
+    /** Ends a stream, or answers a long poll without records. */
+    private void stopWaiting() {
+        if (request.response().headWritten()) {
+            endStream();
+        } else {
+            send(unfinished.orElseGet(NO_MEMORY::toReply));
+        }
+    }
+
+    private void endStream() {
+        enter(State.SENDING);
+        replyMemory.set(0);
+        request.response().end().onComplete(sent -> end());
+    }
+
+    private void send(ApiReply reply) {
+        enter(State.SENDING);
+        if (request.response().closed()) {
+            end();
+            return;
+        }
+        Bytes content = request.method().equals(HttpMethod.HEAD) ? Bytes.EMPTY : withNewline(reply);
+        replyMemory.set(content.size());
+        writeHead(reply, content.size());
+        sender.sendAll(content, this::end);
+    }
+
+    /** Ends the JSON of the REST API with a newline. It separates the output of curl from the next shell prompt. */
+    private Bytes withNewline(ApiReply reply) {
+        Bytes json = reply.body();
+        boolean isRest = head.route()
+                .map(route -> route.path().text().startsWith("/v3/"))
+                .orElse(true);
+        return isRest && reply.is(MediaType.JSON) && !json.isEmpty() && json.at(json.size() - 1) != '\n'
+                ? Bytes.concat(List.of(json, NEWLINE))
+                : json;
+    }
+
+    private HttpServerResponse writeHead(ApiReply reply, int sizeBytes) {
+        HttpServerResponse response = request.response().setStatusCode(reply.status());
+        reply.headers().forEach(response::putHeader);
+        response.putHeader("Apigw-Requestid", head.id());
+        crossOrigin().addTo(request, response);
         long elapsedNanos = System.nanoTime() - startNanos;
-        String path = PathAndQuery.of(request.uri()).rawPath();
-        requests.metrics().add(request.method().name(), path, status, elapsedNanos);
+        requests.metrics().add(head.route(), reply.status(), elapsedNanos);
         LOG.info(
                 "{} {} status={} bytes={} ms={} client={}",
                 request.method(),
                 request.uri(),
-                status,
+                reply.status(),
                 sizeBytes,
                 elapsedNanos / 1_000_000,
                 request.remoteAddress());
+        return response;
     }
 
     private CrossOriginHeaders crossOrigin() {
         return new CrossOriginHeaders(access.allowedOrigins());
     }
 
-    /**
-     * Sends the next part of an event stream. The first call begins the response.
-     *
-     * @return a future that completes when the part is sent; it never completes if the client has disconnected
-     */
-    CompletableFuture<Void> sendEvents(String events) {
-        CompletableFuture<Void> sent = new CompletableFuture<>();
-        context.runOnContext(ready -> writeEvents(events, sent));
-        return sent;
+    private void enter(State next) {
+        state = next;
+        ticksWithoutProgress = 0;
     }
 
-    private void writeEvents(String events, CompletableFuture<Void> sent) {
-        HttpServerResponse response = request.response();
-        if (response.closed()) {
-            return;
+    private void end() {
+        // A worker thread still needs the memory. It is released when the reply arrives.
+        if (state != State.WORKING) {
+            release();
         }
-        if (!isAnswered) {
-            isAnswered = true;
-            response.setChunked(true).putHeader(HttpHeaders.CONTENT_TYPE, "text/event-stream");
-            response.putHeader(HttpHeaders.CACHE_CONTROL, "no-cache");
-            crossOrigin().addTo(request, response);
-            report(200, 0);
+        ended.complete(null);
+    }
+
+    private void release() {
+        unfinished.flatMap(ApiReply::next).ifPresent(next -> next.due().cancel(false));
+        body.release();
+        replyMemory.set(0);
+        headMemory.set(0);
+    }
+
+    /** Tells the exchange that a tick has passed. It gives up if it waits too long for its client or for memory. */
+    void tick() {
+        onEventLoop(() -> {
+            long now = body.sizeBytes() + sender.sentBytes();
+            ticksWithoutProgress = now == progress ? ticksWithoutProgress + 1 : 0;
+            progress = now;
+            if (!ended.isDone()) {
+                giveUpIfStuck();
+            }
+        });
+    }
+
+    private void giveUpIfStuck() {
+        if (body.waitsForMemory()) {
+            if (ticksWithoutProgress > MAX_MEMORY_WAIT) {
+                reject(NO_MEMORY);
+            }
+        } else if (state == State.WAITING_FOR_MEMORY) {
+            if (ticksWithoutProgress > MAX_MEMORY_WAIT) {
+                body.release();
+                stopWaiting();
+            }
+        } else if ((state == State.RECEIVING && ticksWithoutProgress > MAX_SENDER_STALL && body.isInTheWay())
+                || (state == State.SENDING && ticksWithoutProgress > MAX_READER_STALL && replyBudget.isShort())) {
+            LOG.info("closing the connection of a stalled client, client={}", request.remoteAddress());
+            end();
+            request.connection().close();
         }
-        response.write(events).onSuccess(done -> sent.complete(null));
     }
 
-    /** Ends an event stream. */
-    void endEvents() {
-        context.runOnContext(ready -> request.response().end().onComplete(done -> ended.complete(null)));
+    /** Tells the exchange that the server stops. Streams and long polls would not end by themselves. */
+    void stop() {
+        onEventLoop(() -> {
+            isStopping = true;
+            if (state == State.WAITING_FOR_RECORDS && !ended.isDone()) {
+                stopWaiting();
+            }
+        });
     }
 
-    /** Closes the connection, even if the request is not answered yet. */
-    void cutOff() {
-        context.runOnContext(now -> request.connection().close());
+    private void onEventLoop(Runnable task) {
+        try {
+            context.runOnContext(ready -> task.run());
+        } catch (RejectedExecutionException e) {
+            LOG.debug("the server has stopped before the answer was ready", e);
+        }
     }
 }

@@ -1,6 +1,7 @@
 package io.tidemark.server.http;
 
-import io.tidemark.server.lambda.HttpReply;
+import io.tidemark.api.http.ApiReply;
+import io.tidemark.api.http.HttpError;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.file.FileSystemOptions;
@@ -13,9 +14,8 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Phaser;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,7 +38,12 @@ public final class HttpListener {
      */
     private static final int MAX_HEADER_BYTES = 64 * 1024;
 
-    private static final int MAX_LARGE_BODIES = 16;
+    /**
+     * Size of a connection's send buffer. The server notices that a client reads only when a part of this buffer has
+     * become free. Linux would let it grow to megabytes, and a slow reader would then look like a stalled one.
+     */
+    private static final int SEND_BUFFER_BYTES = 256 * 1024;
+
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
 
     private static final Logger LOG = LoggerFactory.getLogger(HttpListener.class);
@@ -47,8 +52,7 @@ public final class HttpListener {
     private final HttpServer server;
     private final HttpRequestDispatcher requests;
     private final HttpAccessSettings access;
-    private final RequestBodyMemoryLimiter largeBodies = new RequestBodyMemoryLimiter(MAX_LARGE_BODIES);
-    private final Phaser open = new Phaser(1);
+    private final Set<HttpExchange> open = ConcurrentHashMap.newKeySet();
     private volatile boolean isStopping;
 
     private HttpListener(int port, HttpAccessSettings access, HttpRequestDispatcher requests) {
@@ -63,11 +67,13 @@ public final class HttpListener {
                         .setHost(access.host())
                         .setPort(port)
                         .setAcceptBacklog(BACKLOG)
+                        .setSendBufferSize(SEND_BUFFER_BYTES)
                         .setIdleTimeout((int) MAX_IDLE.toSeconds())
                         .setHttp2ClearTextEnabled(false)
                         .setMaxInitialLineLength(MAX_HEADER_BYTES)
                         .setMaxHeaderSize(MAX_HEADER_BYTES))
                 .requestHandler(this::handle);
+        vertx.setPeriodic(requests.capacity().tick().toMillis(), timer -> open.forEach(HttpExchange::tick));
     }
 
     /**
@@ -90,7 +96,7 @@ public final class HttpListener {
 
     private void handle(HttpServerRequest request) {
         if (isStopping) {
-            HttpReply reply = HttpReply.error(503, "The server is stopping");
+            ApiReply reply = HttpError.unavailable("The server is stopping").toReply();
             request.response()
                     .setStatusCode(reply.status())
                     .putHeader("Connection", "close")
@@ -98,9 +104,9 @@ public final class HttpListener {
                     .onComplete(sent -> request.connection().close());
             return;
         }
-        HttpExchange exchange = new HttpExchange(vertx.getOrCreateContext(), request, requests, largeBodies, access);
-        open.register();
-        CompletableFuture<?> unused = exchange.ended().thenRun(open::arriveAndDeregister);
+        HttpExchange exchange = new HttpExchange(vertx.getOrCreateContext(), request, requests, access);
+        open.add(exchange);
+        CompletableFuture<?> unused = exchange.ended().thenRun(() -> open.remove(exchange));
         exchange.start();
     }
 
@@ -116,13 +122,12 @@ public final class HttpListener {
      */
     public void stop(Duration grace) {
         isStopping = true;
-        requests.stopStreams();
-        try {
-            open.awaitAdvanceInterruptibly(open.arrive(), grace.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (TimeoutException e) {
-            LOG.warn("stopping with unfinished requests, waited={} requests={}", grace, open.getUnarrivedParties());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        open.forEach(HttpExchange::stop);
+        CompletableFuture.allOf(open.stream().map(HttpExchange::ended).toArray(CompletableFuture<?>[]::new))
+                .completeOnTimeout(null, grace.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
+        if (!open.isEmpty()) {
+            LOG.warn("stopping with unfinished requests, waited={} requests={}", grace, open.size());
         }
         requests.close();
         vertx.close()

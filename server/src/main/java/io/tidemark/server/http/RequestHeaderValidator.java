@@ -1,7 +1,7 @@
 package io.tidemark.server.http;
 
-import io.tidemark.server.lambda.HttpReply;
-import io.tidemark.server.lambda.LambdaPayloadLimit;
+import io.tidemark.api.http.HttpError;
+import io.tidemark.api.http.HttpLimits;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
@@ -28,7 +28,7 @@ final class RequestHeaderValidator {
     private RequestHeaderValidator() {}
 
     /** Returns the error for a request that must be rejected; empty if the request is allowed. */
-    static Optional<HttpReply> rejection(HttpServerRequest request, HttpAccessSettings access) {
+    static Optional<HttpError> rejection(HttpServerRequest request, HttpAccessSettings access) {
         if (request.version() == HttpVersion.HTTP_2) {
             return rejection(400, "The request line does not end with HTTP/1.1 or HTTP/1.0");
         }
@@ -53,9 +53,9 @@ final class RequestHeaderValidator {
             return rejection(501, "Unsupported Transfer-Encoding: only chunked is supported");
         }
         Optional<String> length = Optional.ofNullable(request.getHeader(HttpHeaders.CONTENT_LENGTH));
-        if (length.filter(bytes -> Long.parseLong(bytes) > LambdaPayloadLimit.LIMIT_BYTES)
+        if (length.filter(bytes -> Long.parseLong(bytes) > HttpLimits.MAX_CARRIED_BYTES)
                 .isPresent()) {
-            return rejection(413, LambdaPayloadLimit.TOO_LARGE);
+            return Optional.of(HttpError.BODY_TOO_LARGE);
         }
         return Optional.empty();
     }
@@ -75,8 +75,8 @@ final class RequestHeaderValidator {
                         .isPresent();
     }
 
-    private static Optional<HttpReply> rejection(int status, String message) {
-        return Optional.of(HttpReply.error(status, message));
+    private static Optional<HttpError> rejection(int status, String message) {
+        return Optional.of(new HttpError(status * 100, message));
     }
 
     private static boolean isAllowed(String host, Set<String> allowedHosts) {
@@ -91,7 +91,7 @@ final class RequestHeaderValidator {
         }
     }
 
-    private static long sizeBytes(HttpServerRequest request) {
+    static long sizeBytes(HttpServerRequest request) {
         long bytes = request.uri().length();
         for (Map.Entry<String, String> header : request.headers()) {
             bytes += header.getKey().length() + header.getValue().length();

@@ -4,16 +4,13 @@ import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.prometheus.metrics.instrumentation.jvm.JvmMetrics;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
-import io.tidemark.api.route.PathTemplate;
+import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.route.Route;
-import io.tidemark.api.route.RouteTable;
 import io.tidemark.record.Bytes;
-import io.tidemark.server.lambda.HttpReply;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 
 /** Counts requests, and writes the metrics of the process for Prometheus. Thread-safe. */
 final class RequestMetrics {
@@ -34,32 +31,25 @@ final class RequestMetrics {
         JvmMetrics.builder().register(registry);
     }
 
-    void add(String method, String rawPath, int status, long elapsedNanos) {
-        requests.labelValues(operation(method, rawPath), Integer.toString(status))
-                .observe(elapsedNanos / NANOS);
-    }
-
-    /** Returns the route's OpenAPI {@code operationId}, or {@code "other"} if no route matches. */
-    private static String operation(String method, String rawPath) {
-        return PathTemplate.segmentsOf(rawPath).map(RouteTable::at).orElse(List.of()).stream()
-                .filter(route -> route.method().equals(method))
-                .findFirst()
+    /** Counts a request. The routes that only a server has are counted together with unknown paths. */
+    void add(Optional<Route> route, int status, long elapsedNanos) {
+        String operation = route.filter(found -> !found.isServerOnly())
                 .map(Route::operationId)
                 .orElse(OTHER);
+        requests.labelValues(operation, Integer.toString(status)).observe(elapsedNanos / NANOS);
     }
 
     PrometheusRegistry registry() {
         return registry;
     }
 
-    HttpReply report() {
+    ApiReply report() {
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         try {
             format.write(text, registry.scrape());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return new HttpReply(
-                200, Map.of("Content-Type", List.of(format.getContentType())), Bytes.wrap(text.toByteArray()));
+        return ApiReply.of(200, format.getContentType(), Bytes.wrap(text.toByteArray()));
     }
 }

@@ -1,22 +1,22 @@
 package io.tidemark.server.http;
 
+import io.tidemark.api.http.ApiReply;
+import io.tidemark.api.http.HttpError;
+import io.tidemark.api.http.HttpErrorException;
+import io.tidemark.api.http.RouteHandler;
 import io.tidemark.record.Bytes;
-import io.tidemark.server.lambda.HttpReply;
-import io.tidemark.server.lambda.HttpRequest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Serves the web page with its files, {@code /healthz} and {@code /metrics}. Thread-safe. */
 final class UiAndMonitoringEndpoints {
-    private static final String START = "/ui/index.html";
+    private static final String START = "index.html";
 
-    /** The paths of the web page's files, which are resources of this module. */
-    private static final Pattern FILE = Pattern.compile("/ui/[a-z-]+\\.(html|css|js|svg)");
+    /** The names of the web page's files, which are resources of this module. */
+    private static final Pattern FILE = Pattern.compile("[a-z-]+\\.(html|css|js|svg)");
 
     private static final Map<String, String> TYPES = Map.of(
             "html", "text/html;charset=UTF-8",
@@ -33,34 +33,25 @@ final class UiAndMonitoringEndpoints {
         this.metrics = metrics;
     }
 
-    Optional<HttpReply> answer(HttpRequest request) {
-        String path = request.target().rawPath();
-        Optional<HttpReply> reply = switch (path) {
-            case "/healthz" -> Optional.of(HttpReply.json(200, Bytes.utf8("{\"status\":\"ready\"}")));
-            case "/metrics" -> Optional.of(metrics.report());
-            case "/" -> file(START);
-            default -> file(path);
-        };
-        boolean isRead = request.method().equals("GET") || request.method().equals("HEAD");
-        return reply.map(found -> isRead
-                ? found
-                : HttpReply.error(405, "HTTP 405 Method Not Allowed").with("Allow", "GET, HEAD"));
+    Map<String, RouteHandler> byId() {
+        return Map.of(
+                "getHealth", request -> ApiReply.json(200, Bytes.utf8("{\"status\":\"ready\"}")),
+                "getMetrics", request -> metrics.report(),
+                "getPage", request -> file(START),
+                "getPageFile", request -> file(request.variable("file")));
     }
 
-    private static Optional<HttpReply> file(String path) {
-        if (!FILE.matcher(path).matches()) {
-            return Optional.empty();
+    private static ApiReply file(String name) {
+        if (!FILE.matcher(name).matches()) {
+            throw new HttpErrorException(HttpError.NOTHING_AT_PATH);
         }
-        try (InputStream content = UiAndMonitoringEndpoints.class.getResourceAsStream(path)) {
+        try (InputStream content = UiAndMonitoringEndpoints.class.getResourceAsStream("/ui/" + name)) {
             if (content == null) {
-                return Optional.empty();
+                throw new HttpErrorException(HttpError.NOTHING_AT_PATH);
             }
-            String type = TYPES.getOrDefault(path.substring(path.indexOf('.') + 1), "");
-            Map<String, List<String>> headers = Map.of(
-                    "Content-Type", List.of(type),
-                    "Cache-Control", List.of("no-cache"),
-                    "Content-Security-Policy", List.of(POLICY));
-            return Optional.of(new HttpReply(200, headers, Bytes.wrap(content.readAllBytes())));
+            String type = TYPES.getOrDefault(name.substring(name.indexOf('.') + 1), "");
+            return ApiReply.of(200, type, Bytes.wrap(content.readAllBytes()))
+                    .with(Map.of("cache-control", "no-cache", "content-security-policy", POLICY));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

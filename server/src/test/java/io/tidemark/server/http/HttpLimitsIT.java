@@ -3,9 +3,9 @@ package io.tidemark.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.amazonaws.services.lambda.runtime.events.APIGatewayV2HTTPEvent;
-import com.amazonaws.services.lambda.runtime.events.APIGatewayV2HTTPResponse;
-import io.tidemark.server.lambda.LambdaTestSamples;
+import io.tidemark.api.http.ApiReply;
+import io.tidemark.api.suite.InMemoryApiClient;
+import io.tidemark.record.Bytes;
 import io.tidemark.store.ConditionWaiter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,63 +15,65 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class HttpLimitsIT {
-    private static final String LONG_POLL = "/records?max_wait_ms=20000";
+    private static final String LONG_POLL =
+            "/v3/clusters/test/topics/t/partitions/0/records?offset=0&max_wait_ms=20000";
+    private static final String QUICK = "/v3/clusters/test/consumer-groups";
+    private static final String UPLOAD = "POST " + QUICK + "/g/offsets:reset";
+    private static final String HELD = QUICK + "/g";
+    private static final Map<String, String> JSON = Map.of("content-type", "application/json");
     private static final String HEAD = " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n";
     private static final long TIMEOUT_SECONDS = ConditionWaiter.PATIENCE.toSeconds();
 
-    private final CountDownLatch release = new CountDownLatch(1);
+    private final CompletableFuture<Void> release = new CompletableFuture<>();
     private final Semaphore entered = new Semaphore(0);
-    private final Semaphore left = new Semaphore(0);
     private final ExecutorService clients = Executors.newCachedThreadPool();
-    private StubHttpServer server;
+    private ServerApiHost server;
     private RawHttpClient http;
 
     @BeforeEach
     void start() throws IOException {
-        server = new StubHttpServer((event, context) -> answer(event));
+        server = new ServerApiHost().started();
+        ApiReply done = ApiReply.binary(Bytes.utf8("done"));
+        server.dispatcher()
+                .add(Map.of(
+                        "listConsumerGroups",
+                        request -> done,
+                        "resetConsumerGroupOffsets",
+                        request -> done,
+                        "getConsumerGroup",
+                        request -> {
+                            entered.release();
+                            release.join();
+                            return done;
+                        }));
+        server.send("POST", InMemoryApiClient.TOPICS, JSON, "{\"topic_name\":\"t\"}");
         http = new RawHttpClient(server.url());
     }
 
     @AfterEach
     void stop() {
-        release.countDown();
+        release.complete(null);
         server.close();
         clients.shutdown();
-    }
-
-    /**
-     * Simulates a long poll: sleeps until the test counts down {@link #release} or the client disconnects. Answers the
-     * path {@code /quick} at once.
-     */
-    private APIGatewayV2HTTPResponse answer(APIGatewayV2HTTPEvent event) {
-        if (!event.getRawPath().equals("/quick")) {
-            entered.release();
-            while (release.getCount() > 0 && !Thread.currentThread().isInterrupted()) {
-                server.releasingPermitDuringSleep(pause -> LockSupport.parkNanos(pause.toNanos()))
-                        .sleep(Duration.ofMillis(50));
-            }
-            left.release();
-        }
-        return LambdaTestSamples.response(200, "done");
     }
 
     @Test
     void thousandParallelRequestsAreAllAnswered() throws Exception {
         List<CompletableFuture<RawHttpClient.RawResponse>> answers = new ArrayList<>();
         for (int i = 0; i < 1_000; i++) {
-            answers.add(CompletableFuture.supplyAsync(() -> getUnchecked("/quick"), clients));
+            answers.add(CompletableFuture.supplyAsync(() -> getUnchecked(QUICK), clients));
         }
         for (CompletableFuture<RawHttpClient.RawResponse> answer : answers) {
             assertThat(answer.get(TIMEOUT_SECONDS, TimeUnit.SECONDS).body()).hasValue("done");
@@ -80,7 +82,7 @@ class HttpLimitsIT {
 
     @Test
     void requestsWithUnfinishedBodiesDoNotDelayOtherRequests() throws Exception {
-        byte[] part = ("POST /quick" + HEAD + "Content-Length: 5000000\r\n\r\n" + "x".repeat(1_000))
+        byte[] part = (UPLOAD + HEAD + "Content-Length: 5000000\r\n\r\n" + "x".repeat(1_000))
                 .getBytes(StandardCharsets.ISO_8859_1);
         List<Socket> unfinished = new ArrayList<>();
         try {
@@ -90,8 +92,8 @@ class HttpLimitsIT {
                 socket.getOutputStream().write(part);
             }
             long begin = System.nanoTime();
-            assertThat(get("/quick").body()).hasValue("done");
-            assertThat(http.send("POST /quick" + HEAD + "Content-Length: 4000000\r\n\r\n" + "x".repeat(4_000_000))
+            assertThat(get(QUICK).body()).hasValue("done");
+            assertThat(http.send(UPLOAD + HEAD + "Content-Length: 4000000\r\n\r\n" + "x".repeat(4_000_000))
                             .body())
                     .hasValue("done");
             assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(10));
@@ -104,7 +106,7 @@ class HttpLimitsIT {
 
     @Test
     void stalledLargeUploadsDoNotBlockANewUpload() throws Exception {
-        byte[] part = ("POST /quick" + HEAD + "Content-Length: 5000000\r\n\r\n" + "x".repeat(200_000))
+        byte[] part = (UPLOAD + HEAD + "Content-Length: 5000000\r\n\r\n" + "x".repeat(200_000))
                 .getBytes(StandardCharsets.ISO_8859_1);
         List<Socket> stopped = new ArrayList<>();
         try {
@@ -113,7 +115,7 @@ class HttpLimitsIT {
                 stopped.add(socket);
                 socket.getOutputStream().write(part);
             }
-            assertThat(http.send("POST /quick" + HEAD + "Content-Length: 400000\r\n\r\n" + "x".repeat(400_000))
+            assertThat(http.send(UPLOAD + HEAD + "Content-Length: 400000\r\n\r\n" + "x".repeat(400_000))
                             .body())
                     .hasValue("done");
         } finally {
@@ -131,15 +133,15 @@ class HttpLimitsIT {
             socket.getOutputStream().write(("GET " + LONG_POLL + HEAD + "\r\n").getBytes(StandardCharsets.ISO_8859_1));
             readers.add(socket);
         }
-        assertThat(entered.tryAcquire(readers.size(), TIMEOUT_SECONDS, TimeUnit.SECONDS))
-                .isTrue();
+        awaitLongPolls(readers.size());
         assertBusy(get(LONG_POLL));
 
         for (Socket reader : readers) {
             reader.close();
         }
-        assertThat(left.tryAcquire(readers.size(), TIMEOUT_SECONDS, TimeUnit.SECONDS))
-                .isTrue();
+        awaitLongPolls(0);
+        ConditionWaiter.holds(
+                "all memory is free", () -> server.dispatcher().capacity().usedBytes() == 0);
     }
 
     @Test
@@ -153,46 +155,69 @@ class HttpLimitsIT {
     }
 
     private RawHttpClient.RawResponse withHost(String host) throws IOException {
-        return http.send("GET /quick HTTP/1.1\r\nHost: " + host + "\r\nConnection: close\r\n\r\n");
+        return http.send("GET " + QUICK + " HTTP/1.1\r\nHost: " + host + "\r\nConnection: close\r\n\r\n");
     }
 
     @Test
     void waitingFetchesDoNotBlockOtherRequests() throws Exception {
-        List<CompletableFuture<RawHttpClient.RawResponse>> polls =
-                hold(LONG_POLL, HttpRequestDispatcher.MAX_LONG_POLLS);
+        List<CompletableFuture<RawHttpClient.RawResponse>> polls = poll(HttpRequestDispatcher.MAX_LONG_POLLS);
 
-        assertThat(get("/quick").body()).hasValue("done");
+        assertThat(get(QUICK).body()).hasValue("done");
         assertBusy(get(LONG_POLL));
 
-        release.countDown();
+        server.send("POST", InMemoryApiClient.TOPICS + "/t/records", JSON, "{}");
         for (CompletableFuture<RawHttpClient.RawResponse> poll : polls) {
-            assertThat(poll.get(TIMEOUT_SECONDS, TimeUnit.SECONDS).body()).hasValue("done");
+            assertThat(poll.get(TIMEOUT_SECONDS, TimeUnit.SECONDS).text()).contains("\"next_offset\":1");
         }
-        assertThat(get(LONG_POLL).body()).hasValue("done");
+    }
+
+    @Test
+    void shutdownAnswersALongPollWithoutRecords() throws Exception {
+        List<CompletableFuture<RawHttpClient.RawResponse>> polls = poll(1);
+
+        server.stop(ConditionWaiter.PATIENCE);
+
+        assertThat(polls.get(0).get().text()).startsWith("HTTP/1.1 200").contains("\"data\":[]");
+    }
+
+    private List<CompletableFuture<RawHttpClient.RawResponse>> poll(int count) {
+        List<CompletableFuture<RawHttpClient.RawResponse>> polls = Stream.generate(
+                        () -> CompletableFuture.supplyAsync(() -> getUnchecked(LONG_POLL), clients))
+                .limit(count)
+                .toList();
+        awaitLongPolls(count);
+        return polls;
+    }
+
+    private void awaitLongPolls(int count) {
+        Semaphore free = server.dispatcher().permits(false);
+        ConditionWaiter.holds(
+                count + " long polls wait",
+                () -> free.availablePermits() == HttpRequestDispatcher.MAX_LONG_POLLS - count);
     }
 
     @Test
     void shutdownFinishesRunningRequestsAndRejectsNewOnes() throws Exception {
-        List<CompletableFuture<RawHttpClient.RawResponse>> held = hold("/any", 1);
+        List<CompletableFuture<RawHttpClient.RawResponse>> held = hold(HELD, 1);
         CompletableFuture<Void> stopped =
                 CompletableFuture.runAsync(() -> server.stop(ConditionWaiter.PATIENCE), clients);
         RawHttpClient.RawResponse refused = ConditionWaiter.until(
-                () -> getUnchecked("/quick"), answer -> answer.status().orElse(0) != 200);
+                () -> getUnchecked(QUICK), answer -> answer.status().orElse(0) != 200);
 
         assertThat(refused.text())
                 .contains("503")
                 .containsIgnoringCase("connection: close")
                 .contains("is stopping");
         assertThat(stopped).isNotDone();
-        release.countDown();
+        release.complete(null);
         assertThat(held.get(0).get(TIMEOUT_SECONDS, TimeUnit.SECONDS).body()).hasValue("done");
         stopped.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
-        assertThatThrownBy(() -> get("/quick")).isInstanceOf(ConnectException.class);
+        assertThatThrownBy(() -> get(QUICK)).isInstanceOf(ConnectException.class);
     }
 
     @Test
     void shutdownAbortsRunningRequestsAfterTheGracePeriod() throws Exception {
-        List<CompletableFuture<RawHttpClient.RawResponse>> held = hold("/any", 1);
+        List<CompletableFuture<RawHttpClient.RawResponse>> held = hold(HELD, 1);
 
         server.stop(Duration.ofMillis(1));
 
@@ -202,7 +227,7 @@ class HttpLimitsIT {
     private static void assertBusy(RawHttpClient.RawResponse answer) {
         assertThat(answer.text())
                 .startsWith("HTTP/1.1 503 ")
-                .contains("Retry-After: 1")
+                .contains("retry-after: 1")
                 .contains("busy");
     }
 

@@ -2,10 +2,13 @@ package io.tidemark.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.amazonaws.services.lambda.runtime.events.APIGatewayV2HTTPEvent;
-import com.amazonaws.services.lambda.runtime.events.APIGatewayV2HTTPResponse;
-import io.tidemark.server.lambda.LambdaTestSamples;
+import io.tidemark.api.http.ApiReply;
+import io.tidemark.api.http.ApiRequest;
+import io.tidemark.api.route.Route;
+import io.tidemark.api.route.RouteTable;
+import io.tidemark.record.Bytes;
 import java.io.IOException;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
@@ -13,13 +16,19 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 class HttpListenerIT {
+    private static final String GROUPS = "/v3/clusters/test/consumer-groups/";
+    private static final String READ = GROUPS + "a";
+    private static final String WRITE = READ + "/offsets:reset";
     private static final AtomicInteger CALLS = new AtomicInteger();
-    private static StubHttpServer server;
+    private static ServerApiHost server;
     private static RawHttpClient http;
 
     @BeforeAll
     static void start() throws IOException {
-        server = new StubHttpServer((event, context) -> echo(event));
+        server = new ServerApiHost().started();
+        server.dispatcher()
+                .add(Map.of(
+                        "getConsumerGroup", HttpListenerIT::echo, "resetConsumerGroupOffsets", HttpListenerIT::echo));
         http = new RawHttpClient(server.url());
     }
 
@@ -28,15 +37,14 @@ class HttpListenerIT {
         server.close();
     }
 
-    private static APIGatewayV2HTTPResponse echo(APIGatewayV2HTTPEvent event) {
+    private static ApiReply echo(ApiRequest request) {
         CALLS.incrementAndGet();
-        String size = event.getBody() == null ? "none" : "" + event.getBody().length();
-        return LambdaTestSamples.response(
-                200, event.getRequestContext().getHttp().getMethod() + " " + event.getRawPath() + " body " + size);
+        return ApiReply.binary(Bytes.utf8(request.variable("consumer_group_id") + " body "
+                + request.body().size()));
     }
 
     @Test
-    void healthCheckCallsNoLambdaFunction() throws IOException {
+    void healthCheckAnswersGetAndHead() throws IOException {
         assertThat(get("/healthz").body()).hasValue("{\"status\":\"ready\"}");
         assertThat(request("HEAD", "/healthz", "").status()).hasValue(200);
         assertThat(request("HEAD", "/healthz", "").body()).hasValue("");
@@ -44,51 +52,95 @@ class HttpListenerIT {
     }
 
     @Test
-    void lambdaFunctionReceivesTheRequestPathUnchanged() throws IOException {
-        for (String path : new String[] {"/a%2Fb", "/a/../b/./c", "//a//b/", "/%C3%A9", "/a+b", "/a:b", "/%00"}) {
-            assertThat(get(path).body()).hasValue("GET " + path + " body none");
+    void pathIsDecodedOnceAndNotNormalized() throws IOException {
+        Map<String, String> decoded =
+                Map.of("a%2Fb", "a/b", "..", "..", "%252F", "%2F", "a+b", "a+b", "a:b", "a:b", "%00", "\0");
+        for (Map.Entry<String, String> name : decoded.entrySet()) {
+            assertThat(get(GROUPS + name.getKey()).body()).hasValue(name.getValue() + " body 0");
         }
+        assertThat(get(GROUPS + "b/../a").status()).hasValue(404);
     }
 
     @Test
-    void lambdaFunctionReceivesRequestsWithEveryHttpMethod() throws IOException {
+    void routesOfGroupsAndPagesIgnoreQueryMediaTypesAndATrailingSlash() throws IOException {
+        assertThat(request("GET", READ + "/?x=1", "Accept: text/html\r\n").body())
+                .hasValue("a body 0");
+        assertThat(request("GET", "/healthz?probe", "Accept: text/html\r\n").status())
+                .hasValue(200);
+    }
+
+    @Test
+    void jsonOfTheRestApiEndsWithANewline() throws IOException {
+        assertThat(get("/v3/clusters").text())
+                .containsIgnoringCase("Apigw-Requestid: ")
+                .endsWith("}\n");
+        assertThat(get("/nothing").text()).endsWith("}\n");
+    }
+
+    @Test
+    void unknownHttpMethodReturns405() throws IOException {
         for (String method : new String[] {"PUT", "OPTIONS", "DELETE", "PATCH", "TRACE", "X-OTHER"}) {
-            assertThat(request(method, "/a", "").body()).hasValue(method + " /a body none");
+            assertThat(request(method, READ, "").text())
+                    .startsWith("HTTP/1.1 405")
+                    .contains("allow: GET");
         }
-        assertThat(request("HEAD", "/a", "").body()).hasValue("");
+        assertThat(request("HEAD", READ, "").body()).hasValue("");
+    }
+
+    @Test
+    void onlyThePagesOwnFilesAreServed() throws IOException {
+        assertThat(get("/ui/app.js").status()).hasValue(200);
+        assertThat(get("/ui/none.js").status()).hasValue(404);
+        assertThat(get("/ui/..%2Fui%2Fapp.js").status()).hasValue(404);
+    }
+
+    @Test
+    void everyRouteHasAHandler() throws IOException {
+        for (Route route : RouteTable.ALL) {
+            String path = route.path()
+                    .text()
+                    .replace("{cluster_id}", "test")
+                    .replace("{file}", "app.js")
+                    .replaceAll("\\{\\w+}", "0");
+            // The handlers for groups come with Kafka's port.
+            if (!path.contains("consumer-groups")) {
+                assertThat(request(route.method(), path, "").text()).as(path).doesNotContain("nothing at this path");
+            }
+        }
     }
 
     @Test
     void crossOriginWriteRequestIsRejected() throws IOException {
         int before = CALLS.get();
-        assertThat(request("POST", "/a", "Origin: http://example.org\r\n").status())
+        assertThat(request("POST", WRITE, "Origin: http://example.org\r\n").status())
                 .hasValue(403);
-        assertThat(request("DELETE", "/a", "Origin: null\r\n").status()).hasValue(403);
+        assertThat(request("DELETE", READ, "Origin: null\r\n").status()).hasValue(403);
         assertThat(CALLS.get()).isEqualTo(before);
 
-        assertThat(request("POST", "/a", "Origin: http://localhost\r\n").status())
+        assertThat(request("POST", WRITE, "Origin: http://localhost\r\n").status())
                 .hasValue(200);
     }
 
     @Test
     void serverAcceptsFixedLengthAndChunkedBodies() throws IOException {
-        assertThat(request("POST", "/a", "Content-Length: 3\r\n", "abc").body()).hasValue("POST /a body 3");
-        assertThat(request("POST", "/a", "Transfer-Encoding: chunked\r\n", "2\r\nab\r\n3\r\ncde\r\n0\r\n\r\n")
+        assertThat(request("POST", WRITE, "Content-Length: 3\r\n", "abc").body())
+                .hasValue("a body 3");
+        assertThat(request("POST", WRITE, "Transfer-Encoding: chunked\r\n", "2\r\nab\r\n3\r\ncde\r\n0\r\n\r\n")
                         .body())
-                .hasValue("POST /a body 5");
+                .hasValue("a body 5");
     }
 
     @Test
     void connectionIsReusedForSeveralRequests() throws IOException {
         RawHttpClient.RawResponse answer =
-                http.send("POST /a HTTP/1.1\r\nHost: localhost\r\nContent-Length: 3\r\n\r\nabc"
-                        + "GET /b HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n");
+                http.send("POST " + WRITE + " HTTP/1.1\r\nHost: localhost\r\nContent-Length: 3\r\n\r\nabc" + "GET "
+                        + GROUPS + "b HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n");
 
-        assertThat(answer.text()).contains("POST /a body 3").endsWith("GET /b body none");
+        assertThat(answer.text()).contains("a body 3").endsWith("b body 0");
     }
 
     @Test
-    void requestWithIncompleteBodyCallsNoLambdaFunction() throws IOException {
+    void requestWithIncompleteBodyCallsNoHandler() throws IOException {
         int before = CALLS.get();
 
         assertThat(incomplete("Content-Length: 4\r\n\r\nabc").text()).isEmpty();
@@ -102,25 +154,23 @@ class HttpListenerIT {
 
     @Test
     void requestWithContentLengthAndTransferEncodingIsRejected() throws IOException {
-        assertThat(request("POST", "/a", "Content-Length: 3\r\nTransfer-Encoding: chunked\r\n", "0\r\n\r\n")
+        assertThat(request("POST", WRITE, "Content-Length: 3\r\nTransfer-Encoding: chunked\r\n", "0\r\n\r\n")
                         .status())
                 .hasValue(400);
     }
 
     @Test
     void bodyAboveLambdasLimitIsRejected() throws IOException {
-        assertThat(binary(4_500_000).body()).hasValue("POST /a body 6000000");
+        assertThat(binary(4_500_000).status()).hasValue(404);
         assertThat(binary(4_500_001).status()).hasValue(413);
         assertThat(binary(7_000_000).status()).hasValue(413);
-        assertThat(binary(4_500_001).text())
-                .contains("larger than Lambda's limit of 6 MB")
-                .contains("4500000 bytes");
+        assertThat(binary(4_500_001).text()).contains("6000000 bytes").contains("4500000 bytes");
     }
 
     @Test
     void excessiveContentLengthIsRejectedWithoutWaitingForTheBody() throws IOException {
-        String head =
-                "POST /a HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nContent-Length: 999999999999\r\n\r\n";
+        String head = "POST " + WRITE
+                + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nContent-Length: 999999999999\r\n\r\n";
 
         assertThat(http.send(head).status()).hasValue(413);
     }
@@ -129,7 +179,7 @@ class HttpListenerIT {
     void chunkedBodyAboveTheLimitIsRejected() throws IOException {
         String chunk = "F4240\r\n" + "x".repeat(1_000_000) + "\r\n";
 
-        assertThat(request("POST", "/a", "Transfer-Encoding: chunked\r\n", chunk.repeat(7) + "0\r\n\r\n")
+        assertThat(request("POST", WRITE, "Transfer-Encoding: chunked\r\n", chunk.repeat(7) + "0\r\n\r\n")
                         .status())
                 .hasValue(413);
     }
@@ -137,7 +187,7 @@ class HttpListenerIT {
     @Test
     void headersAboveApiGatewaysLimitAreRejected() throws IOException {
         // The path and all headers count toward the size limit. The value of the X-Long header fills the rest.
-        int others = "/aHostlocalhostConnectioncloseX-Long".length();
+        int others = (READ + "HostlocalhostConnectioncloseX-Long").length();
 
         assertThat(longHeader(RequestHeaderValidator.MAX_HEAD_BYTES - others).status())
                 .hasValue(200);
@@ -145,7 +195,7 @@ class HttpListenerIT {
                         .status())
                 .hasValue(431);
         assertRejected(longHeader(100_000));
-        assertRejected(request("GET", "/a", "X-Many: 1\r\n".repeat(2000)));
+        assertRejected(request("GET", READ, "X-Many: 1\r\n".repeat(2000)));
     }
 
     @Test
@@ -157,20 +207,20 @@ class HttpListenerIT {
         assertRejected(get("/a|b"));
         assertRejected(get("/a?b=%"));
         assertRejected(get("no-slash"));
-        assertRejected(request("POST", "/a", "Content-Length: many\r\n"));
-        assertRejected(request("POST", "/a", "Content-Length: -1\r\n"));
-        assertRejected(request("POST", "/a", "Content-Length: 99999999999999999999\r\n"));
-        assertRejected(request("POST", "/a", "Transfer-Encoding: chunked\r\n", "zz\r\nabc\r\n0\r\n\r\n"));
+        assertRejected(request("POST", WRITE, "Content-Length: many\r\n"));
+        assertRejected(request("POST", WRITE, "Content-Length: -1\r\n"));
+        assertRejected(request("POST", WRITE, "Content-Length: 99999999999999999999\r\n"));
+        assertRejected(request("POST", WRITE, "Transfer-Encoding: chunked\r\n", "zz\r\nabc\r\n0\r\n\r\n"));
     }
 
     @Test
     void unknownTransferEncodingReturns501() throws IOException {
-        assertThat(request("POST", "/a", "Transfer-Encoding: gzip\r\n").status())
+        assertThat(request("POST", WRITE, "Transfer-Encoding: gzip\r\n").status())
                 .hasValue(501);
     }
 
     private static RawHttpClient.RawResponse incomplete(String rest) throws IOException {
-        return http.sendPart("POST /a HTTP/1.1\r\nHost: localhost\r\n" + rest);
+        return http.sendPart("POST " + WRITE + " HTTP/1.1\r\nHost: localhost\r\n" + rest);
     }
 
     private static void assertRejected(RawHttpClient.RawResponse answer) {
@@ -180,11 +230,11 @@ class HttpListenerIT {
 
     private static RawHttpClient.RawResponse binary(int bytes) throws IOException {
         String headers = "Content-Type: application/octet-stream\r\nContent-Length: " + bytes + "\r\n";
-        return request("POST", "/a", headers, "x".repeat(bytes));
+        return request("POST", "/v3/clusters/test/topics/none/partitions/0/records", headers, "x".repeat(bytes));
     }
 
     private static RawHttpClient.RawResponse longHeader(int length) throws IOException {
-        return request("GET", "/a", "X-Long: " + "x".repeat(length) + "\r\n");
+        return request("GET", READ, "X-Long: " + "x".repeat(length) + "\r\n");
     }
 
     private static RawHttpClient.RawResponse get(String path) throws IOException {

@@ -1,0 +1,40 @@
+package io.tidemark.api;
+
+import io.tidemark.api.delivery.SubscriptionRoutes;
+import io.tidemark.api.http.HttpApi;
+import io.tidemark.api.route.HttpLambdaFunction;
+
+/** Creates the API for a host. */
+public final class ApiFactory {
+    private ApiFactory() {}
+
+    /** Returns the API of one Lambda function. */
+    public static HttpApi forFunction(HttpLambdaFunction function, HandlerDependencies service) {
+        return add(new HttpApi(service.clusterId()), function, service, false);
+    }
+
+    /** Returns the API of all functions, for a server. The server adds the handlers of the routes that only it has. */
+    public static HttpApi forServer(HandlerDependencies service) {
+        HttpApi api = new HttpApi(service.clusterId());
+        for (HttpLambdaFunction function : HttpLambdaFunction.values()) {
+            add(api, function, service, true);
+        }
+        return api;
+    }
+
+    private static HttpApi add(
+            HttpApi api, HttpLambdaFunction function, HandlerDependencies service, boolean isServer) {
+        return switch (function) {
+            case PRODUCE -> api.add(new ProduceRoutes(service).byId());
+            case FETCH -> api.add(new FetchRoutes(service, isServer).byId());
+            case LOOKUP -> api.add(new OffsetLookupRoutes(service).byId());
+            case TRANSACTIONS -> api.add(new TransactionRoutes(service).byId());
+            case ADMIN ->
+                api.add(new TopicRoutes(service).byId())
+                        .add(new TopicConfigRoutes(service).byId())
+                        .add(new SubscriptionRoutes(
+                                        service.tidemark().subscriptions(), service.delivery(), service.clusterId())
+                                .byId());
+        };
+    }
+}

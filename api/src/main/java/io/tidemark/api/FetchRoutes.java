@@ -1,0 +1,212 @@
+package io.tidemark.api;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.Tidemark;
+import io.tidemark.api.http.ApiReply;
+import io.tidemark.api.http.ApiRequest;
+import io.tidemark.api.http.HttpError;
+import io.tidemark.api.http.HttpErrorConverter;
+import io.tidemark.api.http.HttpErrorException;
+import io.tidemark.api.http.HttpLimits;
+import io.tidemark.api.http.QueryParameters;
+import io.tidemark.api.http.RouteHandler;
+import io.tidemark.api.invocation.InvocationMetric;
+import io.tidemark.api.json.FetchedRecordsJson;
+import io.tidemark.api.json.ListOffsetsJson;
+import io.tidemark.api.json.RecordDataFormat;
+import io.tidemark.api.json.TimestampParser;
+import io.tidemark.api.route.MediaType;
+import io.tidemark.log.FetchRequest;
+import io.tidemark.log.FetchResult;
+import io.tidemark.log.FetchedBatches;
+import io.tidemark.log.IsolationLevel;
+import io.tidemark.log.ListOffsetsRequest;
+import io.tidemark.record.StoredBatch;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/** HTTP operations that read records: as JSON, as server-sent events, or as batches in Kafka's binary format. */
+final class FetchRoutes {
+    private static final long DEFAULT_MAX_BYTES = 1_048_576;
+    private static final Map<String, Optional<RecordDataFormat>> FORMATS = Map.of(
+            "auto", Optional.empty(),
+            "binary", Optional.of(RecordDataFormat.BINARY),
+            "json", Optional.of(RecordDataFormat.JSON),
+            "string", Optional.of(RecordDataFormat.STRING));
+
+    private static final Map<String, Long> NAMED_OFFSETS =
+            Map.of("earliest", OffsetLookupRoutes.EARLIEST, "latest", OffsetLookupRoutes.LATEST);
+
+    private final HandlerDependencies service;
+    private final boolean isServer;
+
+    /**
+     * @param isServer whether a long poll leaves the waiting to its host. Otherwise it holds its thread and polls.
+     */
+    FetchRoutes(HandlerDependencies service, boolean isServer) {
+        this.isServer = isServer;
+        this.service = service;
+    }
+
+    Map<String, RouteHandler> byId() {
+        return Map.of("fetchRecords", this::fetch);
+    }
+
+    private ApiReply fetch(ApiRequest request) {
+        FetchedRecordsJson.Formats formats = formats(request);
+        long limit = request.query().number("limit", 1, Integer.MAX_VALUE).orElse(Long.MAX_VALUE);
+        if (request.answerType() == MediaType.EVENTS) {
+            FetchRequest first = fetchRequest(request, Duration.ZERO);
+            return reply(
+                    request,
+                    service.tidemark().fetch(first),
+                    new RecordEventStream(service.tidemark(), first, formats, limit)::send);
+        }
+        Duration wait = request.invocation()
+                .capToTimeLeft(Duration.ofMillis(request.query()
+                        .number("max_wait_ms", 0, HttpLimits.MAX_WAIT.toMillis())
+                        .orElse(0L)));
+        FetchRequest fetch = fetchRequest(request, isServer ? Duration.ZERO : wait);
+        Function<FetchedBatches, ApiReply> encode = fetched -> request.answerType() == MediaType.OCTETS
+                ? binary(fetch, fetched)
+                : json(fetched, FetchedRecordsJson.of(fetch, fetched, formats, limit));
+        Instant end = service.clock().instant().plus(wait);
+        FetchResult result = service.tidemark().fetch(fetch);
+        return isServer ? poll(request, fetch, result, encode, end) : reply(request, result, encode);
+    }
+
+    /** Returns the reply for a result. If it has no records, reads again when the partition changes, until {@code end}. */
+    private ApiReply poll(
+            ApiRequest request,
+            FetchRequest fetch,
+            FetchResult result,
+            Function<FetchedBatches, ApiReply> encode,
+            Instant end) {
+        return reply(request, result, fetched -> {
+            ApiReply reply = encode.apply(fetched);
+            Duration left = Duration.between(service.clock().instant(), end);
+            if (fetched.nextOffset() != fetch.offset() || left.toMillis() <= 0) {
+                return reply;
+            }
+            CompletableFuture<Boolean> change = nextChange(service.tidemark(), fetch, fetched, left);
+            return reply.followedBy(
+                    change,
+                    () -> change.join()
+                            ? poll(request, fetch, afterChange(service.tidemark(), fetch), encode, end)
+                            : reply);
+        });
+    }
+
+    /** Returns a future that gives true when the partition differs from {@code seen}, or false after {@code maxWait}. */
+    static CompletableFuture<Boolean> nextChange(
+            Tidemark tidemark, FetchRequest fetch, FetchedBatches seen, Duration maxWait) {
+        return tidemark.newRecords()
+                .nextChange(Map.of(fetch.partition(), seen.offsets()))
+                .completeOnTimeout(false, maxWait.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    /** Fetches after a wait. The server has just seen the head of the partition, and does not read it again. */
+    static FetchResult afterChange(Tidemark tidemark, FetchRequest fetch) {
+        return tidemark.fetchRecent(List.of(fetch), fetch.maxSizeBytes(), ByteBuffer::allocate)
+                .get(0);
+    }
+
+    private static ApiReply reply(ApiRequest request, FetchResult answer, Function<FetchedBatches, ApiReply> encode) {
+        if (answer instanceof FetchResult.OutOfRange outOfRange) {
+            request.invocation().addError(outOfRange.details().error().name());
+            return outOfRange(outOfRange);
+        }
+        if (answer instanceof FetchResult.FailedFetch refused) {
+            throw new HttpErrorException(HttpErrorConverter.problem(refused.details()));
+        }
+        FetchedBatches fetched = (FetchedBatches) answer;
+        long records =
+                fetched.batches().stream().mapToLong(StoredBatch::offsetCount).sum();
+        request.invocation().add(InvocationMetric.RECORDS, records);
+        return encode.apply(fetched);
+    }
+
+    private static ApiReply binary(FetchRequest fetch, FetchedBatches fetched) {
+        return BinaryFetchReply.of(fetched)
+                .orElseThrow(() -> new HttpErrorException(FetchTooLargeError.asBatch(fetch, fetched)));
+    }
+
+    private static ApiReply json(FetchedBatches fetched, FetchedRecordsJson records) {
+        if (records.isBlocked()) {
+            throw new HttpErrorException(FetchTooLargeError.asJson(fetched, records.nextOffset()));
+        }
+        return ApiReply.json(200, records.toResponse());
+    }
+
+    private FetchRequest fetchRequest(ApiRequest request, Duration wait) {
+        IsolationLevel isolation = request.query()
+                .choice("isolation_level", ListOffsetsJson.ISOLATION_LEVELS)
+                .orElse(IsolationLevel.READ_UNCOMMITTED);
+        long maxBytes =
+                request.query().number("max_bytes", 0, Integer.MAX_VALUE).orElse(DEFAULT_MAX_BYTES);
+        return new FetchRequest(
+                request.partition(),
+                afterLastEvent(request).orElseGet(() -> startOffset(request, isolation)),
+                (int) Math.min(maxBytes, HttpLimits.MAX_BINARY_BYTES),
+                isolation,
+                wait,
+                Optional.empty());
+    }
+
+    /** Returns the offset at which an event stream continues, if its client has connected again. */
+    private static Optional<Long> afterLastEvent(ApiRequest request) {
+        return request.header("last-event-id")
+                .filter(id -> request.answerType() == MediaType.EVENTS && id.matches("[0-9]{1,18}"))
+                .map(id -> Long.parseLong(id) + 1);
+    }
+
+    /**
+     * Returns the offset at which the fetch begins. Returns the end of the log if the client's start time is later than
+     * all records.
+     */
+    private long startOffset(ApiRequest request, IsolationLevel isolation) {
+        QueryParameters query = request.query();
+        Optional<String> from = query.text("from");
+        Optional<String> offset = query.text("offset");
+        if (from.isPresent() == offset.isPresent()) {
+            throw HttpErrorException.badRequest(
+                    "Give either the query parameter offset (a number, earliest or latest) or from (a time).");
+        }
+        Optional<Long> named = offset.flatMap(name -> Optional.ofNullable(NAMED_OFFSETS.get(name)));
+        if (offset.isPresent() && named.isEmpty()) {
+            return query.number("offset", 0, Long.MAX_VALUE).orElseThrow();
+        }
+        long target = named.orElseGet(() -> TimestampParser.required(query, "from"));
+        var start = new ListOffsetsRequest.OffsetQuery(request.partition(), target, Optional.empty());
+        return HttpErrorConverter.valueOf(service.tidemark()
+                .findOffsetsOrEnd(new ListOffsetsRequest(isolation, false, List.of(start)))
+                .get(0));
+    }
+
+    private static FetchedRecordsJson.Formats formats(ApiRequest request) {
+        Optional<Optional<RecordDataFormat>> key = request.query().choice("key_format", FORMATS);
+        Optional<Optional<RecordDataFormat>> value = request.query().choice("value_format", FORMATS);
+        boolean isForJson = key.isPresent()
+                || value.isPresent()
+                || request.query().text("limit").isPresent();
+        if (request.answerType() == MediaType.OCTETS && isForJson) {
+            throw HttpErrorException.badRequest("key_format, value_format and limit are only for JSON answers.");
+        }
+        return new FetchedRecordsJson.Formats(key.orElse(Optional.empty()), value.orElse(Optional.empty()));
+    }
+
+    private static ApiReply outOfRange(FetchResult.OutOfRange answer) {
+        HttpError problem = HttpErrorConverter.problem(answer.details());
+        ObjectNode json = problem.toJson()
+                .put("log_start_offset", answer.logStartOffset())
+                .put("high_watermark", answer.highWatermark());
+        return ApiReply.json(problem.status(), json);
+    }
+}

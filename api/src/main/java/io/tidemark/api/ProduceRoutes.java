@@ -1,0 +1,119 @@
+package io.tidemark.api;
+
+import io.tidemark.api.http.ApiReply;
+import io.tidemark.api.http.ApiRequest;
+import io.tidemark.api.http.HttpError;
+import io.tidemark.api.http.HttpErrorConverter;
+import io.tidemark.api.http.HttpErrorException;
+import io.tidemark.api.http.RouteHandler;
+import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.api.invocation.FunctionInvocation;
+import io.tidemark.api.invocation.InvocationMetric;
+import io.tidemark.api.json.IdempotenceAndTransactionFields;
+import io.tidemark.api.json.ProduceReplyJson;
+import io.tidemark.api.json.ProduceRequestJson;
+import io.tidemark.produce.BatchAppendResult;
+import io.tidemark.produce.PartitionBatch;
+import io.tidemark.produce.ProduceRequest;
+import io.tidemark.produce.RecordAppendResult;
+import io.tidemark.record.KafkaErrorDetails;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.topic.TopicName;
+import io.tidemark.topic.TopicPartition;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** HTTP operations that append records, which are sent as JSON or as a batch in Kafka's binary format. */
+final class ProduceRoutes {
+    private static final int MULTI_STATUS = 207;
+    private static final int UNAVAILABLE = 503;
+    private static final long NO_APPEND_TIME = -1;
+
+    private final HandlerDependencies service;
+
+    ProduceRoutes(HandlerDependencies service) {
+        this.service = service;
+    }
+
+    Map<String, RouteHandler> byId() {
+        return Map.of(
+                "produceRecords", this::records,
+                "produceRecordsBatch", this::recordsBatch,
+                "produceBatch", this::batch);
+    }
+
+    private ApiReply records(ApiRequest request) {
+        TopicName topic = request.topic();
+        ProduceRequestJson body =
+                ProduceRequestJson.readStream(request, service.clock().millis());
+        var answers = produce(request, body, topic);
+        return ApiReply.json(200, new ProduceReplyJson(service.clusterId(), topic).stream(body.records(), answers));
+    }
+
+    private ApiReply recordsBatch(ApiRequest request) {
+        TopicName topic = request.topic();
+        ProduceRequestJson body =
+                ProduceRequestJson.readBatch(request, service.clock().millis());
+        var answers = produce(request, body, topic);
+        return ApiReply.json(MULTI_STATUS, new ProduceReplyJson(service.clusterId(), topic).batch(body, answers));
+    }
+
+    private List<ResultOrError<RecordAppendResult>> produce(
+            ApiRequest request, ProduceRequestJson body, TopicName topic) {
+        FunctionInvocation invocation = request.invocation();
+        var answers = service.tidemark().produceRecords(body.toRequest(topic).within(invocation.deadline()));
+        errorForRetry(answers, body.producer().isIdempotent()).ifPresent(error -> {
+            throw new HttpErrorException(error);
+        });
+        invocation.addErrors(answers);
+        invocation.add(
+                InvocationMetric.RECORDS,
+                answers.stream().filter(ResultOrError.Success.class::isInstance).count());
+        invocation.add(InvocationMetric.SEAL_LAG, service.tidemark().takeLongestTail());
+        return answers;
+    }
+
+    /**
+     * Returns a 503 error if a record failed with a temporary error, and retrying the whole request is safe; otherwise
+     * empty. A retry is safe if the request is idempotent, or if certainly no record was stored.
+     */
+    private static Optional<HttpError> errorForRetry(
+            List<ResultOrError<RecordAppendResult>> answers, boolean isIdempotent) {
+        List<KafkaErrorDetails> errors = new ArrayList<>();
+        for (ResultOrError<RecordAppendResult> answer : answers) {
+            if (answer instanceof ResultOrError.Failure<RecordAppendResult> refused) {
+                errors.add(refused.details());
+            }
+        }
+        boolean nothingStored = errors.size() == answers.size() && !errors.contains(BatchAppendResult.OUTCOME_UNKNOWN);
+        return errors.stream()
+                .filter(error -> nothingStored || isIdempotent)
+                .map(HttpErrorConverter::problem)
+                .filter(error -> error.status() == UNAVAILABLE)
+                .findFirst();
+    }
+
+    private ApiReply batch(ApiRequest request) {
+        TopicPartition partition = request.partition();
+        IdempotenceAndTransactionFields.requireNoIdempotencyKey(request);
+        FunctionInvocation invocation = request.invocation();
+        BatchAppendResult produced = HttpErrorConverter.valueOfProduce(service.tidemark()
+                .produce(new ProduceRequest(
+                        IdempotenceAndTransactionFields.transactionalId(request),
+                        List.of(new PartitionBatch(partition, request.body())),
+                        invocation.deadline()))
+                .get(0));
+        invocation.add(InvocationMetric.RECORDS, produced.lastOffset() - produced.baseOffset() + 1);
+        invocation.add(InvocationMetric.SEAL_LAG, service.tidemark().takeLongestTail());
+        return ApiReply.json(
+                200,
+                StrictJsonMapper.object()
+                        .put("partition_id", partition.partition())
+                        .put("base_offset", produced.baseOffset())
+                        .put("last_offset", produced.lastOffset())
+                        .put("log_append_time", produced.logAppendTimeMs().orElse(NO_APPEND_TIME))
+                        .put("log_start_offset", produced.logStartOffset()));
+    }
+}

@@ -1,0 +1,75 @@
+package io.tidemark.api.background;
+
+import io.tidemark.api.HandlerDependencies;
+import io.tidemark.api.invocation.FunctionInvocation;
+import io.tidemark.layout.PartitionHead;
+import io.tidemark.store.ItemKey;
+import io.tidemark.topic.PartitionId;
+import io.tidemark.topic.SubscriptionAndPartition;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+
+/**
+ * Starts sending a partition's new records to subscribers.
+ *
+ * <p>DynamoDB Streams invokes this job when the item with a partition's state (the head) changes. A schedule also
+ * invokes it every minute. A scheduled run restarts deliveries that crashed, failed or never started.
+ */
+public final class DeliveryTriggerJob implements Job {
+    public static final String NAME = "wake";
+
+    private static final String RECORDS = "Records";
+
+    private final HandlerDependencies service;
+
+    public DeliveryTriggerJob(HandlerDependencies service) {
+        this.service = service;
+    }
+
+    @Override
+    public String name() {
+        return NAME;
+    }
+
+    @Override
+    public Map<String, Object> run(Map<String, Object> event, FunctionInvocation invocation) {
+        AtomicInteger started = new AtomicInteger();
+        Consumer<SubscriptionAndPartition> start = partition -> {
+            started.incrementAndGet();
+            service.delivery().start().accept(partition);
+        };
+        if (event.get(RECORDS) instanceof List<?> records) {
+            service.tidemark().subscriptions().wake(changed(records), start);
+        } else {
+            service.tidemark().subscriptions().wakeDue(start);
+        }
+        if (started.get() == 0) {
+            invocation.setIdle();
+        }
+        return Map.of("started", started.get());
+    }
+
+    /** Returns the partitions whose head items have changed, from the records of a DynamoDB Streams event. */
+    private static List<PartitionId> changed(List<?> records) {
+        Set<PartitionId> partitions = new LinkedHashSet<>();
+        for (Object record : records) {
+            Map<?, ?> keys = field(field(record, "dynamodb"), "Keys");
+            ItemKey key = new ItemKey(
+                    String.valueOf(field(keys, "pk").get("S")),
+                    String.valueOf(field(keys, "sk").get("S")));
+            PartitionHead.partitionOf(key).ifPresent(partitions::add);
+        }
+        return List.copyOf(partitions);
+    }
+
+    private static Map<?, ?> field(Object object, String name) {
+        if (object instanceof Map<?, ?> map && map.get(name) instanceof Map<?, ?> value) {
+            return value;
+        }
+        throw new IllegalArgumentException("the DynamoDB stream event has no JSON object named " + name);
+    }
+}

@@ -1,0 +1,168 @@
+package io.tidemark.api.background;
+
+import io.tidemark.api.HandlerDependencies;
+import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.api.invocation.FunctionInvocation;
+import io.tidemark.api.invocation.InvocationMetric;
+import io.tidemark.maintenance.MaintenanceReport;
+import io.tidemark.maintenance.MaintenanceReport.Incident;
+import io.tidemark.maintenance.MaintenanceRequest;
+import io.tidemark.maintenance.MaintenanceStepName;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.sweep.OrphanSweepResult;
+import io.tidemark.topic.TopicName;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Runs maintenance. If its input event is empty, it runs all steps for all partitions that need
+ * maintenance. An operator can send an event with lists of {@code topics} and {@code steps}, to run only these.
+ *
+ * <p>If one partition fails, the job still processes the remaining partitions. Then it fails the invocation, which
+ * raises an alarm.
+ */
+public final class MaintenanceJob implements Job {
+    public static final String NAME = "maintenance";
+
+    private final HandlerDependencies service;
+
+    public MaintenanceJob(HandlerDependencies service) {
+        this.service = service;
+    }
+
+    @Override
+    public String name() {
+        return NAME;
+    }
+
+    /**
+     * Rejects unknown fields. Otherwise a typo such as {@code topcis} would start maintenance for all topics. Events
+     * from EventBridge are not checked, because they have their own fields, such as {@code source}.
+     */
+    private static void checkFields(Map<String, Object> event) {
+        boolean isFromEventBridge = event.containsKey("source");
+        if (!isFromEventBridge && !Set.of("steps", "topics").containsAll(event.keySet())) {
+            throw new IllegalArgumentException(
+                    "The event can have only the fields \"steps\" and \"topics\", but it has " + event.keySet() + ".");
+        }
+    }
+
+    @Override
+    public Map<String, Object> run(Map<String, Object> event, FunctionInvocation invocation) {
+        checkFields(event);
+        Duration left = invocation.context().timeLimit();
+        Duration margin = service.maintenanceMargin();
+        Duration budget = left.compareTo(margin.multipliedBy(2)) > 0 ? left.minus(margin) : left.dividedBy(2);
+        MaintenanceReport report =
+                service.tidemark().maintain(new MaintenanceRequest(budget, steps(event), topics(event)));
+        invocation.add(InvocationMetric.MAINTENANCE_SKIPPED, report.skipped().size());
+        invocation.add(InvocationMetric.MAINTENANCE_FAILED, report.failed().size());
+        invocation.add(InvocationMetric.MAINTENANCE_LEFT_DUE, report.leftDue());
+        report.lags().merge().ifPresent(lag -> invocation.add(InvocationMetric.MERGE_LAG, lag.toSeconds()));
+        report.swept().ifPresent(swept -> invocation.add(InvocationMetric.GARBAGE_BYTES, swept.bytesDeleted()));
+        if (isIdle(report)) {
+            invocation.setIdle();
+        }
+        Map<String, Object> answer = toJson(report);
+        if (!report.failed().isEmpty()) {
+            throw new MaintenanceFailedException(
+                    "maintenance failed for some partitions: " + StrictJsonMapper.text(answer));
+        }
+        return answer;
+    }
+
+    /**
+     * Returns whether a maintenance run changed nothing, had no errors, and left no work. No metrics are sent for such
+     * a run, because metrics cost money.
+     */
+    private static boolean isIdle(MaintenanceReport report) {
+        boolean hasCommits = report.done().keySet().stream().anyMatch(step -> step != MaintenanceStepName.SWEEP);
+        boolean hasIncidents = !report.skipped().isEmpty() || !report.failed().isEmpty() || report.leftDue() > 0;
+        boolean hasSwept = report.swept()
+                .filter(swept -> !swept.finished() || swept.objectsDeleted() > 0 || swept.queueEntriesRestored() > 0)
+                .isPresent();
+        return !hasCommits && !hasIncidents && !hasSwept;
+    }
+
+    private static Set<MaintenanceStepName> steps(Map<String, Object> event) {
+        Set<MaintenanceStepName> steps = new LinkedHashSet<>();
+        for (String text : texts(event, "steps")) {
+            steps.add(MaintenanceStepName.parse(text)
+                    .orElseThrow(() -> new IllegalArgumentException("There is no maintenance step \"" + text
+                            + "\"; the steps are "
+                            + Arrays.stream(MaintenanceStepName.values())
+                                    .map(MaintenanceStepName::text)
+                                    .collect(Collectors.joining(", "))
+                            + ".")));
+        }
+        return steps;
+    }
+
+    private static Set<TopicName> topics(Map<String, Object> event) {
+        Set<TopicName> topics = new LinkedHashSet<>();
+        for (String text : texts(event, "topics")) {
+            ResultOrError<TopicName> name = TopicName.parse(text);
+            if (name instanceof ResultOrError.Failure<TopicName> refused) {
+                throw new IllegalArgumentException(refused.details().message());
+            }
+            topics.add(((ResultOrError.Success<TopicName>) name).value());
+        }
+        return topics;
+    }
+
+    private static List<String> texts(Map<String, Object> event, String name) {
+        Object value = event.getOrDefault(name, List.of());
+        if (value instanceof List<?> list && list.stream().allMatch(String.class::isInstance)) {
+            return list.stream().map(String.class::cast).toList();
+        }
+        throw new IllegalArgumentException("\"" + name + "\" must be a list of names.");
+    }
+
+    private static Map<String, Object> toJson(MaintenanceReport report) {
+        Map<String, Integer> done = new LinkedHashMap<>();
+        for (MaintenanceStepName step : MaintenanceStepName.values()) {
+            done.put(step.text(), report.done().getOrDefault(step, 0));
+        }
+        Map<String, Object> answer = new LinkedHashMap<>();
+        answer.put("partitions_visited", report.partitionsVisited());
+        answer.put("partitions_left_due", report.leftDue());
+        answer.put("done", done);
+        answer.put("skipped", incidents(report.skipped()));
+        answer.put("failed", incidents(report.failed()));
+        report.swept().ifPresent(swept -> answer.put("swept", toJson(swept)));
+        report.lags().sinceLastRun().ifPresent(since -> answer.put("seconds_since_last_run", since.toSeconds()));
+        report.lags().merge().ifPresent(lag -> answer.put("merge_lag_seconds", lag.toSeconds()));
+        answer.put("elapsed_ms", report.elapsed().toMillis());
+        return answer;
+    }
+
+    private static Map<String, Object> toJson(OrphanSweepResult swept) {
+        return Map.of(
+                "finished", swept.finished(),
+                "partitions_marked", swept.partitionsRead(),
+                "objects_listed", swept.objectsListed(),
+                "objects_deleted", swept.objectsDeleted(),
+                "bytes_deleted", swept.bytesDeleted(),
+                "due_restored", swept.queueEntriesRestored(),
+                "begun_at", swept.cursor().begunAt().toString(),
+                "from_slice", swept.cursor().fromPrefix(),
+                "to_slice", swept.cursor().toPrefix(),
+                "listed_to", swept.cursor().after());
+    }
+
+    private static List<Map<String, Object>> incidents(List<Incident> incidents) {
+        return incidents.stream()
+                .map(incident -> Map.<String, Object>of(
+                        "topic_name", incident.topic(),
+                        "partition_id", incident.partition(),
+                        "step", incident.step().map(MaintenanceStepName::text).orElse(""),
+                        "reason", incident.reason()))
+                .toList();
+    }
+}

@@ -1,0 +1,139 @@
+package io.tidemark.api.http;
+
+import io.tidemark.api.invocation.FunctionInvocation;
+import io.tidemark.api.invocation.InvocationMetric;
+import io.tidemark.api.route.MediaType;
+import io.tidemark.api.route.Route;
+import io.tidemark.api.route.RouteTable;
+import io.tidemark.record.Bytes;
+import io.tidemark.record.CorruptBatchException;
+import io.tidemark.record.KafkaError;
+import io.tidemark.record.KafkaErrorDetails;
+import io.tidemark.store.StoreUnavailableException;
+import java.lang.System.Logger.Level;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/** The one way from an HTTP request to its reply, on both hosts. Thread-safe if the handlers are thread-safe. */
+public final class HttpApi {
+    private static final System.Logger LOG = System.getLogger(HttpApi.class.getName());
+
+    private final String clusterId;
+    private final Map<String, RouteHandler> handlers = new ConcurrentHashMap<>();
+
+    /** Creates an API without handlers. */
+    public HttpApi(String clusterId) {
+        this.clusterId = clusterId;
+    }
+
+    /**
+     * Adds handlers. A route without a handler answers with 404, such as those for groups on a server without groups.
+     *
+     * @param byId a handler for each operation id
+     * @throws IllegalArgumentException if {@link RouteTable} has no such operation
+     */
+    public HttpApi add(Map<String, RouteHandler> byId) {
+        for (String id : byId.keySet()) {
+            if (RouteTable.ALL.stream().noneMatch(route -> route.operationId().equals(id))) {
+                throw new IllegalArgumentException("the route table has no operation " + id);
+            }
+        }
+        handlers.putAll(byId);
+        return this;
+    }
+
+    /**
+     * Answers a request. Every failure becomes an error reply.
+     *
+     * @param body gives the body as the client has sent it. It may throw {@link HttpErrorException}.
+     * @param invocation knows the caller, the deadline and the request id
+     */
+    public ApiReply answer(RequestHead head, Supplier<Bytes> body, FunctionInvocation invocation) {
+        return guarded(head, invocation, () -> dispatch(head, body, invocation));
+    }
+
+    private ApiReply dispatch(RequestHead head, Supplier<Bytes> body, FunctionInvocation invocation) {
+        if (!(head.match() instanceof RouteMatch.Found found)) {
+            throw new HttpErrorException(((RouteMatch.Missing) head.match()).error());
+        }
+        String operation = found.route().operationId();
+        RouteHandler handler = handlers.get(operation);
+        if (handler == null) {
+            throw new HttpErrorException(HttpError.NOTHING_AT_PATH);
+        }
+        invocation.setSubject(new FunctionInvocation.Subject(
+                operation, shortened(found, "topic_name"), shortened(found, "partition_id")));
+        ApiRequest request = ApiRequestReader.read(head, found, body, invocation);
+        String cluster = found.variables().getOrDefault("cluster_id", clusterId);
+        if (!cluster.equals(clusterId)) {
+            throw new HttpErrorException(new HttpError(
+                    40401, "There is no cluster \"" + ErrorTextShortener.text(cluster) + "\": use " + clusterId + "."));
+        }
+        if (invocation.isLate()) {
+            throw new HttpErrorException(HttpErrorConverter.problem(new KafkaErrorDetails(
+                    KafkaError.REQUEST_TIMED_OUT,
+                    "There was not enough time left for the request. Nothing was changed. Send it again.")));
+        }
+        return handler.answer(request);
+    }
+
+    private static Optional<String> shortened(RouteMatch.Found found, String variable) {
+        return Optional.ofNullable(found.variables().get(variable)).map(ErrorTextShortener::text);
+    }
+
+    /** Makes a reply, or the error reply for its exception. Does the same for each reply that follows it. */
+    private static ApiReply guarded(RequestHead head, FunctionInvocation invocation, Supplier<ApiReply> work) {
+        ApiReply reply = replyOrError(head, invocation, work);
+        invocation.add(InvocationMetric.BYTES_OUT, reply.body().size());
+        return reply.next()
+                .map(next -> reply.followedBy(next.due(), () -> guarded(head, invocation, next.reply())))
+                .orElse(reply);
+    }
+
+    private static ApiReply replyOrError(RequestHead head, FunctionInvocation invocation, Supplier<ApiReply> work) {
+        try {
+            return checkSize(head, work.get());
+        } catch (RuntimeException e) {
+            HttpError problem = problem(head, e);
+            invocation.addError(
+                    problem.refusal().map(refusal -> refusal.error().name()).orElse("HTTP_" + problem.status()));
+            return problem.toReply();
+        }
+    }
+
+    private static HttpError problem(RequestHead head, RuntimeException failure) {
+        if (failure instanceof HttpErrorException e) {
+            return e.problem();
+        }
+        if (failure instanceof CorruptBatchException e) {
+            LOG.log(Level.ERROR, "A stored batch cannot be read, path=" + head.path(), e);
+            return HttpErrorConverter.problem(
+                    new KafkaErrorDetails(e.error(), "A stored batch cannot be read: " + e.getMessage()));
+        }
+        if (failure instanceof StoreUnavailableException e) {
+            LOG.log(Level.WARNING, "A store is unavailable, path=" + head.path(), e);
+            return HttpErrorConverter.problem(new KafkaErrorDetails(
+                    KafkaError.KAFKA_STORAGE_ERROR, e.kind().advice()));
+        }
+        LOG.log(Level.ERROR, "Unexpected error, api_request_id=" + head.id() + ", path=" + head.path(), failure);
+        return new HttpError(50000, "Unexpected error. It was logged with request id " + head.id() + ".");
+    }
+
+    /**
+     * Returns the reply if Lambda could send it. A server has the same limit, so that a program works on both hosts.
+     *
+     * @throws HttpErrorException if the reply is too large; unlike Lambda's own error, the message states the limit
+     */
+    private static ApiReply checkSize(RequestHead head, ApiReply reply) {
+        boolean isServerOnly = head.route().filter(Route::isServerOnly).isPresent() || reply.is(MediaType.EVENTS);
+        if (!isServerOnly && !reply.fitsIntoLambdaResponse()) {
+            throw new HttpErrorException(new HttpError(
+                    50001,
+                    "The answer is larger than the limit of " + HttpLimits.MAX_CARRIED_BYTES
+                            + " bytes: ask for less."));
+        }
+        return reply;
+    }
+}

@@ -1,0 +1,105 @@
+package io.tidemark.api.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tidemark.api.invocation.CallContext;
+import io.tidemark.api.invocation.Caller;
+import io.tidemark.api.invocation.FunctionInvocation;
+import io.tidemark.api.route.RouteTable;
+import io.tidemark.record.Bytes;
+import io.tidemark.record.CorruptBatchException;
+import io.tidemark.record.KafkaError;
+import io.tidemark.record.RequestDeadline;
+import io.tidemark.store.StoreUnavailableException;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Tests what {@link HttpApi} does around a handler. */
+class HttpApiFailureTest {
+    private static final Caller ALICE = new Caller("alice");
+
+    @Test
+    void unexpectedExceptionReturns500WithRequestIdButNoDetails() {
+        GatewayResponse response = failing(new IllegalStateException("secret"));
+        assertThat(response.statusCode()).isEqualTo(500);
+        assertThat(response.body())
+                .isEqualTo("{\"error_code\":50000,\"message\":\"Unexpected error. It was logged with request id"
+                        + " request-1.\"}");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void unavailableStoreCauses503WithRetryAfterHeader(StoreUnavailableException.Kind kind) {
+        GatewayResponse response =
+                failing(new StoreUnavailableException(StoreUnavailableException.Effect.NONE, kind, "secret"));
+        assertThat(response.statusCode()).isEqualTo(503);
+        assertThat(response.headers()).containsEntry("retry-after", "1");
+        assertThat(response.body())
+                .contains("\"KAFKA_STORAGE_ERROR\"", kind.advice())
+                .doesNotContain("secret");
+    }
+
+    @Test
+    void corruptBatchInTheStoreReturns503WithKafkaErrorCorruptMessage() {
+        GatewayResponse response = failing(new CorruptBatchException(KafkaError.CORRUPT_MESSAGE, "CRC at 5"));
+        assertThat(response.statusCode()).isEqualTo(503);
+        assertThat(StrictJsonMapper.read(response.body()).path("kafka_error").textValue())
+                .isEqualTo("CORRUPT_MESSAGE");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4499999,200", "4500000,200", "4500001,500"})
+    void oversizedResponseIsReplacedByAnError(int size, int status) {
+        GatewayResponse response = GatewayResponse.of(answer(request -> ApiReply.binary(Bytes.wrap(new byte[size]))));
+        assertThat(response.statusCode()).isEqualTo(status);
+    }
+
+    @Test
+    void handlerKnowsTheCaller() {
+        ApiReply reply = answer(request -> ApiReply.binary(
+                Bytes.utf8(request.invocation().context().caller().name())));
+
+        assertThat(reply.body().utf8()).isEqualTo("alice");
+    }
+
+    @Test
+    void exceptionInALaterReplyBecomesAnErrorReply() {
+        ApiReply first = answer(request -> ApiReply.noContent().followedBy(new CompletableFuture<>(), () -> {
+            throw new IllegalStateException("secret");
+        }));
+
+        assertThat(first.next().orElseThrow().reply().get().status()).isEqualTo(500);
+    }
+
+    @Test
+    void handlerWithoutARouteIsRejected() {
+        assertThatThrownBy(() -> new HttpApi("test").add(Map.of("backDoor", request -> ApiReply.noContent())))
+                .hasMessageContaining("backDoor");
+    }
+
+    private static GatewayResponse failing(RuntimeException failure) {
+        return GatewayResponse.of(answer(request -> {
+            throw failure;
+        }));
+    }
+
+    private static ApiReply answer(RouteHandler handler) {
+        String path = "/v3/clusters";
+        RequestHead head =
+                new RequestHead("request-1", path, "", Map.of(), RouteMatch.of(RouteTable.ALL, "GET", path), false);
+        CallContext call = new CallContext("request", ALICE, Duration.ofSeconds(25));
+        return new HttpApi("test")
+                .add(Map.of("listClusters", handler))
+                .answer(
+                        head,
+                        () -> Bytes.EMPTY,
+                        new FunctionInvocation("admin", call, false, RequestDeadline.NONE, Clock.systemUTC()));
+    }
+}

@@ -1,0 +1,36 @@
+package io.tidemark.api.suite;
+
+import org.junit.jupiter.api.Nested;
+
+/** The tests of the API that every host must pass. A host extends this class, and provides an {@link ApiHost}. */
+public abstract class ApiSuite {
+    @Nested
+    class Admin extends AdminHandlerTest {}
+
+    @Nested
+    class Fetch extends FetchHandlerTest {}
+
+    @Nested
+    class FetchStart extends FetchStartTest {}
+
+    @Nested
+    class HttpApi extends HttpApiTest {}
+
+    @Nested
+    class IdempotencyKeyHeader extends IdempotencyKeyHeaderTest {}
+
+    @Nested
+    class OffsetLookup extends OffsetLookupHandlerTest {}
+
+    @Nested
+    class Produce extends ProduceHandlerTest {}
+
+    @Nested
+    class StoreFailureReply extends StoreFailureReplyTest {}
+
+    @Nested
+    class SubscriptionRoutes extends SubscriptionRoutesTest {}
+
+    @Nested
+    class Transactions extends TransactionsHandlerTest {}
+}

@@ -1,0 +1,93 @@
+package io.tidemark.api.suite;
+
+import static io.tidemark.api.suite.InMemoryApiClient.TOPICS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.api.http.HttpLimits;
+import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests the start and end positions of a fetch. Also tests request bodies that are compressed with gzip. */
+abstract class FetchStartTest {
+    private static final String RECORDS = TOPICS + "/orders/partitions/0/records";
+    private static final Map<String, String> GZIP =
+            Map.of("content-type", "application/json", "content-encoding", "gzip");
+
+    @AutoClose
+    private final InMemoryApiClient api = new InMemoryApiClient();
+
+    @BeforeEach
+    void produceFourRecords() throws IOException {
+        api.post(TOPICS, "{\"topic_name\":\"orders\"}");
+        HttpAnswer produced = produceZipped("""
+            {"timestamp":1000} {"timestamp":2000} {"timestamp":3000} {"timestamp":4000}\
+            """);
+        assertThat(produced.values()).hasSize(4);
+        api.post(TOPICS + "/orders/records:delete", "{\"partitions\":[{\"partition_id\":0,\"before_offset\":1}]}");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "offset=2,                      '2,3', 4",
+        "offset=earliest,             '1,2,3', 4",
+        "offset=latest,                    '', 4",
+        "from=0,                      '1,2,3', 4",
+        "from=2500,                     '2,3', 4",
+        "from=1970-01-01T00:00:04Z,       '3', 4",
+        "from=4001,                        '', 4",
+        "offset=earliest&limit=2,       '1,2', 3",
+        "offset=earliest&limit=3,     '1,2,3', 4",
+    })
+    void fetchReturnsRecordsFromTheRequestedOffsetOrTime(String query, String offsets, long next) {
+        JsonNode answer = api.get(RECORDS + "?" + query).json();
+
+        assertThat(String.join(",", answer.path("data").findValuesAsText("offset")))
+                .isEqualTo(offsets);
+        assertThat(answer.path("next_offset").longValue()).isEqualTo(next);
+    }
+
+    @Test
+    void binaryFetchRejectsTheLimitParameter() {
+        Map<String, String> octets = Map.of("accept", "application/octet-stream");
+        assertThat(api.send("GET", RECORDS + "?offset=2&limit=1", octets, "").status())
+                .isEqualTo(400);
+        assertThat(api.send("GET", RECORDS + "?offset=earliest", octets, "").status())
+                .isEqualTo(200);
+    }
+
+    @Test
+    void bodyThatIsTooLargeAfterDecompressionIsRejected() throws IOException {
+        assertThat(produceZipped("{}" + " ".repeat(HttpLimits.MAX_CARRIED_BYTES - 2))
+                        .status())
+                .isEqualTo(200);
+        assertThat(produceZipped("{}" + " ".repeat(HttpLimits.MAX_CARRIED_BYTES - 1))
+                        .status())
+                .isEqualTo(413);
+    }
+
+    @Test
+    void uncompressedBodyWithContentEncodingGzipReturns400() {
+        HttpAnswer rejected =
+                api.sendBinary("POST", TOPICS + "/orders/records", GZIP, "{}".getBytes(StandardCharsets.UTF_8));
+        assertThat(rejected.status()).isEqualTo(400);
+        assertThat(rejected.json().path("message").textValue()).contains("not valid gzip");
+    }
+
+    private HttpAnswer produceZipped(String records) throws IOException {
+        ByteArrayOutputStream zipped = new ByteArrayOutputStream();
+        try (GZIPOutputStream out = new GZIPOutputStream(zipped)) {
+            out.write(records.getBytes(StandardCharsets.UTF_8));
+        }
+        return api.sendBinary("POST", TOPICS + "/orders/records", GZIP, zipped.toByteArray());
+    }
+}

@@ -1,0 +1,107 @@
+package io.tidemark.api.suite;
+
+import static io.tidemark.api.suite.InMemoryApiClient.TOPICS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+abstract class IdempotencyKeyHeaderTest {
+    private static final String ORDERS = TOPICS + "/orders";
+    private static final String TWO_PARTITIONS = "{\"partition_id\":0}{\"partition_id\":1}";
+
+    @AutoClose
+    private final InMemoryApiClient api = new InMemoryApiClient();
+
+    @BeforeEach
+    void createOrders() {
+        api.post(TOPICS, "{\"topic_name\":\"orders\",\"partitions_count\":2}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{\"partition_id\":0}", "{}", "{}{}{}", TWO_PARTITIONS})
+    void retryWithSameIdempotencyKeyReturnsOriginalOffsetsWithoutAppending(String records) {
+        List<JsonNode> first = send("/records", "order 9", records).values();
+        long stored = recordCount();
+
+        assertThat(first)
+                .allSatisfy(report ->
+                        assertThat(report.path("error_code").intValue()).isEqualTo(200));
+        assertThat(send("/records", "order 9", records).values()).isEqualTo(first);
+        assertThat(recordCount()).isEqualTo(stored).isEqualTo(first.size());
+    }
+
+    @Test
+    void retryWithSameIdempotencyKeyReturnsTheOriginalTimestamps() {
+        send("/records", "order 9", "{\"partition_id\":0,\"timestamp\":7}{\"partition_id\":0,\"timestamp\":5}");
+
+        List<JsonNode> again = send(
+                        "/records",
+                        "order 9",
+                        "{\"partition_id\":0,\"timestamp\":8}{\"partition_id\":0,\"timestamp\":9}")
+                .values();
+
+        assertThat(again)
+                .extracting(report -> report.path("timestamp").longValue())
+                .containsExactly(7L, 5L);
+    }
+
+    @Test
+    void requestWithNewIdempotencyKeyAppendsItsRecords() {
+        send("/records", "order 9", "{}");
+        send("/records", "order 10", "{}");
+
+        assertThat(recordCount()).isEqualTo(2);
+    }
+
+    @Test
+    void retryWithSameIdempotencyKeySkipsPartitionsThatWereAlreadyWritten() {
+        send("/records", "order 9", "{\"partition_id\":0}");
+        send("/records", "order 9", TWO_PARTITIONS);
+        send("/records", "order 9", TWO_PARTITIONS);
+
+        assertThat(recordCount()).isEqualTo(2);
+    }
+
+    @Test
+    void idempotencyKeyTogetherWithAProducerIdIsRejected() {
+        String record = "{\"partition_id\":0,\"producer_id\":5,\"producer_epoch\":0,\"base_sequence\":0}";
+
+        assertRejected(send("/records", "order 9", record), "not both");
+    }
+
+    @Test
+    void emptyOrTooLongIdempotencyKeyIsRejected() {
+        assertRejected(send("/records", "", "{}"), "1 to 255 characters");
+        assertRejected(send("/records", "k".repeat(256), "{}"), "1 to 255 characters");
+    }
+
+    private void assertRejected(HttpAnswer answer, String message) {
+        assertThat(answer.status()).isEqualTo(400);
+        assertThat(answer.json().path("message").textValue()).contains(message);
+        assertThat(recordCount()).isZero();
+    }
+
+    private HttpAnswer send(String path, String key, String body) {
+        Map<String, String> headers = Map.of("content-type", "application/json", "idempotency-key", key);
+        return api.send("POST", ORDERS + path, headers, body);
+    }
+
+    private long recordCount() {
+        return highWatermark(0) + highWatermark(1);
+    }
+
+    private long highWatermark(int partition) {
+        return api.get(ORDERS + "/partitions/" + partition + "/offset?offset_type=latest")
+                .json()
+                .path("offset")
+                .longValue();
+    }
+}

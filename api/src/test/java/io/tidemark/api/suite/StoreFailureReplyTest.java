@@ -1,0 +1,115 @@
+package io.tidemark.api.suite;
+
+import static io.tidemark.api.suite.InMemoryApiClient.TOPICS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import io.tidemark.layout.PartitionHead;
+import io.tidemark.record.BatchWriter;
+import io.tidemark.record.Bytes;
+import io.tidemark.record.CompressionCodec;
+import io.tidemark.record.NewRecord;
+import io.tidemark.simulation.FaultInjector;
+import io.tidemark.simulation.FaultInjector.Loss;
+import io.tidemark.simulation.StoreCall;
+import io.tidemark.simulation.TopicEnvironment;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+/** Tests which HTTP status a produce request gets if a store fails. */
+abstract class StoreFailureReplyTest {
+    private static final String RECORDS = TOPICS + "/orders/records";
+    private static final String BOTH = "{\"partition_id\":0}{\"partition_id\":1}";
+
+    private final TopicEnvironment env = TopicEnvironment.inMemory(2);
+    private final FaultInjector faults = new FaultInjector();
+
+    @AutoClose
+    private final InMemoryApiClient api = new InMemoryApiClient(env.process(faults), env.clock());
+
+    @Test
+    void produceReturns503IfAllStoreWritesFail() {
+        faults.fail(StoreCall::isWrite);
+
+        HttpAnswer failed = api.post(RECORDS, BOTH);
+
+        assertThat(failed.status()).isEqualTo(503);
+        assertThat(failed.headers()).containsEntry("retry-after", "1");
+        assertThat(failed.json().path("kafka_error").textValue()).isEqualTo("KAFKA_STORAGE_ERROR");
+        assertThat(api.post(RECORDS + ":batch", "{\"entries\":[{\"id\":\"a\"}]}")
+                        .status())
+                .isEqualTo(503);
+    }
+
+    @Test
+    void produceReturns200WithAResultPerRecordIfOnlyOnePartitionFails() {
+        failPartition(1);
+
+        List<JsonNode> reports = api.post(RECORDS, BOTH).values();
+
+        assertThat(reports)
+                .extracting(report -> report.path("error_code").intValue())
+                .containsExactly(200, 50300);
+    }
+
+    @Test
+    void partlyFailedProduceReturns503IfItHasAnIdempotencyKey() {
+        Map<String, String> headers = Map.of("content-type", "application/json", "idempotency-key", "order 9");
+        failPartition(1);
+        assertThat(api.send("POST", RECORDS, headers, BOTH).status()).isEqualTo(503);
+        faults.heal();
+
+        List<JsonNode> reports = api.send("POST", RECORDS, headers, BOTH).values();
+
+        assertThat(reports)
+                .extracting(report -> report.path("error_code") + " " + report.path("offset"))
+                .containsExactly("200 0", "200 0");
+    }
+
+    @Test
+    void unknownOutcomeOfAWriteReturnsStatus200WithAnErrorInTheBody() {
+        loseReplyToTheFirstAppend();
+
+        HttpAnswer unknown = api.post(RECORDS, "{\"partition_id\":0}");
+
+        assertThat(unknown.status()).isEqualTo(200);
+        assertThat(unknown.json().path("message").textValue()).contains("not known whether");
+    }
+
+    @Test
+    void binaryProduceReturns504IfItIsUnknownWhetherTheBatchWasStored() {
+        loseReplyToTheFirstAppend();
+        NewRecord tea = new NewRecord(1, Optional.empty(), Optional.of(Bytes.utf8("tea")), List.of());
+        Bytes batch = BatchWriter.write(List.of(tea), CompressionCodec.UNCOMPRESSED, Optional.empty(), false);
+
+        HttpAnswer unknown = api.sendBinary(
+                "POST",
+                TOPICS + "/orders/partitions/0/records",
+                Map.of("content-type", "application/octet-stream"),
+                batch.toByteArray());
+
+        assertThat(unknown.status()).isEqualTo(504);
+        assertThat(unknown.headers()).doesNotContainKey("retry-after");
+    }
+
+    /**
+     * Injects a fault: the item store saves the first append, but its response never reaches Tidemark. All later store
+     * calls fail, so Tidemark cannot find out whether the record was stored.
+     */
+    private void loseReplyToTheFirstAppend() {
+        AtomicBoolean isDown = new AtomicBoolean();
+        faults.lose(StoreCall::isHeadUpdate, 1, Loss.LOST_REPLY)
+                .fail(call -> isDown.get())
+                .beforeFirst(StoreCall::isHeadUpdate, () -> isDown.set(true));
+    }
+
+    private void failPartition(int partition) {
+        String head = PartitionHead.key(env.topic().partition(partition)).partitionKey();
+        faults.fail(call -> call.isHeadUpdate() && call.key().startsWith(head));
+    }
+}

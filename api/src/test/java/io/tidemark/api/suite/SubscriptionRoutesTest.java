@@ -1,0 +1,119 @@
+package io.tidemark.api.suite;
+
+import static io.tidemark.api.suite.InMemoryApiClient.TOPICS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+abstract class SubscriptionRoutesTest {
+    private static final String SUBSCRIPTION = TOPICS + "/orders/subscriptions/billing";
+    private static final String FUNCTION = "{\"function\":\"arn:aws:lambda:eu-central-1:1:function:bill\"";
+
+    @AutoClose
+    private final InMemoryApiClient api = new InMemoryApiClient();
+
+    @BeforeEach
+    void createTopic() {
+        api.post(TOPICS, "{\"topic_name\":\"orders\",\"partitions_count\":2}");
+        api.post(TOPICS + "/orders/records", "{\"partition_id\":0,\"value\":{\"type\":\"STRING\",\"data\":\"a\"}}");
+    }
+
+    private HttpAnswer put(String fields) {
+        return api.send("PUT", SUBSCRIPTION, Map.of("content-type", "application/json"), FUNCTION + fields + "}");
+    }
+
+    @Test
+    void putOfNewSubscriptionReturns201AndRepeatedPutReturns200() {
+        String fields = ",\"start\":\"earliest\",\"batch_size\":7,\"tries\":3,\"dead_letters\":true";
+        HttpAnswer created = put(fields);
+
+        assertThat(created.status()).isEqualTo(201);
+        assertThat(created.json().path("state").asText()).isEqualTo("ACTIVE");
+        JsonNode partition = created.json().path("partitions").path(0);
+        assertThat(partition.path("next_offset").longValue()).isZero();
+        assertThat(partition.path("lag").longValue()).isEqualTo(1);
+        HttpAnswer again = put(fields);
+        assertThat(again.status()).isEqualTo(200);
+        assertThat(again.json()).isEqualTo(created.json());
+        assertThat(api.get(SUBSCRIPTION).json()).isEqualTo(created.json());
+        assertThat(api.get(TOPICS + "/orders/subscriptions").json().path("data").path(0))
+                .isEqualTo(created.json());
+        assertThat(api.get(TOPICS + "/orders.billing.dead").status()).isEqualTo(200);
+    }
+
+    @Test
+    void subscriptionCanBePausedRepositionedResumedAndDeleted() {
+        put("");
+
+        assertThat(api.post(SUBSCRIPTION + ":pause", "").json().path("state").asText())
+                .isEqualTo("PAUSED");
+        assertThat(api.post(SUBSCRIPTION + ":seek", "{\"partition_id\":0,\"offset\":0}")
+                        .json()
+                        .path("partitions")
+                        .path(0)
+                        .path("lag")
+                        .longValue())
+                .isEqualTo(1);
+        assertThat(api.post(SUBSCRIPTION + ":seek", "{\"timestamp\":\"2036-12-16T09:30:00Z\"}")
+                        .json()
+                        .path("partitions")
+                        .path(0)
+                        .path("next_offset")
+                        .longValue())
+                .isEqualTo(1);
+        assertThat(api.post(SUBSCRIPTION + ":resume", "").json().path("state").asText())
+                .isEqualTo("ACTIVE");
+        assertThat(api.post(SUBSCRIPTION + ":redrive", "").status()).isEqualTo(200);
+        assertThat(api.send("DELETE", SUBSCRIPTION, Map.of(), "").status()).isEqualTo(204);
+        assertThat(api.get(SUBSCRIPTION).json().path("error_code").intValue()).isEqualTo(40406);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        {}                                            | timestamp is missing
+        {"timestamp":"yesterday"}                     | timestamp is not a time
+        {"offset":1}                                  | partition_id is missing
+        {"partition_id":1}                            | offset is missing
+        {"timestamp":"5","partition_id":1,"offset":1} | timestamp cannot be combined with partition_id or offset
+        """)
+    void invalidSeekRequestReturns400WithTheReason(String body, String reason) {
+        put("");
+
+        var answer = api.post(SUBSCRIPTION + ":seek", body);
+
+        assertThat(answer.status()).isEqualTo(400);
+        assertThat(answer.json().path("message").asText()).contains(reason);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                ",\"start\":\"now\"",
+                ",\"batch_size\":0",
+                ",\"tries\":101",
+                ",\"dead_letters\":1",
+                ",\"retries\":1"
+            })
+    void invalidSubscriptionSettingsAreRejected(String fields) {
+        assertThat(put(fields).status()).isEqualTo(400);
+    }
+
+    @Test
+    void subscriptionToDisallowedFunctionIsRejectedWithAHint() {
+        HttpAnswer answer = api.send(
+                "PUT",
+                SUBSCRIPTION,
+                Map.of("content-type", "application/json"),
+                "{\"function\":\"http://127.0.0.1:9000/\"}");
+        assertThat(answer.status()).isEqualTo(400);
+        assertThat(answer.json().path("message").textValue()).contains("ARN of a Lambda function");
+    }
+}

@@ -1,0 +1,85 @@
+package io.tidemark.functions;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.amazonaws.services.lambda.runtime.events.APIGatewayV2HTTPEvent;
+import com.amazonaws.services.lambda.runtime.events.APIGatewayV2HTTPResponse;
+import io.tidemark.api.HandlerDependencies;
+import io.tidemark.api.http.RouteMatch;
+import io.tidemark.api.route.HttpLambdaFunction;
+import io.tidemark.api.route.RouteTable;
+import io.tidemark.api.suite.ApiHost;
+import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import io.tidemark.record.Bytes;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/** Sends requests to the Lambda handlers, as the events of API Gateway. */
+public final class LambdaApiHost implements ApiHost {
+    private Map<HttpLambdaFunction, HttpEventHandler> handlers = Map.of();
+
+    @Override
+    public void start(HandlerDependencies service) {
+        handlers = Map.of(
+                HttpLambdaFunction.PRODUCE, new ProduceHandler(service),
+                HttpLambdaFunction.FETCH, new FetchHandler(service),
+                HttpLambdaFunction.LOOKUP, new OffsetLookupHandler(service),
+                HttpLambdaFunction.ADMIN, new AdminHandler(service),
+                HttpLambdaFunction.TRANSACTIONS, new TransactionsHandler(service));
+    }
+
+    @Override
+    public HttpAnswer send(String method, String target, Map<String, String> headers, String body) {
+        return answer(event(method, target, headers, body, false));
+    }
+
+    @Override
+    public HttpAnswer send(String method, String target, Map<String, String> headers, byte[] body) {
+        return answer(event(method, target, headers, Base64.getEncoder().encodeToString(body), true));
+    }
+
+    static APIGatewayV2HTTPEvent event(
+            String method, String target, Map<String, String> headers, String body, boolean base64) {
+        int question = target.indexOf('?');
+        APIGatewayV2HTTPEvent event = new APIGatewayV2HTTPEvent();
+        event.setVersion("2.0");
+        event.setRawPath(question < 0 ? target : target.substring(0, question));
+        event.setRawQueryString(question < 0 ? "" : target.substring(question + 1));
+        event.setHeaders(headers);
+        event.setBody(body);
+        event.setIsBase64Encoded(base64);
+        event.setRequestContext(APIGatewayV2HTTPEvent.RequestContext.builder()
+                .withRequestId("request-1")
+                .withHttp(APIGatewayV2HTTPEvent.RequestContext.Http.builder()
+                        .withMethod(method)
+                        .build())
+                .build());
+        return event;
+    }
+
+    private HttpAnswer answer(APIGatewayV2HTTPEvent event) {
+        String method = event.getRequestContext().getHttp().getMethod();
+        HttpLambdaFunction function =
+                RouteMatch.of(RouteTable.ON_LAMBDA, method, event.getRawPath()) instanceof RouteMatch.Found found
+                        ? found.route().function().orElseThrow()
+                        : HttpLambdaFunction.ADMIN;
+        return answer(function, event, Duration.ofSeconds(25));
+    }
+
+    HttpAnswer answer(HttpLambdaFunction function, APIGatewayV2HTTPEvent event, Duration timeLeft) {
+        APIGatewayV2HTTPResponse response =
+                Objects.requireNonNull(handlers.get(function)).handleRequest(event, FixedLambdaContext.with(timeLeft));
+        String body = response.getBody();
+        assertThat(body).as("body of status %s", response.getStatusCode()).isNotNull();
+        return new HttpAnswer(
+                response.getStatusCode(),
+                new TreeMap<>(response.getHeaders()),
+                response.getIsBase64Encoded() ? Bytes.wrap(Base64.getDecoder().decode(body)) : Bytes.utf8(body));
+    }
+
+    @Override
+    public void close() {}
+}

@@ -1,0 +1,72 @@
+package io.tidemark.server;
+
+import io.tidemark.api.background.Job;
+import io.tidemark.api.invocation.CallContext;
+import io.tidemark.api.invocation.Caller;
+import io.tidemark.api.invocation.InvocationRunner;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs a job with an empty event at regular intervals, like an EventBridge schedule. Invocations never overlap.
+ */
+final class ScheduledFunctionInvoker implements AutoCloseable {
+    /** Equals the timeout of the maintenance function on Lambda. */
+    private static final Duration TIME_LIMIT = Duration.ofMinutes(15);
+
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
+
+    private static final Logger LOG = LoggerFactory.getLogger(ScheduledFunctionInvoker.class);
+
+    private final ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor();
+    private final Job function;
+    private final InvocationRunner invocations;
+    private final Optional<ScheduledFuture<?>> runs;
+
+    /**
+     * Starts the schedule.
+     *
+     * @param interval time between invocations; empty disables the schedule
+     */
+    ScheduledFunctionInvoker(Job function, InvocationRunner invocations, Optional<Duration> interval) {
+        this.function = function;
+        this.invocations = invocations;
+        this.runs = interval.map(pause ->
+                executor.scheduleWithFixedDelay(this::run, pause.toMillis(), pause.toMillis(), TimeUnit.MILLISECONDS));
+    }
+
+    /** Invokes the function once. Catches and logs failures, so that the schedule continues. */
+    private void run() {
+        String requestId = UUID.randomUUID().toString();
+        try {
+            CallContext call = new CallContext(requestId, Caller.ANONYMOUS, TIME_LIMIT);
+            Map<String, Object> answer =
+                    invocations.run(function.name(), call, invocation -> function.run(Map.of(), invocation));
+            LOG.debug("scheduled function={} request={} answer={}", function.name(), requestId, answer);
+        } catch (RuntimeException | Error e) {
+            LOG.error("scheduled function failed function={} request={}", function.name(), requestId, e);
+        }
+    }
+
+    /** Stops the schedule. If the function is running, waits until it has ended, but at most 30 seconds. */
+    @Override
+    public void close() {
+        runs.ifPresent(next -> next.cancel(false));
+        executor.shutdown();
+        try {
+            if (!executor.awaitTermination(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+                LOG.warn("shutdown timed out while waiting for a scheduled run, function={}", function.name());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,6 @@
+package io.tidemark.server.http;
+
+import io.tidemark.api.suite.ApiSuite;
+
+/** Runs the tests of the API against the HTTP port of a server. */
+class ApiOnServerIT extends ApiSuite {}

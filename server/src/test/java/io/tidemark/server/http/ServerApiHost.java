@@ -1,0 +1,105 @@
+package io.tidemark.server.http;
+
+import io.tidemark.Tidemark;
+import io.tidemark.api.HandlerDependencies;
+import io.tidemark.api.ProductionRuntimeEnvironment;
+import io.tidemark.api.background.Job;
+import io.tidemark.api.suite.ApiHost;
+import io.tidemark.api.suite.InMemoryApiClient;
+import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import io.tidemark.record.Bytes;
+import io.tidemark.store.embedded.EmbeddedStore;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Sends requests over a socket to an HTTP port. */
+public final class ServerApiHost implements ApiHost {
+    private final HttpCapacity capacity;
+    private final List<Job> jobs;
+    private @Nullable HttpRequestDispatcher dispatcher;
+    private @Nullable HttpListener listener;
+
+    public ServerApiHost() {
+        this(HttpCapacity.ofHeap(768L << 20, Duration.ofSeconds(1)), List.of());
+    }
+
+    ServerApiHost(HttpCapacity capacity, List<Job> jobs) {
+        this.capacity = capacity;
+        this.jobs = jobs;
+    }
+
+    /** Starts the host with a log in memory, whose cluster is "test". */
+    ServerApiHost started() {
+        EmbeddedStore store = EmbeddedStore.inMemory();
+        Tidemark tidemark = new Tidemark(store.objects(), store.items(), ProductionRuntimeEnvironment.create());
+        start(new HandlerDependencies(tidemark, InMemoryApiClient.CLUSTER, Clock.systemUTC()));
+        return this;
+    }
+
+    @Override
+    public void start(HandlerDependencies service) {
+        dispatcher = new HttpRequestDispatcher(service, jobs, capacity);
+        try {
+            listener = HttpListener.open(0, HttpAccessSettings.LOCAL, dispatcher);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public HttpAnswer send(String method, String target, Map<String, String> headers, byte[] body) {
+        StringBuilder head =
+                new StringBuilder(method + " " + target + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n");
+        headers.forEach((name, value) -> head.append(name + ": " + value + "\r\n"));
+        head.append("Content-Length: " + body.length + "\r\n\r\n");
+        try {
+            return parse(new RawHttpClient(url())
+                    .send(latin1(head.toString().getBytes(StandardCharsets.UTF_8)) + latin1(body)));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static String latin1(byte[] bytes) {
+        return new String(bytes, StandardCharsets.ISO_8859_1);
+    }
+
+    private static HttpAnswer parse(RawHttpClient.RawResponse response) {
+        Map<String, String> headers = new TreeMap<>();
+        response.text()
+                .lines()
+                .skip(1)
+                .takeWhile(line -> !line.isEmpty())
+                .map(line -> line.split(": ?", 2))
+                .forEach(header -> headers.put(header[0].toLowerCase(Locale.ROOT), header[1]));
+        byte[] body = response.body().orElseThrow().getBytes(StandardCharsets.ISO_8859_1);
+        return new HttpAnswer(response.status().orElseThrow(), headers, Bytes.wrap(body));
+    }
+
+    HttpRequestDispatcher dispatcher() {
+        return Objects.requireNonNull(dispatcher);
+    }
+
+    URI url() {
+        return Objects.requireNonNull(listener).url();
+    }
+
+    void stop(Duration grace) {
+        Objects.requireNonNull(listener).stop(grace);
+    }
+
+    @Override
+    public void close() {
+        stop(Duration.ZERO);
+    }
+}
