@@ -105,7 +105,7 @@ public final class Tidemark {
         ObjectStore cached = objects.isLocal() ? objects : new RecentObjectCache(objects, settings.cacheBytes());
         PartitionReader partitionReader = new PartitionReader(heads, cached);
         this.topics = new TopicAdmin(items, environment, topicCache, settings.topicDefaults());
-        this.tails = new TailWriter(heads, environment, settings.sealsInBackground());
+        this.tails = new TailWriter(heads, environment, settings.sealsInBackground(), topicCache::lastSeen);
         this.transactions = new TransactionCoordinator(
                 items,
                 new TransactionMarkerWriter(topicCache, tails, environment),

@@ -5,10 +5,12 @@ import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemRangeQuery;
 import io.tidemark.store.ItemValue;
 import io.tidemark.topic.PartitionId;
+import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicId;
 import io.tidemark.topic.TopicName;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 
 /**
  * An entry in the maintenance queue: maintenance must check this partition at the time {@code at}. The item has the
@@ -57,6 +59,11 @@ public record PartitionMaintenanceTask(TopicName topic, PartitionId partition, I
         long stepMs = STEP.toMillis();
         long steps = Math.max(0, Math.floorDiv(time.toEpochMilli(), stepMs));
         return new PartitionMaintenanceTask(topic, partition, Instant.ofEpochMilli(steps * stepMs));
+    }
+
+    /** Returns the topic's retention if rounding to {@link #STEP} could take longer than that. Such times stay exact. */
+    public static Optional<Duration> shortRetention(TopicConfig config) {
+        return config.retentionTime().filter(retention -> retention.compareTo(STEP) < 0);
     }
 
     @Override

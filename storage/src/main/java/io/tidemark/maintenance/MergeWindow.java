@@ -142,7 +142,7 @@ final class MergeWindow {
                 .toList();
     }
 
-    /** Makes a copy, because a slice in an upload buffer would keep the bytes of all other partitions in memory. */
+    /** Returns the bytes of the range in a buffer into which the base offsets can be written. */
     private ByteBuffer copyOf(BatchByteRange range, Map<String, Bytes> found) {
         Bytes bytes;
         if (range.source() instanceof BatchSource.Stored stored) {

@@ -120,11 +120,8 @@ final class PartitionVisit {
      * take longer than the topic's whole retention.
      */
     Optional<PartitionMaintenanceTask> nextEntry() {
-        boolean hasShortRetention = job.topic()
-                .config()
-                .retentionTime()
-                .filter(retention -> retention.compareTo(PartitionMaintenanceTask.STEP) < 0)
-                .isPresent();
+        boolean hasShortRetention =
+                PartitionMaintenanceTask.shortRetention(job.topic().config()).isPresent();
         return next.map(time -> hasShortRetention
                 ? PartitionMaintenanceTask.exactly(queued.topic(), queued.id(), time)
                 : PartitionMaintenanceTask.notBefore(queued.topic(), queued.id(), time));

@@ -6,10 +6,13 @@ import io.tidemark.store.ItemStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.topic.PartitionId;
+import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,23 +31,28 @@ final class MaintenanceScheduler {
      */
     private static final Duration DELAY = Duration.ofMinutes(10);
 
+    /** Limits the queue entries of a busy partition whose records expire almost at once. */
+    private static final Duration MIN_DELAY = Duration.ofSeconds(10);
+
     private static final int MAX_REMEMBERED = 1_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(MaintenanceScheduler.class);
 
     private final ItemStore items;
     private final RuntimeEnvironment environment;
+    private final Function<TopicName, Optional<Topic>> knownTopics;
     private final LruCache<PartitionId, PartitionMaintenanceTask> written = new LruCache<>(MAX_REMEMBERED);
 
-    MaintenanceScheduler(ItemStore items, RuntimeEnvironment environment) {
+    MaintenanceScheduler(
+            ItemStore items, RuntimeEnvironment environment, Function<TopicName, Optional<Topic>> knownTopics) {
+        this.knownTopics = knownTopics;
         this.items = items;
         this.environment = environment;
     }
 
     /** Adds the partition to the maintenance queue. If the store is unavailable, only logs a warning. */
     void schedule(TopicName topic, PartitionId partition) {
-        Instant time = environment.clock().instant().plus(DELAY);
-        PartitionMaintenanceTask entry = PartitionMaintenanceTask.notBefore(topic, partition, time);
+        PartitionMaintenanceTask entry = entryFor(topic, partition);
         if (written.put(partition, entry).filter(entry::equals).isPresent()) {
             return;
         }
@@ -57,5 +65,23 @@ final class MaintenanceScheduler {
                     topic,
                     partition.partition());
         }
+    }
+
+    /**
+     * Returns the entry for batches that are appended now. With a short retention, it is due when they expire. An entry
+     * that is due somewhat earlier serves them too, because that visit schedules the next one.
+     */
+    private PartitionMaintenanceTask entryFor(TopicName topic, PartitionId partition) {
+        Instant now = environment.clock().instant();
+        Optional<Duration> retention =
+                knownTopics.apply(topic).flatMap(known -> PartitionMaintenanceTask.shortRetention(known.config()));
+        if (retention.isEmpty()) {
+            return PartitionMaintenanceTask.notBefore(topic, partition, now.plus(DELAY));
+        }
+        Duration delay = retention.get().compareTo(MIN_DELAY) < 0 ? MIN_DELAY : retention.get();
+        return written.get(partition)
+                .filter(last -> last.at().isAfter(now.plus(delay.dividedBy(2))))
+                .filter(last -> !last.at().isAfter(now.plus(delay)))
+                .orElseGet(() -> PartitionMaintenanceTask.exactly(topic, partition, now.plus(delay)));
     }
 }

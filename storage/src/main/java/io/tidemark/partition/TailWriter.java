@@ -6,12 +6,14 @@ import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.topic.PartitionId;
+import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,15 +43,20 @@ public final class TailWriter {
 
     /** Creates a writer that uses no background task for sealing: the appending thread seals a long tail itself. */
     public TailWriter(PartitionHeadStore heads, RuntimeEnvironment environment) {
-        this(heads, environment, false);
+        this(heads, environment, false, topic -> Optional.empty());
     }
 
-    public TailWriter(PartitionHeadStore heads, RuntimeEnvironment environment, boolean sealsInBackground) {
+    /** @param knownTopics returns a topic without a request, so that a short retention can be applied in time */
+    public TailWriter(
+            PartitionHeadStore heads,
+            RuntimeEnvironment environment,
+            boolean sealsInBackground,
+            Function<TopicName, Optional<Topic>> knownTopics) {
         this.sealsInBackground = sealsInBackground;
         this.heads = heads;
         this.sealer = new TailSealer(heads, environment.executor());
         this.offloadedProducers = new IdleProducerStore(heads, environment.executor());
-        this.scheduler = new MaintenanceScheduler(heads.items(), environment);
+        this.scheduler = new MaintenanceScheduler(heads.items(), environment, knownTopics);
         this.environment = environment;
     }
 

@@ -38,6 +38,11 @@ public final class TopicCache {
         return cached.isPresent() ? cached : fresh(name);
     }
 
+    /** Returns the topic as this process has last seen it, without a request. */
+    public Optional<Topic> lastSeen(TopicName name) {
+        return topics.get(name).map(CachedTopic::topic);
+    }
+
     /** Reads the topic from the store and caches it. Returns empty if the topic does not exist or is being deleted. */
     public Optional<Topic> fresh(TopicName name) {
         Instant now = clock.instant();

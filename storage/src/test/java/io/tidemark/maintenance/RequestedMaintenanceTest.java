@@ -39,6 +39,30 @@ final class RequestedMaintenanceTest {
         assertThat(env.offsets(0).low()).isEqualTo(1);
     }
 
+    @Test
+    void recordsWrittenAfterTheRetentionWasLoweredExpireInTimeAndShareQueueEntries() {
+        setRetention(Duration.ofMinutes(2));
+        env.runDue(StoreInterceptor.NONE);
+        env.write(2 * PAGE + 1);
+        assertThat(queueEntries()).as("one for each half of the retention").isEqualTo(2);
+
+        for (int run = 0; run < 4; run++) {
+            env.passes(Duration.ofSeconds(30));
+            env.runDue(StoreInterceptor.NONE);
+        }
+
+        assertThat(env.offsets(0).low()).isEqualTo(2 * PAGE + 1);
+        env.passes(SealTailStep.MAX_AGE);
+        env.runDue(StoreInterceptor.NONE);
+        assertThat(queueEntries()).as("of an empty partition").isZero();
+    }
+
+    private int queueEntries() {
+        return new MaintenanceQueue(env.items())
+                .due(env.now().plus(Duration.ofDays(365)), new MaintenanceFailureLog())
+                .size();
+    }
+
     private void setRetention(Duration time) {
         TopicConfigChange change = TopicConfigChange.set("retention.ms", Long.toString(time.toMillis()));
         SharedObjectEnvironment.value(env.process().topics().alterConfigs(env.topic.name(), List.of(change)));

@@ -1,0 +1,126 @@
+package io.tidemark.maintenance;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.Tidemark;
+import io.tidemark.produce.PartitionBatch;
+import io.tidemark.produce.ProduceRequest;
+import io.tidemark.record.Bytes;
+import io.tidemark.simulation.RawBatchBuilder;
+import io.tidemark.simulation.TopicEnvironment;
+import io.tidemark.store.ObjectStore;
+import io.tidemark.store.ObjectWriter;
+import io.tidemark.store.StoredObject;
+import io.tidemark.store.embedded.ChildProcess;
+import io.tidemark.store.embedded.EmbeddedStore;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests a merge whose upload buffers would be larger than the heap of its process. */
+final class MergeInSmallHeapIT {
+    private static final int PARTITIONS = PartitionMaintenanceRunner.GROUP_SIZE;
+    private static final int PART_BYTES = 8 << 20;
+    private static final int REQUESTS = 48;
+
+    @Test
+    void thirtyTwoPartitionsOf8MiBAreMergedWithAHeapOf256MiB(@TempDir Path directory)
+            throws IOException, InterruptedException {
+        Process child = ChildProcess.start(MergeInSmallHeapIT.class, directory.toString());
+        try {
+            String output = new String(child.getInputStream().readAllBytes(), UTF_8);
+
+            assertThat(child.waitFor()).isZero();
+            assertThat(output.lines()).contains("merged " + PARTITIONS + ", failed []");
+        } finally {
+            child.destroyForcibly();
+        }
+    }
+
+    public static void main(String[] arguments) {
+        try (EmbeddedStore store = EmbeddedStore.open(Path.of(arguments[0]))) {
+            TopicEnvironment env =
+                    new TopicEnvironment(store.items(), store.objects(), PARTITIONS, new Random(1), Runnable::run);
+            Bytes batch = RawBatchBuilder.plain("x".repeat(PART_BYTES / REQUESTS), TopicEnvironment.START_MS);
+            List<PartitionBatch> batches = IntStream.range(0, PARTITIONS)
+                    .mapToObj(partition -> new PartitionBatch(TopicEnvironment.partition(partition), batch))
+                    .toList();
+            Tidemark writer = env.process();
+            for (int i = 0; i < REQUESTS; i++) {
+                writer.produce(new ProduceRequest(Optional.empty(), batches)).forEach(TopicEnvironment::value);
+            }
+            env.passes(Duration.ofHours(25));
+            MaintenanceReport report = new MaintenanceRunner(
+                            new BufferingBucket(store.objects()), env.items(), env.environment())
+                    .run(MaintenanceRequest.due(Duration.ofMinutes(10)));
+            System.out.println(
+                    "merged " + report.done().get(MaintenanceStepName.MERGE) + ", failed " + report.failed());
+        }
+    }
+
+    /** A store that is not local, and keeps the current part of each upload in memory, as the adapter for S3 does. */
+    private record BufferingBucket(ObjectStore disk) implements ObjectStore {
+        @Override
+        public ObjectWriter write(String key) {
+            ObjectWriter file = disk.write(key);
+            return new ObjectWriter() {
+                private final List<Bytes> buffer = new ArrayList<>();
+                private int bufferBytes;
+
+                @Override
+                public void append(Bytes part) {
+                    if (bufferBytes + part.size() > PART_BYTES) {
+                        upload();
+                    }
+                    buffer.add(part);
+                    bufferBytes += part.size();
+                }
+
+                private void upload() {
+                    file.append(Bytes.concat(buffer));
+                    buffer.clear();
+                    bufferBytes = 0;
+                }
+
+                @Override
+                public boolean commitIfAbsent() {
+                    upload();
+                    return file.commitIfAbsent();
+                }
+
+                @Override
+                public void close() {
+                    file.close();
+                }
+            };
+        }
+
+        @Override
+        public boolean putIfAbsent(String key, Bytes content) {
+            return disk.putIfAbsent(key, content);
+        }
+
+        @Override
+        public Optional<Bytes> get(String key, long position, int length) {
+            return disk.get(key, position, length);
+        }
+
+        @Override
+        public List<StoredObject> list(String prefix, String after, int limit) {
+            return disk.list(prefix, after, limit);
+        }
+
+        @Override
+        public void delete(List<String> keys) {
+            disk.delete(keys);
+        }
+    }
+}
