@@ -25,6 +25,7 @@ import picocli.CommandLine.ScopeType;
 @Command(
         name = "tidemark",
         customSynopsis = "tidemark COMMAND [OPTION...]",
+        description = "a durable, ordered log with Kafka's semantics",
         versionProvider = Version.class,
         footer = {
             "\"tidemark COMMAND --help\" lists the options of a command.",
@@ -44,7 +45,6 @@ public final class Main {
             names = {"-h", "--help"},
             usageHelp = true,
             scope = ScopeType.INHERIT,
-            order = Integer.MAX_VALUE,
             description = "print this and exit")
     boolean help;
 

@@ -151,7 +151,7 @@ class StartScriptIT {
     }
 
     @Test
-    void serverStartsFromReleaseArchiveWithoutABuild() throws Exception {
+    void serverStartsFromReleaseArchiveWithoutABuildAndWithTheSameLibraries() throws Exception {
         String kafkaPort = Integer.toString(ServerProcess.freePort());
         try (ServerProcess server = ServerProcess.startFromArchive(
                 directory,
@@ -171,14 +171,14 @@ class StartScriptIT {
                     .hasValue(200);
             assertThat(server.errors()).hasLineCount(1).contains("there are no logins");
         }
+        assertThat(directory.resolve("lib").toFile().list((folder, name) -> !name.startsWith("tidemark-")))
+                .as("the libraries of the archive, compared with those of the script")
+                .containsExactlyInAnyOrder(BUILT.resolve("lib").toFile().list());
     }
 
     @Test
     void startScriptFailsIfOnlyAJreIsInstalled() throws Exception {
-        Path root = Files.createDirectory(directory.resolve("without compiler"));
-        Files.createDirectory(root.resolve("server"));
-        Path script = Files.copy(SCRIPT, root.resolve("tidemark"), StandardCopyOption.COPY_ATTRIBUTES);
-        executable(root.resolve("mvnw"), "echo BUILD SUCCESS");
+        Path script = fakeClone();
 
         ScriptResult ended = run(
                 List.of(script.toString(), "local"),
@@ -190,10 +190,8 @@ class StartScriptIT {
 
     @Test
     void startScriptPrintsMavenErrorsIfDownloadFails() throws Exception {
-        Path root = Files.createDirectory(directory.resolve("offline"));
-        Files.createDirectory(root.resolve("server"));
-        Path script = Files.copy(SCRIPT, root.resolve("tidemark"), StandardCopyOption.COPY_ATTRIBUTES);
-        executable(root.resolve("mvnw"), "echo 'no route to host'; exit 1");
+        Path script = fakeClone();
+        executable(script.resolveSibling("mvnw"), "echo 'no route to host'; exit 1");
 
         ScriptResult ended =
                 run(List.of(script.toString(), "local"), java("17.0.1", "true").toString());
@@ -220,12 +218,12 @@ class StartScriptIT {
     /** Creates a clone without sources, whose Maven does nothing. Returns its start script. */
     private Path fakeClone() throws IOException {
         Path root = Files.createDirectory(directory.resolve("my clone"));
-        for (String module : List.of("storage", "api", "functions", "server")) {
+        for (String module : List.of("storage", "api", "server")) {
             Files.createDirectories(root.resolve(module).resolve("src/main/java"));
+            Files.createFile(root.resolve(module).resolve("pom.xml"));
         }
         Files.createDirectories(root.resolve("server/src/main/resources"));
         Files.createFile(root.resolve("pom.xml"));
-        Files.createFile(root.resolve("server/libraries.xml"));
         Path script = Files.copy(SCRIPT, root.resolve("tidemark"), StandardCopyOption.COPY_ATTRIBUTES);
         executable(root.resolve("mvnw"), "echo BUILD SUCCESS");
         return script;
