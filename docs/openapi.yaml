@@ -1101,8 +1101,9 @@ components:
       description: |
         Makes the request safe to repeat: choose a new key for each request, such as a UUID, and send the same key when
         you repeat it. For 24 hours, a request with the same key for the same topic appends nothing and returns the
-        first offsets. The body is not compared. If only some partitions were written, the repeated request writes the
-        others. After partitions were added to the topic, a repeated record may go to another partition and be written
+        first offsets. A request with another number of records is refused; the records themselves are not compared.
+        If only some partitions were written, the repeated request writes the others.
+        After partitions were added to the topic, a repeated record may go to another partition and be written
         twice. The key cannot be combined with a producer id.
       schema: {type: string, minLength: 1, maxLength: 255}
     producer_id:

@@ -150,9 +150,8 @@ sealed interface AppendDecision {
             PendingBatch batch,
             PartitionHead head) {
         if (IdempotencyKey.isProducerId(idAndSequence.producerId()) && known.isPresent()) {
-            // A request that reuses an idempotency key is a duplicate, even if its records differ.
-            return new SequenceRules.Verdict.AlreadyAppended(
-                    known.get().newestOffset().orElseThrow());
+            return IdempotencyKey.judgeRepeated(
+                    known.get(), idAndSequence, batch.content().recordCount());
         }
         boolean transactional = batch.content().transactional();
         if (known.isEmpty() && transactional && batch.addsPartitions() && idAndSequence.baseSequence() != 0) {

@@ -2,6 +2,7 @@ package io.tidemark.produce;
 
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
+import static java.util.stream.Collectors.toSet;
 
 import io.tidemark.concurrent.LruCache;
 import io.tidemark.layout.PartitionHead;
@@ -15,6 +16,7 @@ import io.tidemark.partition.TopicAndPartitionFinder.ResolvedPartition;
 import io.tidemark.produce.AppendDecision.Prerequisite;
 import io.tidemark.produce.GroupCommitAppender.Outcome;
 import io.tidemark.produce.PendingBatch.UnconfirmedTransaction;
+import io.tidemark.producer.IdempotencyKey;
 import io.tidemark.producer.ProducerAndTransactionNumber;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
@@ -31,6 +33,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -102,7 +105,22 @@ final class BatchAppendPipeline {
             }
         }
         checkProducers(batches);
+        refuseReusedKeys(batches);
         store(unanswered(batches));
+    }
+
+    /** If one partition knows that a request reuses an idempotency key, its other partitions refuse it too. */
+    private static void refuseReusedKeys(List<PendingBatch> batches) {
+        ResultOrError<BatchAppendResult> refusal = ResultOrError.failure(IdempotencyKey.REUSED);
+        Set<Optional<ProducerIdAndSequence>> refused = batches.stream()
+                .filter(batch -> batch.answer().filter(refusal::equals).isPresent())
+                .map(batch -> batch.content().producer())
+                .collect(toSet());
+        if (!refused.isEmpty()) {
+            unanswered(batches).stream()
+                    .filter(batch -> refused.contains(batch.content().producer()))
+                    .forEach(batch -> batch.answer(refusal));
+        }
     }
 
     private static List<PendingBatch> unanswered(List<PendingBatch> batches) {

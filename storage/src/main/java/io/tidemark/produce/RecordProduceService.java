@@ -152,8 +152,7 @@ public final class RecordProduceService {
             return 0;
         }
         return request.idempotencyKey()
-                .map(key -> Math.floorMod(
-                        IdempotencyKey.idAndSequence(topic.id(), key).producerId(), topic.partitionCount()))
+                .map(key -> Math.floorMod(IdempotencyKey.producerId(topic.id(), key), topic.partitionCount()))
                 .orElseGet(() -> environment.random().nextInt(topic.partitionCount()));
     }
 
@@ -207,7 +206,9 @@ public final class RecordProduceService {
 
     private static Optional<ProducerIdAndSequence> idAndSequence(ProduceRecordsRequest request, Topic topic) {
         return request.producer()
-                .or(() -> request.idempotencyKey().map(key -> IdempotencyKey.idAndSequence(topic.id(), key)));
+                .or(() -> request.idempotencyKey()
+                        .map(key -> IdempotencyKey.idAndSequence(
+                                topic.id(), key, request.records().size())));
     }
 
     private static List<RecordError> tooLarge(List<NewRecord> records) {

@@ -1,5 +1,7 @@
 package io.tidemark.producer;
 
+import io.tidemark.record.KafkaError;
+import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ProducerIdAndSequence;
 import io.tidemark.topic.TopicId;
 import java.nio.ByteBuffer;
@@ -21,15 +23,43 @@ public final class IdempotencyKey {
      */
     public static final long LOWEST_PRODUCER_ID = 1L << 62;
 
+    public static final KafkaErrorDetails REUSED = new KafkaErrorDetails(
+            KafkaError.INVALID_REQUEST,
+            "An earlier request with this Idempotency-Key had another number of records. Repeat that request unchanged,"
+                    + " or choose a new key.");
+
     private IdempotencyKey() {}
 
     /**
      * Converts a request's {@code Idempotency-Key} to a producer id, epoch and sequence number. A retry gets the same
      * values, so the partition recognizes its batch as a duplicate.
+     *
+     * @param requestRecords the number of records of the request, in all partitions. It serves as the sequence number,
+     *     so that each partition remembers it; see {@link #judgeRepeated}.
      */
-    public static ProducerIdAndSequence idAndSequence(TopicId topic, String key) {
+    public static ProducerIdAndSequence idAndSequence(TopicId topic, String key, int requestRecords) {
+        return new ProducerIdAndSequence(producerId(topic, key), (short) 0, requestRecords);
+    }
+
+    public static long producerId(TopicId topic, String key) {
         long hash = ByteBuffer.wrap(sha256(topic + "/" + key)).getLong();
-        return new ProducerIdAndSequence(LOWEST_PRODUCER_ID | (hash & (LOWEST_PRODUCER_ID - 1)), (short) 0, 0);
+        return LOWEST_PRODUCER_ID | (hash & (LOWEST_PRODUCER_ID - 1));
+    }
+
+    /**
+     * Judges a batch whose key the partition knows. It is a duplicate even if its records differ. But it must have as
+     * many records as the stored batch, because the answer names an offset for each record.
+     */
+    public static SequenceRules.Verdict judgeRepeated(
+            ProducerState known, ProducerIdAndSequence idAndSequence, int recordCount) {
+        ProducerState.Batch stored = known.batches().get(0);
+        // Stored data of layout 2 can have the sequence number 0, which says nothing about the request.
+        int requestRecords = known.nextSequence() - stored.recordCount();
+        boolean isSameSize = stored.recordCount() == recordCount
+                && (requestRecords == 0 || requestRecords == idAndSequence.baseSequence());
+        return isSameSize
+                ? new SequenceRules.Verdict.AlreadyAppended(stored.baseOffset())
+                : new SequenceRules.Verdict.InvalidBatch(REUSED);
     }
 
     /**

@@ -101,8 +101,7 @@ final class MoveIdleProducersOutOfHeadStepTest {
 
     @Test
     void producerOfAnIdempotencyKeyIsMovedOutOfTheHeadEvenIfNotIdle() {
-        long producerId = IdempotencyKey.idAndSequence(heads.partition.topic(), "payment 9")
-                .producerId();
+        long producerId = IdempotencyKey.producerId(heads.partition.topic(), "payment 9");
         setProducer(producerId, heads.now());
         setProducer(5, heads.now());
 

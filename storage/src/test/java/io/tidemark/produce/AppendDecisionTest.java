@@ -179,11 +179,28 @@ final class AppendDecisionTest {
     @Test
     void batchWithKnownIdempotencyKeyIsADuplicate() {
         ProducerIdAndSequence idAndSequence =
-                IdempotencyKey.idAndSequence(TopicId.parse("0f8fad5b-d9cb-469f-a165-70867728950e"), "payment 9");
-        ProducerState written = new ProducerState((short) 0, 5, 0, List.of(new Batch(5, 700)));
+                IdempotencyKey.idAndSequence(TopicId.parse("0f8fad5b-d9cb-469f-a165-70867728950e"), "payment 9", 5);
+        ProducerState written = new ProducerState((short) 0, 5 + 3, 0, List.of(new Batch(3, 700)));
 
         assertThat(decide(head(Map.of(idAndSequence.producerId(), written)), pending(idAndSequence, false)))
                 .isEqualTo(new AppendDecision.Duplicate(700));
+    }
+
+    /** If the reply to this update were lost, finding the first batch in the log would say nothing about the second. */
+    @Test
+    void batchThatMayBeInTheLogAlreadyDoesNotLeadAnUpdateWithOthers() {
+        PendingBatch first = batch(0, 0);
+        PendingBatch second = pending(Optional.empty(), false);
+        ObjectId object = ObjectId.create(Instant.ofEpochMilli(OBJECT_MS), new Random(1));
+        first.storedIn(object, 0, /* asRun= */ true);
+        second.storedIn(object, first.sizeBytes(), /* asRun= */ true);
+        AppendPlan plan = new AppendPlan(new CachedHead(head(Map.of()), ARRIVED + 1), Instant.EPOCH, 1);
+        assertThat(plan.add(first)).isTrue();
+        assertThat(plan.isFullFor(second)).isFalse();
+
+        first.setOutcomeUnknown();
+
+        assertThat(plan.isFullFor(second)).isTrue();
     }
 
     private static AppendDecision decide(PartitionHead head, PendingBatch batch) {

@@ -108,7 +108,7 @@ final class AppendTest {
     @Test
     void batchWithReservedProducerIdIsRejected() {
         ProducerIdAndSequence reserved =
-                IdempotencyKey.idAndSequence(env.topic().id(), "order 9");
+                IdempotencyKey.idAndSequence(env.topic().id(), "order 9", 1);
 
         assertRefused(produce(env.process(), 0, idempotent(reserved, "a", 10)), KafkaError.INVALID_RECORD);
     }

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.producer.IdempotencyKey;
+import io.tidemark.producer.ProducerState;
+import io.tidemark.producer.SequenceRules;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.ProducerIdAndSequence;
@@ -15,11 +17,14 @@ import io.tidemark.simulation.StoreCall.CallType;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.topic.TopicName;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class IdempotencyKeyTest {
     private static final Optional<Integer> ANY_PARTITION = Optional.empty();
@@ -44,6 +49,37 @@ final class IdempotencyKeyTest {
                 .produceRecords(request.withIdempotencyKey(Optional.of("order 10")))
                 .forEach(TopicEnvironment::value);
         assertThat(recordCount()).isEqualTo(42);
+    }
+
+    /** The first request has two records for partition 0. Each case lists the partitions of the second one's records. */
+    @ParameterizedTest
+    @ValueSource(strings = {"0", "0 0 0", "0 0 1", "0 1"})
+    void reusedKeyWithAnotherNumberOfRecordsIsRefused(String partitions) {
+        env.process().produceRecords(requestTo("0 0")).forEach(TopicEnvironment::value);
+
+        assertThat(env.process().produceRecords(requestTo(partitions)))
+                .containsOnly(ResultOrError.failure(IdempotencyKey.REUSED));
+        assertThat(recordCount()).isEqualTo(2);
+    }
+
+    @Test
+    void keyThatWasStoredWithoutTheSizeOfItsRequestIsStillADuplicate() {
+        ProducerState stored = new ProducerState((short) 0, 2, 0, List.of(new ProducerState.Batch(2, 40)));
+        ProducerIdAndSequence repeated =
+                IdempotencyKey.idAndSequence(env.topic().id(), "order 9", 7);
+
+        assertThat(IdempotencyKey.judgeRepeated(stored, repeated, 2))
+                .isEqualTo(new SequenceRules.Verdict.AlreadyAppended(40));
+        assertThat(IdempotencyKey.judgeRepeated(stored, repeated, 3))
+                .isEqualTo(new SequenceRules.Verdict.InvalidBatch(IdempotencyKey.REUSED));
+    }
+
+    private static ProduceRecordsRequest requestTo(String partitions) {
+        return request(
+                TopicEnvironment.TOPIC,
+                Arrays.stream(partitions.split(" "))
+                        .map(partition -> entry(Optional.of(Integer.parseInt(partition)), NO_KEY))
+                        .toList());
     }
 
     @Test
@@ -84,7 +120,7 @@ final class IdempotencyKeyTest {
     @Test
     void producerIdThatIsReservedForIdempotencyKeysIsRejected() {
         ProducerIdAndSequence reserved =
-                IdempotencyKey.idAndSequence(env.topic().id(), "order 9");
+                IdempotencyKey.idAndSequence(env.topic().id(), "order 9", 1);
         ProduceRecordsRequest request = new ProduceRecordsRequest(
                 TopicEnvironment.TOPIC,
                 List.of(entry(Optional.of(0), NO_KEY)),
