@@ -115,6 +115,7 @@ public final class Tidemark {
         this.append = new BatchProduceService(cached, partitions, tails, transactions::addPartitions, environment);
         this.intervalWriters = scheduler -> new IntervalWriter(
                 append,
+                transactions,
                 new IntervalWriter.Timing(settings.commitInterval(), settings.promptWindow()),
                 scheduler,
                 environment.clock());

@@ -4,6 +4,10 @@ import io.tidemark.concurrent.LruCache;
 import io.tidemark.concurrent.Scheduler;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.PartitionId;
+import io.tidemark.transaction.CommitMarkerQueue;
+import io.tidemark.transaction.EndTransactionRequest;
+import io.tidemark.transaction.EndTransactionResult;
+import io.tidemark.transaction.TransactionCoordinator;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,6 +34,7 @@ public final class IntervalWriter {
 
     private final BatchProduceService append;
     private final FlushQueue queue;
+    private final CommitMarkerQueue markers;
     private final Timing timing;
     private final Scheduler scheduler;
     private final Clock clock;
@@ -74,9 +79,15 @@ public final class IntervalWriter {
         private boolean hasReader;
     }
 
-    public IntervalWriter(BatchProduceService append, Timing timing, Scheduler scheduler, Clock clock) {
+    public IntervalWriter(
+            BatchProduceService append,
+            TransactionCoordinator coordinator,
+            Timing timing,
+            Scheduler scheduler,
+            Clock clock) {
         this.append = append;
         this.queue = append.queue();
+        this.markers = coordinator.newMarkerQueue(timing.interval(), scheduler);
         this.timing = timing;
         this.scheduler = scheduler;
         this.clock = clock;
@@ -225,6 +236,16 @@ public final class IntervalWriter {
         }
     }
 
+    /**
+     * Commits or aborts a transaction. Blocks while the decision is stored. Commit markers wait for an interval of their
+     * own, unless no batch of the transaction has waited.
+     */
+    public CompletableFuture<ResultOrError<EndTransactionResult>> endTransaction(EndTransactionRequest request) {
+        boolean wasExempt = transactions.ended(request.transactionalId());
+        return markers.endTransaction(request, hasInterval() && !wasExempt)
+                .whenComplete((result, failure) -> answered(request.transactionalId()));
+    }
+
     /** Notes that the server has answered a request of this transactional id. The next Produce may then be prompt. */
     public void answered(String transactionalId) {
         transactions.answered(transactionalId, clock.instant());
@@ -238,7 +259,7 @@ public final class IntervalWriter {
     /**
      * Flushes all that waits, and lets no later request wait. For a server that stops.
      *
-     * @return completes with true when all earlier requests are answered
+     * @return completes with true when all earlier Produce requests are answered
      */
     public CompletableFuture<Boolean> stopWaiting() {
         CompletableFuture<?> allAnswered;
@@ -249,6 +270,7 @@ public final class IntervalWriter {
                     unanswered.stream().map(Received::answer).toArray(CompletableFuture<?>[]::new));
         }
         queue.startFlushIfDue();
+        markers.stopWaiting();
         return allAnswered.handle((done, failure) -> true);
     }
 }

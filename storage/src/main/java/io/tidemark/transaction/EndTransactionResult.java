@@ -1,5 +1,6 @@
 package io.tidemark.transaction;
 
+import io.tidemark.layout.TransactionItem;
 import io.tidemark.producer.ProducerEpoch;
 
 /**
@@ -9,4 +10,8 @@ import io.tidemark.producer.ProducerEpoch;
  *     means that maintenance will write the missing markers.
  * @param next producer id and epoch for the next transaction; its sequence numbers start at 0
  */
-public record EndTransactionResult(String state, ProducerEpoch next) {}
+public record EndTransactionResult(String state, ProducerEpoch next) {
+    static EndTransactionResult of(TransactionItem item) {
+        return new EndTransactionResult(item.state().text(), item.next());
+    }
+}

@@ -1,5 +1,6 @@
 package io.tidemark.transaction;
 
+import io.tidemark.concurrent.Scheduler;
 import io.tidemark.layout.PartitionInTransaction;
 import io.tidemark.layout.TransactionItem;
 import io.tidemark.layout.TransactionState;
@@ -44,6 +45,7 @@ public final class TransactionCoordinator {
 
     private final TransactionStateStore store;
     private final ProducerIdAllocator producerIds;
+    private final TransactionFinalizer completion;
     private final TransactionStateUpdater updater;
     private final ExpiredTransactionCleaner expiry;
     private final RuntimeEnvironment environment;
@@ -58,7 +60,7 @@ public final class TransactionCoordinator {
             ItemStore items, TransactionMarkerWriter markers, RuntimeEnvironment environment, Duration maxTimeout) {
         this.store = new TransactionStateStore(items, environment);
         this.producerIds = new ProducerIdAllocator(items);
-        TransactionFinalizer completion = new TransactionFinalizer(store, markers, environment);
+        this.completion = new TransactionFinalizer(store, markers, environment);
         this.updater = new TransactionStateUpdater(
                 store, completion, new TransactionTimeoutScheduler(items, environment), environment.clock());
         this.expiry = new ExpiredTransactionCleaner(store, completion, producerIds);
@@ -147,12 +149,21 @@ public final class TransactionCoordinator {
 
     /** Commits or aborts a transaction, like Kafka's EndTxn. On success, the decision is durable. */
     public ResultOrError<EndTransactionResult> endTransaction(EndTransactionRequest request) {
+        return decideEnd(request).map(item -> EndTransactionResult.of(updater.completed(item, Set.of())));
+    }
+
+    /** Stores the decision to commit or abort. The caller must write the markers. */
+    ResultOrError<TransactionItem> decideEnd(EndTransactionRequest request) {
         return TransactionalId.parse(request.transactionalId())
-                .then(id -> updater.apply(
+                .then(id -> updater.applyWithoutMarkers(
                         id,
                         request.deadline(),
-                        stored -> EndTransactionDecider.decide(request, stored, producerIds::take)))
-                .map(item -> new EndTransactionResult(item.state().text(), item.next()));
+                        stored -> EndTransactionDecider.decide(request, stored, producerIds::take)));
+    }
+
+    /** Creates a queue that writes the commit markers of many transactions together, once in each interval. */
+    public CommitMarkerQueue newMarkerQueue(Duration interval, Scheduler scheduler) {
+        return new CommitMarkerQueue(this, updater, completion, environment.executor(), interval, scheduler);
     }
 
     /** Handles Kafka's DescribeTransactions for one id. Returns TRANSACTIONAL_ID_NOT_FOUND for an unknown id. */

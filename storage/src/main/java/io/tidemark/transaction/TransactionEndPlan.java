@@ -77,23 +77,39 @@ record TransactionEndPlan(ProducerAndTransactionNumber transaction, BatchReferen
      * not open in the partition, the update fails, and {@link #afterConflict} returns the next step.
      */
     Step begin() {
-        AttributePath open = PartitionHead.openTransaction(transaction);
-        AttributePath aborting = PartitionHead.abortingTransaction(transaction);
+        return new Step.WriteMarker(writeMarkers(List.of(this)));
+    }
+
+    /**
+     * Returns one update that writes the markers of all these plans, or none. Several plans must be commits of
+     * different producers that get a new epoch.
+     */
+    static ItemUpdate writeMarkers(List<TransactionEndPlan> plans) {
+        List<BatchReference.Marker> markers =
+                plans.stream().map(TransactionEndPlan::marker).toList();
         ItemUpdate.Builder update = ItemUpdate.builder()
                 .when(ItemFormatVersion.currentCondition())
-                .when(ItemCondition.atMost(open, Long.MAX_VALUE))
-                .when(ItemCondition.absent(aborting))
-                .when(ItemCondition.listShorterThan(PartitionHead.TAIL, BatchReferencePage.MAX_REFERENCES))
-                .append(PartitionHead.TAIL, List.of(marker.packed()))
-                .add(PartitionHead.HIGH, 1)
-                .add(PartitionHead.SIZE, marker.sizeBytes());
+                .when(ItemCondition.listShorterThan(
+                        PartitionHead.TAIL, BatchReferencePage.MAX_REFERENCES + 1 - markers.size()));
+        PartitionHead.appendToTail(update, markers)
+                .add(PartitionHead.HIGH, markers.size())
+                .add(
+                        PartitionHead.SIZE,
+                        markers.stream().mapToLong(BatchReference::sizeBytes).sum());
+        plans.forEach(plan -> plan.end(update));
+        return update.build();
+    }
+
+    private void end(ItemUpdate.Builder update) {
+        AttributePath open = PartitionHead.openTransaction(transaction);
+        AttributePath aborting = PartitionHead.abortingTransaction(transaction);
+        update.when(ItemCondition.atMost(open, Long.MAX_VALUE)).when(ItemCondition.absent(aborting));
         rejectLateBatches(update);
         if (aborts()) {
             update.setFrom(aborting, PartitionHead.HIGH, 0);
         } else {
             update.remove(open);
         }
-        return new Step.WriteMarker(update.build());
     }
 
     private void rejectLateBatches(ItemUpdate.Builder update) {

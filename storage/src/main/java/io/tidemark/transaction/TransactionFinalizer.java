@@ -7,9 +7,18 @@ import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.producer.ProducerAndTransactionNumber;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.topic.PartitionId;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,9 +29,11 @@ import org.slf4j.LoggerFactory;
 final class TransactionFinalizer {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionFinalizer.class);
 
+    /** Partitions are sorted, so that simulations with the same seed have the same result. */
     private static final Comparator<PartitionInTransaction> BY_NAME_AND_NUMBER = Comparator.comparing(
                     (PartitionInTransaction added) -> added.topic().value())
-            .thenComparing(added -> added.partition().partition());
+            .thenComparing(added -> added.partition().partition())
+            .thenComparing(added -> added.partition().topic().value());
 
     private final TransactionStateStore store;
     private final TransactionMarkerWriter markers;
@@ -42,12 +53,16 @@ final class TransactionFinalizer {
      * @throws RuntimeException if the transaction has not ended in every partition; call this method again
      */
     Optional<TransactionItem> finish(TransactionItem item) {
+        return finish(item, Set.of());
+    }
+
+    private Optional<TransactionItem> finish(TransactionItem item, Set<PartitionId> written) {
         TransactionState.Prepare prepare = (TransactionState.Prepare) item.state();
-        // sort the partitions, so that simulation tests with the same random seed have the same result
-        List<PartitionInTransaction> partitions =
-                prepare.partitions().stream().sorted(BY_NAME_AND_NUMBER).toList();
-        ProducerAndTransactionNumber transaction =
-                new ProducerAndTransactionNumber(prepare.transaction(), item.number());
+        List<PartitionInTransaction> partitions = prepare.partitions().stream()
+                .filter(added -> !written.contains(added.partition()))
+                .sorted(BY_NAME_AND_NUMBER)
+                .toList();
+        ProducerAndTransactionNumber transaction = transactionOf(item);
         boolean newEpoch = !item.next().equals(prepare.transaction());
         List<Boolean> ended = ParallelTaskRunner.map(environment.executor(), partitions, added -> {
             markers.end(added.topic(), added.partition(), transaction, prepare.committed(), newEpoch);
@@ -62,10 +77,45 @@ final class TransactionFinalizer {
         return ((ConditionalWriteResult.ConditionFailed<TransactionItem>) outcome).current();
     }
 
-    /** Completes a transaction like {@link #finish}, but returns empty instead of throwing an exception. */
-    Optional<TransactionItem> tryToFinish(TransactionItem item) {
+    private static ProducerAndTransactionNumber transactionOf(TransactionItem item) {
+        return new ProducerAndTransactionNumber(((TransactionState.Prepare) item.state()).transaction(), item.number());
+    }
+
+    /**
+     * Tries to write the markers of these transactions with one update for each partition. Each of them must be decided
+     * as committed, with a new epoch for its producer.
+     *
+     * @return for each transaction, the partitions that certainly have its marker now
+     */
+    Map<TransactionItem, Set<PartitionId>> writeSharedMarkers(List<TransactionItem> items) {
+        Map<PartitionInTransaction, List<ProducerAndTransactionNumber>> byPartition = new TreeMap<>(BY_NAME_AND_NUMBER);
+        Map<ProducerAndTransactionNumber, Set<PartitionId>> written = new HashMap<>();
+        for (TransactionItem item : items) {
+            written.put(transactionOf(item), ConcurrentHashMap.newKeySet());
+            for (PartitionInTransaction added : ((TransactionState.Prepare) item.state()).partitions()) {
+                byPartition.computeIfAbsent(added, key -> new ArrayList<>()).add(transactionOf(item));
+            }
+        }
+        ParallelTaskRunner.map(environment.executor(), List.copyOf(byPartition.entrySet()), entry -> {
+            PartitionInTransaction added = entry.getKey();
+            markers.tryToCommitTogether(added.topic(), added.partition(), entry.getValue())
+                    .forEach(ended -> Objects.requireNonNull(written.get(ended)).add(added.partition()));
+            return true;
+        });
+        return items.stream()
+                .distinct()
+                .collect(Collectors.toMap(
+                        item -> item, item -> Objects.requireNonNull(written.get(transactionOf(item)))));
+    }
+
+    /**
+     * Completes a transaction like {@link #finish}, but returns empty instead of throwing an exception.
+     *
+     * @param written the partitions that have their marker already
+     */
+    Optional<TransactionItem> tryToFinish(TransactionItem item, Set<PartitionId> written) {
         try {
-            return finish(item);
+            return finish(item, written);
         } catch (RuntimeException e) {
             LOG.warn("some markers of a transaction are not written yet, transactionalId={}", item.id(), e);
             return Optional.empty();

@@ -20,7 +20,10 @@ import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.TopicName;
 import io.tidemark.transaction.TransactionEndPlan.Step;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,6 +35,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class TransactionMarkerWriter {
     static final int MAX_TRIES = 12;
+
+    /** Maximum number of markers in one head update, because the size of an update expression is limited. */
+    static final int MAX_SHARED_MARKERS = 32;
 
     private static final Duration RETRY_PAUSE = Duration.ofMillis(50);
 
@@ -66,15 +72,56 @@ public final class TransactionMarkerWriter {
             ProducerAndTransactionNumber transaction,
             boolean committed,
             boolean newEpoch) {
+        new End(topic, partition, plan(transaction, committed, newEpoch, timestampType(topic, partition))).run();
+    }
+
+    /**
+     * Tries once to write the commit markers of several transactions with shared head updates. Their producers must get
+     * a new epoch. Each marker keeps its conditions, so a marker that exists already fails the whole update.
+     *
+     * @return the transactions that have ended in this partition. Call {@link #end} for the others.
+     */
+    List<ProducerAndTransactionNumber> tryToCommitTogether(
+            TopicName topic, PartitionId partition, List<ProducerAndTransactionNumber> transactions) {
+        // One update cannot change the state of a producer twice.
+        Set<Long> producers = new HashSet<>();
+        List<ProducerAndTransactionNumber> sharing = new ArrayList<>(transactions);
+        sharing.removeIf(transaction -> !producers.add(transaction.producerId()));
+        List<ProducerAndTransactionNumber> ended = new ArrayList<>();
+        try {
+            TimestampType timestampType = timestampType(topic, partition);
+            for (int from = 0; from < sharing.size(); from += MAX_SHARED_MARKERS) {
+                List<ProducerAndTransactionNumber> some =
+                        sharing.subList(from, Math.min(from + MAX_SHARED_MARKERS, sharing.size()));
+                ItemUpdate update = TransactionEndPlan.writeMarkers(some.stream()
+                        .map(transaction ->
+                                plan(transaction, /* committed= */ true, /* newEpoch= */ true, timestampType))
+                        .toList());
+                if (heads.update(partition, update) instanceof ConditionalWriteResult.Applied<PartitionHead> applied) {
+                    ended.addAll(some);
+                    tails.appended(topic, partition, applied.item(), some.size());
+                }
+            }
+        } catch (RuntimeException e) {
+            LOG.debug("shared markers failed, partition={} reason={}", partition, e.toString());
+        }
+        return ended;
+    }
+
+    private TransactionEndPlan plan(
+            ProducerAndTransactionNumber transaction,
+            boolean committed,
+            boolean newEpoch,
+            TimestampType timestampType) {
         ProducerEpoch producer = transaction.producer();
         // Incrementing the epoch cannot overflow, because no producer gets an epoch above Short.MAX_VALUE - 1.
         short markerEpoch = (short) (producer.epoch() + (newEpoch ? 1 : 0));
         BatchReference.Marker marker = new BatchReference.Marker(
                 new ProducerEpoch(producer.producerId(), markerEpoch),
                 committed ? TransactionResult.COMMIT : TransactionResult.ABORT,
-                timestampType(topic, partition),
+                timestampType,
                 environment.clock().millis());
-        new End(topic, partition, new TransactionEndPlan(transaction, marker)).run();
+        return new TransactionEndPlan(transaction, marker);
     }
 
     private TimestampType timestampType(TopicName topic, PartitionId partition) {

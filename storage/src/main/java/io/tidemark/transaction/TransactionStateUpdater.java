@@ -9,8 +9,10 @@ import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.StoreUnavailableException;
+import io.tidemark.topic.PartitionId;
 import java.time.Clock;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,6 +58,14 @@ final class TransactionStateUpdater {
             TransactionalId id,
             RequestDeadline deadline,
             Function<Optional<TransactionItem>, TransactionCoordinatorDecision> rule) {
+        return applyWithoutMarkers(id, deadline, rule).map(item -> completed(item, Set.of()));
+    }
+
+    /** Like {@link #apply}, but the caller must call {@link #completed} for the new state. */
+    ResultOrError<TransactionItem> applyWithoutMarkers(
+            TransactionalId id,
+            RequestDeadline deadline,
+            Function<Optional<TransactionItem>, TransactionCoordinatorDecision> rule) {
         try {
             return tryToApply(id, deadline, rule);
         } catch (StoreUnavailableException e) {
@@ -91,7 +101,7 @@ final class TransactionStateUpdater {
                 }
                 ConditionalWriteResult<TransactionItem> outcome = write(item, write.item());
                 if (outcome instanceof ConditionalWriteResult.Applied<TransactionItem> applied) {
-                    return ResultOrError.of(completed(applied.item()));
+                    return ResultOrError.of(applied.item());
                 }
                 Optional<TransactionItem> current =
                         ((ConditionalWriteResult.ConditionFailed<TransactionItem>) outcome).current();
@@ -109,9 +119,9 @@ final class TransactionStateUpdater {
             } else if (decision instanceof TransactionCoordinatorDecision.RejectRequest refused) {
                 return ResultOrError.failure(refused.details());
             } else if (decision instanceof TransactionCoordinatorDecision.AlreadyDone done) {
-                return ResultOrError.of(completed(done.item()));
+                return ResultOrError.of(done.item());
             } else {
-                item = completion.tryToFinish(((TransactionCoordinatorDecision.FinishFirst) decision).item());
+                item = completion.tryToFinish(((TransactionCoordinatorDecision.FinishFirst) decision).item(), Set.of());
                 if (item.isEmpty()) {
                     return concurrent(id);
                 }
@@ -160,12 +170,16 @@ final class TransactionStateUpdater {
         return item.state() instanceof TransactionState.Ongoing;
     }
 
-    /** Writes the markers if the state is PrepareCommit or PrepareAbort. On failure, maintenance retries. */
-    private TransactionItem completed(TransactionItem item) {
+    /**
+     * Writes the markers if the state is PrepareCommit or PrepareAbort. On failure, maintenance retries.
+     *
+     * @param written the partitions that have their marker already
+     */
+    TransactionItem completed(TransactionItem item, Set<PartitionId> written) {
         if (!(item.state() instanceof TransactionState.Prepare prepare)) {
             return item;
         }
-        if (completion.tryToFinish(item).isEmpty()) {
+        if (completion.tryToFinish(item, written).isEmpty()) {
             timeouts.scheduleNow(item.id());
             return item;
         }

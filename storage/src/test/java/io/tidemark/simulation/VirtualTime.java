@@ -1,5 +1,6 @@
 package io.tidemark.simulation;
 
+import io.tidemark.concurrent.Scheduler;
 import io.tidemark.store.ConditionWaiter;
 import io.tidemark.store.RuntimeEnvironment;
 import java.time.Duration;
@@ -11,13 +12,14 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * Simulated time for tests with several threads, which are called actors. Only one actor runs at a time. When all
  * actors wait, the time jumps to the end of the shortest wait. So the actors always run in the same order, and no real
  * time passes.
  */
-public final class VirtualTime implements RuntimeEnvironment.Sleeper {
+public final class VirtualTime implements RuntimeEnvironment.Sleeper, Scheduler {
     private final Queue<Wait> waiting =
             new PriorityQueue<>(Comparator.comparing(Wait::end).thenComparing(Wait::number));
     private final Semaphore turnEnded = new Semaphore(0);
@@ -28,15 +30,24 @@ public final class VirtualTime implements RuntimeEnvironment.Sleeper {
     private Duration now = Duration.ZERO;
     private long waits;
 
+    private final Consumer<Duration> whenTimePasses;
+
+    public VirtualTime() {
+        this(passed -> {});
+    }
+
+    /** @param whenTimePasses gets each jump of the time in whole milliseconds, for example to move a clock */
+    public VirtualTime(Consumer<Duration> whenTimePasses) {
+        this.whenTimePasses = whenTimePasses;
+    }
+
     private record Wait(Duration end, long number, Semaphore over) {}
 
     /** Runs each task on its own thread in simulated time, until all have finished. Throws if a task has failed. */
     public void run(List<Runnable> actors) throws InterruptedException {
-        for (Runnable actor : actors) {
-            Wait start = waitFor(Duration.ZERO);
-            new Thread(() -> act(start, actor), "actor-" + start.number()).start();
-        }
+        actors.forEach(this::execute);
         for (Wait first = waiting.poll(); first != null; first = waiting.poll()) {
+            whenTimePasses.accept(Duration.ofMillis(first.end().toMillis() - now.toMillis()));
             now = first.end();
             first.over().release();
             if (!turnEnded.tryAcquire(ConditionWaiter.PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
@@ -46,6 +57,18 @@ public final class VirtualTime implements RuntimeEnvironment.Sleeper {
         if (!failures.isEmpty()) {
             throw new AssertionError("an actor failed", failures.get(0));
         }
+    }
+
+    @Override
+    public void execute(Runnable actor) {
+        schedule(Duration.ZERO, actor);
+    }
+
+    /** Adds an actor that starts after the delay. A running actor may call this too. */
+    @Override
+    public void schedule(Duration delay, Runnable actor) {
+        Wait start = waitFor(delay);
+        new Thread(() -> act(start, actor), "actor-" + start.number()).start();
     }
 
     /** Makes the calling thread wait for this duration of simulated time. Other test threads can run meanwhile. */

@@ -142,7 +142,7 @@ record RequestHandlerRegistryFactory(
                 AddPartitionsToTxnRequest.class,
                 new AddPartitionsToTxnApi(tidemark, writer)::answer);
         served.limit(ApiKeys.ADD_PARTITIONS_TO_TXN, AddPartitionsToTxnApi.MAX_VERSION);
-        served.addTransactional(ApiKeys.END_TXN, EndTxnRequest.class, new EndTxnApi(tidemark, writer)::answer);
+        served.add(ApiKeys.END_TXN, EndTxnRequest.class, new EndTxnApi(writer, workers)::handle);
         served.addTransactional(
                 ApiKeys.ADD_OFFSETS_TO_TXN,
                 AddOffsetsToTxnRequest.class,

@@ -48,6 +48,7 @@ public final class TestServer implements AutoCloseable {
     private final EmbeddedStore store = EmbeddedStore.inMemory();
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final BrokerSettings settings;
+    private final Duration commitInterval;
     private KafkaServer server;
 
     TestServer() {
@@ -92,6 +93,20 @@ public final class TestServer implements AutoCloseable {
     }
 
     TestServer(BrokerSettings settings, NetworkLimits limits, StoreInterceptor interceptor) {
+        this(settings, limits, interceptor, Duration.ZERO);
+    }
+
+    TestServer(StoreInterceptor interceptor, Duration commitInterval) {
+        this(
+                new BrokerSettings(true, Duration.ofMinutes(15), Map.of()),
+                NetworkLimits.DEFAULT,
+                interceptor,
+                commitInterval);
+    }
+
+    private TestServer(
+            BrokerSettings settings, NetworkLimits limits, StoreInterceptor interceptor, Duration commitInterval) {
+        this.commitInterval = commitInterval;
         this.settings = settings;
         this.server = start(0, process(interceptor), settings, limits);
     }
@@ -172,10 +187,11 @@ public final class TestServer implements AutoCloseable {
                 new InterceptedItemStore(store.items(), interceptor),
                 environment,
                 new TidemarkSettings(
-                        MaintenanceSettings.USUAL,
-                        settings.maxTransactionTimeout(),
-                        CACHE_BYTES,
-                        /* sealsInBackground= */ true));
+                                MaintenanceSettings.USUAL,
+                                settings.maxTransactionTimeout(),
+                                CACHE_BYTES,
+                                /* sealsInBackground= */ true)
+                        .withCommitInterval(commitInterval));
     }
 
     public String bootstrapServers() {

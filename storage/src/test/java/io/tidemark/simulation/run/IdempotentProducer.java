@@ -94,7 +94,7 @@ final class IdempotentProducer implements Runnable {
         SimulatedProcess process = anyProcess();
         List<ProduceRequest> requests = batches.stream().map(NewBatch::request).toList();
         List<List<ResultOrError<BatchAppendResult>>> answers =
-                process.ask(log -> log.beginProduce(requests, this).get()).orElse(List.of());
+                process.produce("i" + producerId, requests).orElse(List.of());
         for (List<ResultOrError<BatchAppendResult>> answer : answers) {
             if (answer.get(0) instanceof ResultOrError.Failure<BatchAppendResult> failure) {
                 assertThat(process.wasFaulty()).as("%s", failure).isTrue();

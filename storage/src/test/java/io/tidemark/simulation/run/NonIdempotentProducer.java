@@ -3,9 +3,12 @@ package io.tidemark.simulation.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.produce.BatchAppendResult;
+import io.tidemark.produce.PartitionBatch;
+import io.tidemark.produce.ProduceRequest;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.RawBatchBuilder;
 import io.tidemark.simulation.TopicEnvironment;
+import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 
@@ -26,8 +29,11 @@ record NonIdempotentProducer(
     }
 
     private void append(String batch, long... timestampsMs) {
-        Optional<ResultOrError<BatchAppendResult>> answer =
-                process.ask(log -> TopicEnvironment.produce(log, 0, RawBatchBuilder.plain(batch, timestampsMs)));
+        PartitionBatch sent =
+                new PartitionBatch(TopicEnvironment.partition(0), RawBatchBuilder.plain(batch, timestampsMs));
+        Optional<ResultOrError<BatchAppendResult>> answer = process.produce(
+                        name, List.of(new ProduceRequest(Optional.empty(), List.of(sent))))
+                .map(results -> results.get(0).get(0));
         if (answer.isPresent() && answer.get() instanceof ResultOrError.Success<BatchAppendResult> success) {
             acknowledged(model, batch, success.value().baseOffset(), timestampsMs);
             return;

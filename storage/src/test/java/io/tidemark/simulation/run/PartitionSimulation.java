@@ -2,6 +2,7 @@ package io.tidemark.simulation.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.layout.StoreLayout;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.simulation.IndexEntryRecorder;
 import io.tidemark.simulation.TopicEnvironment;
@@ -22,6 +23,7 @@ final class PartitionSimulation {
      */
     private static final int[] FAULTS_ONE_IN = {0, 60, 25, 10};
 
+    private static final int MAX_STEPS_IN_LAYOUT_2 = 1_000;
     private static final Duration MAX_SKEW = Duration.ofDays(1);
 
     private final Random random;
@@ -49,6 +51,10 @@ final class PartitionSimulation {
      * same result.
      */
     long run() throws InterruptedException {
+        if (random.nextInt(3) == 0) {
+            env.keepLayout2();
+            actors.add(this::raiseLayout);
+        }
         for (int i = 0; i < 2; i++) {
             actors.add(new NonIdempotentProducer(process(), model, times, random(), "p" + i));
         }
@@ -69,6 +75,12 @@ final class PartitionSimulation {
         checkAtRest();
         store.close();
         return model.now().high();
+    }
+
+    /** Raises the layout at some time. Each process notices that within a minute, or when it restarts. */
+    private void raiseLayout() {
+        scheduler.awaitTurn(random.nextInt(MAX_STEPS_IN_LAYOUT_2));
+        new StoreLayout(env.items(), env.clock()).raise();
     }
 
     private SimulatedProcess process() {

@@ -1,16 +1,25 @@
 package io.tidemark.simulation.run;
 
 import io.tidemark.Tidemark;
+import io.tidemark.TidemarkSettings;
 import io.tidemark.maintenance.MaintenanceRunner;
+import io.tidemark.produce.BatchAppendResult;
+import io.tidemark.produce.IntervalWriter;
+import io.tidemark.produce.ProduceRequest;
+import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.transaction.EndTransactionRequest;
+import io.tidemark.transaction.EndTransactionResult;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -20,6 +29,9 @@ import java.util.function.Supplier;
  * crashes. After a crash, it restarts with empty caches.
  */
 public final class SimulatedProcess {
+    private static final List<Duration> COMMIT_INTERVALS =
+            List.of(Duration.ZERO, Duration.ofMillis(250), Duration.ofSeconds(1));
+
     private final Host host;
     private boolean faulty;
 
@@ -63,6 +75,33 @@ public final class SimulatedProcess {
     /** Sends a request to the process, and returns the answer. Returns an empty result if the process crashed. */
     public <T> Optional<T> ask(Function<Tidemark, T> operation) {
         return run(running -> operation.apply(running.tidemark()));
+    }
+
+    /**
+     * Sends Produce requests without waiting in between, and returns their results. Chooses at random between a Kafka
+     * connection, where they wait for the commit interval, and a call of the library. Empty if the process crashed.
+     */
+    public Optional<List<List<ResultOrError<BatchAppendResult>>>> produce(
+            String client, List<ProduceRequest> requests) {
+        if (host.random.nextBoolean()) {
+            return ask(log -> log.beginProduce(requests, client).get());
+        }
+        return run(running -> {
+            var answers = requests.stream()
+                    .map(request -> running.writer()
+                            .produce(new IntervalWriter.Sender(client, request.transactionalId(), true), () -> request))
+                    .toList();
+            running.background().await(CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new)));
+            return answers.stream().map(CompletableFuture::join).toList();
+        });
+    }
+
+    /** Ends a transaction. Its markers mostly wait for the commit interval. Empty if the process crashed. */
+    public Optional<ResultOrError<EndTransactionResult>> endTransaction(EndTransactionRequest request) {
+        if (host.random.nextInt(4) == 0) {
+            return ask(log -> log.endTransaction(request));
+        }
+        return run(running -> running.background().await(running.writer().endTransaction(request)));
     }
 
     /** Pauses this thread, so that the simulation can run its other threads. */
@@ -141,7 +180,12 @@ public final class SimulatedProcess {
     }
 
     /** The in-memory state of a process, which is lost when the process crashes. */
-    private record Running(ScheduledStoreAccess faults, RuntimeEnvironment environment, Tidemark tidemark) {}
+    private record Running(
+            ScheduledStoreAccess faults,
+            RuntimeEnvironment environment,
+            Tidemark tidemark,
+            IntervalWriter writer,
+            ClientDrivenScheduler background) {}
 
     /** Starts the process, and restarts it after a crash. Shared by all clients of the process. */
     private static final class Host {
@@ -179,7 +223,14 @@ public final class SimulatedProcess {
             ScheduledStoreAccess interceptor = new ScheduledStoreAccess(scheduler, random, faults);
             RuntimeEnvironment environment =
                     new RuntimeEnvironment(Clock.offset(env.clock(), skew), random, interceptor, executor());
-            return new Running(interceptor, environment, env.process(interceptor, environment));
+            Duration interval = COMMIT_INTERVALS.get(random.nextInt(COMMIT_INTERVALS.size()));
+            Tidemark tidemark = new Tidemark(
+                    env.objects(interceptor),
+                    env.items(interceptor),
+                    environment,
+                    TidemarkSettings.DEFAULT.withCommitInterval(interval));
+            ClientDrivenScheduler background = new ClientDrivenScheduler(scheduler);
+            return new Running(interceptor, environment, tidemark, tidemark.newIntervalWriter(background), background);
         }
     }
 }

@@ -118,10 +118,16 @@ final class TransactionSimulation {
     private void addActors() {
         int transactional = 1 + random.nextInt(MAX_TRANSACTIONAL);
         int ids = 1 + random.nextInt(transactional);
+        // The producers share one server, so that their batches and markers can share head updates.
+        SimulatedProcess shared = process();
         for (int i = 0; i < transactional; i++) {
             String name = "t" + i;
             actors.add(new TransactionalProducer(
-                    name, "id-" + i % ids, List.of(process(), process()), model, batches(name)));
+                    name,
+                    "id-" + i % ids,
+                    List.of(process(), shared.newClient(), shared.newClient()),
+                    model,
+                    batches(name)));
         }
         actors.add(new NonTransactionalProducer(process(), model, batches("p"), false));
         // Test an idempotent producer only in simulations without clock jumps. A jump of a day makes the partition

@@ -64,6 +64,7 @@ final class TransactionalProducer implements Runnable {
     private final List<ProducerEpoch> former = new ArrayList<>();
     private Optional<ProducerEpoch> current = Optional.empty();
 
+    /** @param processes other actors may use all but the first of them */
     TransactionalProducer(
             String name,
             String transactionalId,
@@ -133,7 +134,9 @@ final class TransactionalProducer implements Runnable {
                     timeout,
                     current.filter(known -> named).map(ProducerEpoch::producerId),
                     current.filter(known -> named).map(known -> (int) known.epoch()));
-            Optional<ResultOrError<ProducerEpoch>> answer = process().ask(log -> log.initProducer(request));
+            // The allocator of producer ids holds a lock during its store call, so only one actor may use it.
+            SimulatedProcess unshared = processes.get(0);
+            Optional<ResultOrError<ProducerEpoch>> answer = unshared.ask(log -> log.initProducer(request));
             if (answer.isPresent() && answer.get() instanceof ResultOrError.Success<ProducerEpoch> success) {
                 begin(success.value());
                 return;
@@ -234,8 +237,11 @@ final class TransactionalProducer implements Runnable {
         sent.forEach((partition, batch) ->
                 request.add(new PartitionBatch(TopicEnvironment.partition(partition), batch.batch())));
         Optional<List<ResultOrError<BatchAppendResult>>> answers = process()
-                .ask(log -> log.produce(
-                        new ProduceRequest(Optional.of(transactionalId), request, !isOlder, RequestDeadline.NONE)));
+                .produce(
+                        name,
+                        List.of(new ProduceRequest(
+                                Optional.of(transactionalId), request, !isOlder, RequestDeadline.NONE)))
+                .map(results -> results.get(0));
         Map<Integer, ResultOrError<BatchAppendResult>> byPartition = new TreeMap<>();
         answers.ifPresent(success -> {
             for (int i = 0; i < success.size(); i++) {
@@ -265,8 +271,8 @@ final class TransactionalProducer implements Runnable {
 
     private Optional<ResultOrError<EndTransactionResult>> askForEnd(ProducerEpoch transaction, boolean committed) {
         return process()
-                .ask(log -> log.endTransaction(new EndTransactionRequest(
-                        transactionalId, transaction.producerId(), transaction.epoch(), committed, !isOlder)));
+                .endTransaction(new EndTransactionRequest(
+                        transactionalId, transaction.producerId(), transaction.epoch(), committed, !isOlder));
     }
 
     /**

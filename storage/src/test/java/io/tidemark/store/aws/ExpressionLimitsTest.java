@@ -6,6 +6,8 @@ import static io.tidemark.simulation.TopicEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Tidemark;
+import io.tidemark.TidemarkSettings;
+import io.tidemark.produce.IntervalWriter;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
 import io.tidemark.producer.ProducerEpoch;
@@ -18,6 +20,7 @@ import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.embedded.EmbeddedStore;
+import io.tidemark.transaction.EndTransactionRequest;
 import io.tidemark.transaction.InitProducerIdParameters;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -58,6 +61,34 @@ final class ExpressionLimitsTest {
 
         time.run(producers);
 
+        assertThat(longest).isBetween(MAX_LENGTH / 4, MAX_LENGTH);
+        assertThat(mostOperators).isBetween(MAX_OPERATORS / 4L, (long) MAX_OPERATORS);
+    }
+
+    @Test
+    void sharedCommitMarkersStayWithinExpressionLimits() throws Exception {
+        CheckedItemStore items = new CheckedItemStore();
+        TopicEnvironment env = new TopicEnvironment(store.items(), store.objects(), 1, new Random(3), Runnable::run);
+        IntervalWriter writer = new Tidemark(
+                        store.objects(),
+                        items,
+                        new RuntimeEnvironment(env.clock(), new Random(5), time, Runnable::run),
+                        TidemarkSettings.DEFAULT.withCommitInterval(Duration.ofSeconds(1)))
+                .newIntervalWriter(time);
+        Tidemark other = env.process();
+        List<Runnable> commits = new ArrayList<>();
+        for (int i = 0; i < 80; i++) {
+            String id = "producer-" + i;
+            ProducerEpoch producer =
+                    value(other.initProducer(InitProducerIdParameters.begin(Optional.of(id), Duration.ofMinutes(1))));
+            beginTransaction(other, id, producer);
+            commits.add(() -> time.await(writer.endTransaction(
+                    new EndTransactionRequest(id, producer.producerId(), producer.epoch(), true))));
+        }
+
+        time.run(commits);
+
+        assertThat(env.head(0).transactions().open()).isEmpty();
         assertThat(longest).isBetween(MAX_LENGTH / 4, MAX_LENGTH);
         assertThat(mostOperators).isBetween(MAX_OPERATORS / 4L, (long) MAX_OPERATORS);
     }

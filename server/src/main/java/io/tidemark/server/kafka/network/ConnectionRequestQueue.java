@@ -65,6 +65,10 @@ final class ConnectionRequestQueue {
         return started.size() + waiting.size() >= MAX_UNANSWERED || unansweredFields >= RequestParser.MAX_FIELDS;
     }
 
+    boolean hasUnansweredProduce() {
+        return !started.isEmpty() && started.getFirst().isProduce();
+    }
+
     private void startNext() {
         while (!waiting.isEmpty() && canStart(waiting.getFirst())) {
             PendingRequest next = waiting.removeFirst();

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.network.ChannelBuilder;
 import org.apache.kafka.common.network.KafkaChannel;
@@ -33,6 +34,9 @@ import org.slf4j.LoggerFactory;
 public final class NetworkThread implements Runnable, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NetworkThread.class);
     private static final long POLL_MS = 300;
+
+    /** How long a stopping server tries to send the answers to Produce requests. */
+    private static final long MAX_LAST_ANSWERS_MS = 2_000;
 
     private final RequestHandlerRegistry served;
     private final NetworkLimits limits;
@@ -88,16 +92,26 @@ public final class NetworkThread implements Runnable, AutoCloseable {
 
     @Override
     public void run() {
-        while (!isClosing) {
+        runWhile(() -> !isClosing);
+        // A producer that gets no answer sends its records again. Without idempotence, they would be stored twice.
+        selector.muteAll();
+        muted.clear();
+        long endMs = time.milliseconds() + MAX_LAST_ANSWERS_MS;
+        runWhile(() -> time.milliseconds() < endMs
+                && connections.values().stream().anyMatch(ConnectionRequestQueue::hasUnansweredProduce));
+        connections.values().forEach(ConnectionRequestQueue::closed);
+        selector.close();
+        metrics.close();
+    }
+
+    private void runWhile(BooleanSupplier condition) {
+        while (condition.getAsBoolean()) {
             try {
                 runOnce();
             } catch (IOException | RuntimeException | Error e) {
                 LOG.error("unexpected failure in the network thread; the thread keeps running", e);
             }
         }
-        connections.values().forEach(ConnectionRequestQueue::closed);
-        selector.close();
-        metrics.close();
     }
 
     private void runOnce() throws IOException {

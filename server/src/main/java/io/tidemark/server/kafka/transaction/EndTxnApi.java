@@ -1,11 +1,13 @@
 package io.tidemark.server.kafka.transaction;
 
-import io.tidemark.Tidemark;
 import io.tidemark.produce.IntervalWriter;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.network.ClientRequestContext;
+import io.tidemark.server.kafka.network.KafkaReply;
 import io.tidemark.transaction.EndTransactionRequest;
 import io.tidemark.transaction.EndTransactionResult;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.apache.kafka.common.message.EndTxnResponseData;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.EndTxnRequest;
@@ -16,23 +18,34 @@ public final class EndTxnApi {
     private static final int FIRST_VERSION_WITH_FENCED = 2;
     private static final int FIRST_VERSION_WITH_EPOCH = 5;
 
-    private final Tidemark tidemark;
     private final IntervalWriter writer;
+    private final Executor workers;
 
-    public EndTxnApi(Tidemark tidemark, IntervalWriter writer) {
-        this.tidemark = tidemark;
+    public EndTxnApi(IntervalWriter writer, Executor workers) {
         this.writer = writer;
+        this.workers = workers;
     }
 
-    public AbstractResponse answer(EndTxnRequest request, ClientRequestContext source) {
-        ResultOrError<EndTransactionResult> ended = tidemark.endTransaction(new EndTransactionRequest(
+    /** Stores the decision on a worker thread. The answer then waits for the markers, and holds no thread. */
+    public CompletableFuture<KafkaReply> handle(EndTxnRequest request, ClientRequestContext source) {
+        return CompletableFuture.completedFuture(request)
+                .thenComposeAsync(asked -> end(asked, source), workers)
+                .thenApply(ended -> KafkaReply.of(response(request, ended)));
+    }
+
+    private CompletableFuture<ResultOrError<EndTransactionResult>> end(
+            EndTxnRequest request, ClientRequestContext source) {
+        source.checkMayChangeTransaction();
+        return writer.endTransaction(new EndTransactionRequest(
                 request.data().transactionalId(),
                 request.data().producerId(),
                 request.data().producerEpoch(),
                 request.data().committed(),
                 request.version() >= FIRST_VERSION_WITH_EPOCH,
                 source.transactionDeadline()));
-        writer.answered(request.data().transactionalId());
+    }
+
+    private static AbstractResponse response(EndTxnRequest request, ResultOrError<EndTransactionResult> ended) {
         EndTxnResponseData response = new EndTxnResponseData();
         if (ended instanceof ResultOrError.Failure<EndTransactionResult> refused) {
             boolean knowsFenced = request.version() >= FIRST_VERSION_WITH_FENCED;

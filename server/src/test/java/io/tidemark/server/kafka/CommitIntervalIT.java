@@ -1,0 +1,134 @@
+package io.tidemark.server.kafka;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.record.Bytes;
+import io.tidemark.simulation.FaultInjector;
+import io.tidemark.simulation.RawBatchBuilder;
+import io.tidemark.simulation.StoreCall.CallType;
+import io.tidemark.store.ConditionWaiter;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.requests.ProduceRequest;
+import org.apache.kafka.common.requests.ProduceResponse;
+import org.apache.kafka.common.requests.RequestHeader;
+import org.junit.jupiter.api.Test;
+
+/** Tests the commit interval over the network. An interval of an hour shows that a request does not wait for it. */
+final class CommitIntervalIT {
+    private static final String TOPIC = "orders";
+    private static final String PARSED_REQUESTS = "kafka_parsed_requests";
+    private static final short VERSION_WITH_TOPIC_NAMES = 9;
+    private static final Duration HOUR = Duration.ofHours(1);
+
+    private final FaultInjector calls = new FaultInjector();
+
+    @Test
+    void stoppingServerFlushesAndAnswersTheRequestsThatWait() throws Exception {
+        try (TestServer server = start(HOUR);
+                RawClient client = new RawClient(server.port())) {
+            assertThat(offset(client, client.send(produce())))
+                    .as("an idle server")
+                    .isZero();
+            ConditionWaiter.holds("the first request is released", () -> server.usedBytes(PARSED_REQUESTS) == 0);
+            RequestHeader waiting = client.send(produce());
+            ConditionWaiter.holds("the request has arrived", () -> server.usedBytes(PARSED_REQUESTS) > 0);
+
+            server.restart();
+
+            assertThat(offset(client, waiting)).isEqualTo(1);
+        }
+    }
+
+    /** librdkafka without idempotence sends a small request for each partition, and does not wait for answers. */
+    @Test
+    void serverKeepsReadingWhileHundredsOfRequestsOfAConnectionWait() throws Exception {
+        try (TestServer server = start(HOUR);
+                RawClient client = new RawClient(server.port())) {
+            offset(client, client.send(produce()));
+            long uploads = calls.count(CallType.PUT_OBJECT);
+            List<RequestHeader> sent = new ArrayList<>();
+            for (int i = 0; i < 512; i++) {
+                sent.add(client.send(produce()));
+            }
+
+            for (int i = 0; i < sent.size(); i++) {
+                assertThat(offset(client, sent.get(i))).isEqualTo(1 + i);
+            }
+            assertThat(calls.count(CallType.PUT_OBJECT)).isEqualTo(uploads + 1);
+        }
+    }
+
+    @Test
+    void transactionsAreReadOnceTheirWaitingMarkersAreWritten() throws Exception {
+        try (TestServer server = start(Duration.ofMillis(100));
+                KafkaProducer<String, String> producer = server.producer(Map.of("transactional.id", "t"));
+                KafkaConsumer<String, String> consumer =
+                        server.consumer(Map.of("isolation.level", "read_committed", "auto.offset.reset", "earliest"))) {
+            producer.initTransactions();
+            for (String value : List.of("a", "aborted", "b", "c")) {
+                producer.beginTransaction();
+                producer.send(new ProducerRecord<>(TOPIC, value)).get();
+                if (value.equals("aborted")) {
+                    producer.abortTransaction();
+                } else {
+                    producer.commitTransaction();
+                }
+            }
+
+            TopicPartition partition = new TopicPartition(TOPIC, 0);
+            assertThat(consumer.endOffsets(List.of(partition))).containsEntry(partition, 8L);
+            consumer.assign(List.of(partition));
+            List<String> values = new ArrayList<>();
+            ConditionWaiter.holds("the records are read", () -> {
+                consumer.poll(Duration.ofMillis(100)).forEach(read -> values.add(read.value()));
+                return values.size() >= 3;
+            });
+            assertThat(values).containsExactly("a", "b", "c");
+        }
+    }
+
+    private TestServer start(Duration interval) throws ExecutionException, InterruptedException {
+        TestServer server = new TestServer(calls, interval);
+        try (Admin admin = server.admin()) {
+            admin.createTopics(List.of(new NewTopic(TOPIC, 1, (short) 1))).all().get();
+        }
+        return server;
+    }
+
+    private static ProduceRequest produce() {
+        Bytes batch = RawBatchBuilder.plain("v", System.currentTimeMillis());
+        ProduceRequestData data = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(30_000);
+        data.topicData()
+                .add(new ProduceRequestData.TopicProduceData()
+                        .setName(TOPIC)
+                        .setPartitionData(List.of(new ProduceRequestData.PartitionProduceData()
+                                .setRecords(MemoryRecords.readableRecords(batch.asByteBuffer())))));
+        return new ProduceRequest(data, VERSION_WITH_TOPIC_NAMES);
+    }
+
+    private static long offset(RawClient client, RequestHeader sent) throws IOException {
+        PartitionProduceResponse response = ((ProduceResponse) client.receive(sent))
+                .data()
+                .responses()
+                .iterator()
+                .next()
+                .partitionResponses()
+                .get(0);
+        assertThat(response.errorCode()).isZero();
+        return response.baseOffset();
+    }
+}

@@ -1,0 +1,332 @@
+package io.tidemark.produce;
+
+import static io.tidemark.produce.SimulatedServer.INTERVAL;
+import static io.tidemark.produce.SimulatedServer.UPLOAD;
+import static io.tidemark.produce.SimulatedServer.request;
+import static io.tidemark.simulation.RawBatchBuilder.idAndSequence;
+import static io.tidemark.simulation.RawBatchBuilder.idempotent;
+import static io.tidemark.simulation.RawBatchBuilder.plain;
+import static io.tidemark.simulation.RawBatchBuilder.transactional;
+import static io.tidemark.simulation.TopicEnvironment.value;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tidemark.layout.BatchReference;
+import io.tidemark.producer.ProducerEpoch;
+import io.tidemark.record.Bytes;
+import io.tidemark.record.RequestDeadline;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.simulation.TopicEnvironment;
+import io.tidemark.transaction.EndTransactionRequest;
+import io.tidemark.transaction.InitProducerIdParameters;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests when the requests of Kafka connections are flushed. All times are simulated. */
+final class IntervalWriterTest {
+    private final SimulatedServer server = new SimulatedServer(3, INTERVAL);
+
+    @Test
+    void idleServerFlushesAtOnce() throws InterruptedException {
+        server.run(() -> {
+            for (int i = 0; i < 3; i++) {
+                Instant sent = server.env.now();
+                value(server.await(server.send("a", 0, plain("a", 1))));
+                assertThat(Duration.between(sent, server.env.now())).isEqualTo(UPLOAD);
+                server.time.sleep(INTERVAL);
+            }
+        });
+    }
+
+    @Test
+    void flushIsOneUploadAndOneHeadUpdateForEachPartition() throws InterruptedException {
+        server.run(() -> {
+            server.becomeBusy();
+            for (int sequence = 0; sequence < 5; sequence++) {
+                for (int producer = 0; producer < 10; producer++) {
+                    Bytes batch = idempotent(idAndSequence(producer, 0, sequence), "v", 1);
+                    var unused = server.send("c" + producer, toPartitions(batch, 2, 1));
+                }
+                server.time.sleep(Duration.ofMillis(10));
+            }
+        });
+
+        assertThat(server.uploads()).isEqualTo(1 + 1);
+        assertThat(server.headUpdates()).isEqualTo(1 + 2);
+        BatchReference.Run first =
+                (BatchReference.Run) server.env.head(1).tail().get(0);
+        BatchReference.Run second =
+                (BatchReference.Run) server.env.head(2).tail().get(0);
+        assertThat(List.of(first.lastOffsetDelta(), second.lastOffsetDelta())).containsOnly(49);
+        assertThat(List.of(first.position(), second.position()))
+                .as("the object is sorted by partition")
+                .containsExactly(0, first.sizeBytes());
+    }
+
+    /** librdkafka without idempotence sends a request for each partition, and does not wait for answers. */
+    @Test
+    void hundredsOfRequestsOfOneConnectionShareAFlushAndKeepTheirOrder() throws InterruptedException {
+        server.run(() -> {
+            server.becomeBusy();
+            IntStream.range(0, 400).forEach(i -> send("a", 1 + i % 2, plain("v" + i / 2, 1)));
+        });
+
+        assertThat(server.uploads()).isEqualTo(1 + 1);
+        assertThat(server.headUpdates()).isEqualTo(1 + 2);
+        assertThat(server.values(1))
+                .isEqualTo(IntStream.range(0, 200).mapToObj(i -> "v" + i + ".0").toList());
+    }
+
+    @Test
+    void connectionNearItsLimitOfRequestsIsFlushedEarly() throws InterruptedException {
+        assertFlushedEarly(() ->
+                IntStream.range(0, ClientPace.MAX_HELD_REQUESTS).forEach(i -> send("a", 1, plain("v", 1))));
+    }
+
+    @Test
+    void fullWindowOfABulkProducerIsFlushedEarly() throws InterruptedException {
+        assertFlushedEarly(() -> IntStream.range(0, 5).forEach(i -> send("a", 1, kibibytes(16))));
+    }
+
+    @Test
+    void largeBatchIsFlushedEarly() throws InterruptedException {
+        assertFlushedEarly(() -> send("a", 1, kibibytes(512)));
+    }
+
+    /** Checks that partition 1 is written before the interval ends, and that partition 2 keeps waiting. */
+    private void assertFlushedEarly(Runnable bulk) throws InterruptedException {
+        server.run(() -> {
+            server.becomeBusy();
+            send("other", 2, plain("v", 1));
+            bulk.run();
+            server.time.sleep(UPLOAD.plusMillis(1));
+
+            assertThat(server.env.head(1).tail()).isNotEmpty();
+            assertThat(server.env.head(2).tail()).isEmpty();
+        });
+        assertThat(server.uploads()).isEqualTo(3);
+    }
+
+    @Test
+    void regularFlushSkipsAPartitionOnceAfterItsEarlyFlush() throws InterruptedException {
+        server.run(() -> {
+            server.becomeBusy();
+            value(server.await(server.send("a", 1, kibibytes(512))));
+            send("a", 1, plain("v", 1));
+
+            server.time.sleep(INTERVAL);
+            assertThat(server.env.head(1).offsets().high()).isEqualTo(1);
+            server.time.sleep(INTERVAL);
+            assertThat(server.env.head(1).offsets().high()).isEqualTo(2);
+        });
+    }
+
+    @Test
+    void eightMebibytesAreFlushedAtOnceWithAtMostThreeUploads() throws InterruptedException {
+        Bytes batch = kibibytes(500);
+        server.run(() -> {
+            server.becomeBusy();
+            IntStream.range(0, 5 * 16).forEach(i -> send("c" + i, i % 3, batch));
+            server.time.sleep(UPLOAD.dividedBy(2));
+
+            assertThat(server.uploads()).isEqualTo(1 + 3);
+        });
+        assertThat(server.uploads()).isEqualTo(1 + 5);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4})
+    void clientsThatSendAgainAtOnceStopWaiting(int clients) throws InterruptedException {
+        AtomicInteger waited = new AtomicInteger();
+        server.run(IntStream.range(0, clients)
+                .<Runnable>mapToObj(client -> () -> {
+                    for (int i = 0; i < 30; i++) {
+                        Instant sent = server.env.now();
+                        value(server.await(server.send("c" + client, 0, plain("v", 1))));
+                        if (i > ClientPace.PROMPT_SERIES
+                                && server.env.now().isAfter(sent.plus(UPLOAD.multipliedBy(2)))) {
+                            waited.incrementAndGet();
+                        }
+                        server.time.sleep(Duration.ofMillis(5));
+                    }
+                })
+                .toArray(Runnable[]::new));
+
+        assertThat(waited).hasValue(0);
+        assertThat(server.writer.promptRequests()).isEqualTo(clients * (30L - 1 - ClientPace.PROMPT_SERIES));
+    }
+
+    @Test
+    void pauseEndsASeriesOfPromptRequests() throws InterruptedException {
+        server.run(() -> {
+            for (int i = 0; i < 12; i++) {
+                value(server.await(server.send("a", 0, plain("v", 1))));
+                server.time.sleep(Duration.ofMillis(i % 4 == 3 ? 21 : 20));
+            }
+        });
+
+        assertThat(server.writer.promptRequests()).isZero();
+    }
+
+    @Test
+    void requestWithoutAcknowledgementIsNeverPrompt() throws InterruptedException {
+        IntervalWriter.Sender sender = new IntervalWriter.Sender("a", Optional.empty(), /* wantsAnswer= */ false);
+        server.run(() -> IntStream.range(0, 8)
+                .forEach(i -> server.await(server.writer.produce(sender, () -> toPartitions(plain("v", 1), 0)))));
+
+        assertThat(server.writer.promptRequests()).isZero();
+        assertThat(server.values(0)).hasSize(8);
+    }
+
+    @Test
+    void httpRequestDoesNotWaitAndTakesAlongItsPartition() throws InterruptedException {
+        server.run(() -> {
+            server.becomeBusy();
+            send("a", toPartitions(plain("kafka", 1), 1, 2));
+            server.time.sleep(Duration.ofMillis(1));
+
+            value(TopicEnvironment.produce(server.tidemark, 1, plain("http", 1)));
+
+            assertThat(server.values(1)).containsExactly("kafka.0", "http.0");
+            assertThat(server.values(2)).isEmpty();
+        });
+        assertThat(server.values(2)).containsExactly("kafka.0");
+    }
+
+    @Test
+    void stoppingServerFlushesAtOnce() throws InterruptedException {
+        server.run(() -> {
+            server.becomeBusy();
+            send("a", 1, plain("waiting", 1));
+            server.time.sleep(Duration.ofMillis(1));
+            Instant stopped = server.env.now();
+
+            server.await(server.writer.stopWaiting());
+            assertThat(server.values(1)).containsExactly("waiting.0");
+            value(server.await(server.send("a", 1, plain("later", 1))));
+
+            assertThat(Duration.between(stopped, server.env.now())).isEqualTo(UPLOAD.multipliedBy(2));
+        });
+    }
+
+    @Test
+    void transactionalRequestOfAClientThatLeftWhileItWaitedHasNoEffect() throws InterruptedException {
+        ProducerEpoch producer = init();
+        AtomicBoolean isConnected = new AtomicBoolean(true);
+        server.run(() -> {
+            server.becomeBusy();
+            var answer = server.send(
+                    "a", transactionalRequest(producer, true, RequestDeadline.whileWanted(isConnected::get)));
+            server.time.sleep(Duration.ofMillis(1));
+            isConnected.set(false);
+
+            assertThat(server.await(answer).get(0)).isInstanceOf(ResultOrError.Failure.class);
+        });
+        assertThat(server.values(1)).isEmpty();
+        assertThat(value(server.tidemark.describeTransaction("t")).partitions()).isEmpty();
+    }
+
+    @Test
+    void waitingBatchOfAnOlderClientDoesNotJoinItsNextTransaction() throws InterruptedException {
+        ProducerEpoch producer = init();
+        Runnable begin = () -> value(server.tidemark
+                .addToTransaction("t", producer, List.of(TopicEnvironment.partition(1)), RequestDeadline.NONE)
+                .get(0));
+        server.run(() -> {
+            server.becomeBusy();
+            begin.run();
+            var answer = server.send("a", transactionalRequest(producer, false, RequestDeadline.NONE));
+            server.time.sleep(Duration.ofMillis(1));
+            value(server.tidemark.endTransaction(
+                    new EndTransactionRequest("t", producer.producerId(), producer.epoch(), false, false)));
+            begin.run();
+
+            assertThat(server.await(answer)).containsExactly(ResultOrError.failure(AppendDecision.OTHER_TRANSACTION));
+        });
+        assertThat(server.values(1)).isEmpty();
+    }
+
+    @Test
+    void requestThatCannotBeBuiltDoesNotBlockItsConnection() throws InterruptedException {
+        var failed = server.writer.produce(new IntervalWriter.Sender("a", Optional.empty(), true), () -> {
+            throw new IllegalStateException("the topic cannot be read");
+        });
+
+        server.run(() -> value(server.await(server.send("a", 0, plain("v", 1)))));
+
+        assertThatThrownBy(failed::join).hasRootCauseMessage("the topic cannot be read");
+    }
+
+    @Test
+    void withoutAnIntervalALoneRequestDoesNotWaitAndAWindowSharesAFlush() throws InterruptedException {
+        SimulatedServer laptop = new SimulatedServer(1, Duration.ZERO);
+        laptop.run(() -> {
+            for (int i = 0; i < 3; i++) {
+                value(laptop.await(laptop.send("a", 0, plain("v", 1))));
+            }
+            assertThat(laptop.env.now()).isEqualTo(TopicEnvironment.START.plus(UPLOAD.multipliedBy(3)));
+
+            sendWindow(laptop, 5);
+            long uploads = laptop.uploads();
+            sendWindow(laptop, 5);
+            assertThat(laptop.uploads()).isEqualTo(uploads + 1);
+
+            sendWindow(laptop, 1);
+        });
+        assertThat(laptop.values(0)).hasSize(3 + 5 + 5 + 1);
+        assertThat(laptop.writer.promptRequests()).isZero();
+    }
+
+    /** Sends requests shortly after each other, and waits for all answers. */
+    private static void sendWindow(SimulatedServer to, int requests) {
+        List<CompletableFuture<ResultOrError<BatchAppendResult>>> answers = new ArrayList<>();
+        for (int i = 0; i < requests; i++) {
+            answers.add(to.send("a", 0, plain("v", 1)));
+            to.time.sleep(Duration.ofNanos(100_000));
+        }
+        answers.forEach(answer -> value(to.await(answer)));
+    }
+
+    private ProducerEpoch init() {
+        return value(server.env
+                .process()
+                .initProducer(InitProducerIdParameters.begin(Optional.of("t"), Duration.ofMinutes(1))));
+    }
+
+    private static ProduceRequest transactionalRequest(
+            ProducerEpoch producer, boolean addsPartitions, RequestDeadline deadline) {
+        Bytes batch = transactional(idAndSequence(producer.producerId(), producer.epoch(), 0), "v", 1);
+        return new ProduceRequest(Optional.of("t"), toPartitions(batch, 1).batches(), addsPartitions, deadline);
+    }
+
+    private void send(String connection, int partition, Bytes batch) {
+        send(connection, toPartitions(batch, partition));
+    }
+
+    private void send(String connection, ProduceRequest request) {
+        var unused = server.send(connection, request);
+    }
+
+    private static ProduceRequest toPartitions(Bytes batch, int... partitions) {
+        return new ProduceRequest(
+                Optional.empty(),
+                Arrays.stream(partitions)
+                        .mapToObj(partition -> new PartitionBatch(TopicEnvironment.partition(partition), batch))
+                        .toList());
+    }
+
+    private static Bytes kibibytes(int count) {
+        return plain("a".repeat(count << 10), 1);
+    }
+}
