@@ -1685,6 +1685,7 @@ components:
         - is_sensitive
         - source
         - has_effect
+        - is_heeded
         - synonyms
       properties:
         kind: {const: KafkaTopicConfig}
@@ -1705,6 +1706,10 @@ components:
           description: |
             Whether the config has an effect in Tidemark. Configs about files or replicas of brokers have none. They are
             only stored and returned.
+          type: boolean
+        is_heeded:
+          description: the same as `has_effect`
+          deprecated: true
           type: boolean
         synonyms:
           description: all possible sources of the value; the first one is used

@@ -1,5 +1,7 @@
 package io.tidemark.functions;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -51,6 +53,28 @@ class MaintenanceHandlerTest {
                 FixedLambdaContext.with(Duration.ofMinutes(1)));
         assertThat(report).containsEntry("partitions_visited", 2);
         assertThat(report.get("done")).asString().contains("seal=1", "merge=0");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"drop-attempts", "drop-producers"})
+    void deprecatedStepNameIsAcceptedAndStartsNoOtherStep(String step) {
+        produce();
+
+        Map<String, Object> report = later.handleRequest(
+                Map.of("topics", List.of("logs"), "steps", List.of(step)), FixedLambdaContext.with(Duration.ofMinutes(1)));
+
+        assertThat(report).containsEntry("failed", List.of()).doesNotContainKey("warning");
+        assertThat(report.get("done")).asString().contains(step + "=0", "seal=0", "merge=0");
+    }
+
+    @Test
+    void unknownFieldGivesAWarningAndMaintenanceRuns() {
+        produce();
+
+        Map<String, Object> report = later.handleRequest(Map.of("topcis", List.of("logs")), FixedLambdaContext.with(Duration.ofMinutes(1)));
+
+        assertThat(report).containsEntry("partitions_visited", 1);
+        assertThat(report.get("warning")).asString().contains("ignored: topcis");
     }
 
     @Test

@@ -1,5 +1,8 @@
 package io.tidemark.api.background;
 
+import io.tidemark.api.http.ErrorTextShortener;
+import java.util.Optional;
+import java.util.TreeSet;
 import io.tidemark.api.HandlerDependencies;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.invocation.FunctionInvocation;
@@ -30,6 +33,13 @@ import java.util.stream.Collectors;
 public final class MaintenanceJob implements Job {
     public static final String NAME = "maintenance";
 
+    /** Deprecated names. Both ask for a small head, and one step keeps it small. */
+    private static final Map<String, MaintenanceStepName> OTHER_STEP_NAMES = Map.of(
+            "drop-attempts", MaintenanceStepName.OFFLOAD_PRODUCERS,
+            "drop-producers", MaintenanceStepName.OFFLOAD_PRODUCERS);
+
+    private static final System.Logger LOG = System.getLogger(MaintenanceJob.class.getName());
+
     private final HandlerDependencies service;
 
     public MaintenanceJob(HandlerDependencies service) {
@@ -42,20 +52,23 @@ public final class MaintenanceJob implements Job {
     }
 
     /**
-     * Rejects unknown fields. Otherwise a typo such as {@code topcis} would start maintenance for all topics. Events
-     * from EventBridge are not checked, because they have their own fields, such as {@code source}.
+     * Returns a warning if the event has unknown fields. A typo such as {@code topcis} starts maintenance for all topics.
+     * Events from EventBridge are not checked, because they have their own fields, such as {@code source}.
      */
-    private static void checkFields(Map<String, Object> event) {
-        boolean isFromEventBridge = event.containsKey("source");
-        if (!isFromEventBridge && !Set.of("steps", "topics").containsAll(event.keySet())) {
-            throw new IllegalArgumentException(
-                    "The event can have only the fields \"steps\" and \"topics\", but it has " + event.keySet() + ".");
+    private static Optional<String> warning(Map<String, Object> event) {
+        Set<String> unknown = new TreeSet<>(event.keySet());
+        unknown.removeAll(Set.of("steps", "topics"));
+        if (unknown.isEmpty() || unknown.contains("source")) {
+            return Optional.empty();
         }
+        return Optional.of("The event can have the fields \"steps\" and \"topics\". These fields are ignored: "
+                + ErrorTextShortener.text(String.join(", ", unknown)) + ".");
     }
 
     @Override
     public Map<String, Object> run(Map<String, Object> event, FunctionInvocation invocation) {
-        checkFields(event);
+        Optional<String> warning = warning(event);
+        warning.ifPresent(text -> LOG.log(System.Logger.Level.WARNING, text));
         Duration left = invocation.context().timeLimit();
         Duration margin = service.maintenanceMargin();
         Duration budget = left.compareTo(margin.multipliedBy(2)) > 0 ? left.minus(margin) : left.dividedBy(2);
@@ -69,7 +82,8 @@ public final class MaintenanceJob implements Job {
         if (isIdle(report)) {
             invocation.setIdle();
         }
-        Map<String, Object> answer = toJson(report);
+        Map<String, Object> answer = toJson(report, texts(event, "steps"));
+        warning.ifPresent(text -> answer.put("warning", text));
         if (!report.failed().isEmpty()) {
             throw new MaintenanceFailedException(
                     "maintenance failed for some partitions: " + StrictJsonMapper.text(answer));
@@ -91,17 +105,18 @@ public final class MaintenanceJob implements Job {
     }
 
     private static Set<MaintenanceStepName> steps(Map<String, Object> event) {
-        Set<MaintenanceStepName> steps = new LinkedHashSet<>();
-        for (String text : texts(event, "steps")) {
-            steps.add(MaintenanceStepName.parse(text)
-                    .orElseThrow(() -> new IllegalArgumentException("There is no maintenance step \"" + text
-                            + "\"; the steps are "
-                            + Arrays.stream(MaintenanceStepName.values())
-                                    .map(MaintenanceStepName::text)
-                                    .collect(Collectors.joining(", "))
-                            + ".")));
-        }
-        return steps;
+        return texts(event, "steps").stream().map(MaintenanceJob::step).collect(Collectors.toSet());
+    }
+
+    private static MaintenanceStepName step(String name) {
+        return MaintenanceStepName.parse(name)
+                .or(() -> Optional.ofNullable(OTHER_STEP_NAMES.get(name)))
+                .orElseThrow(() -> new IllegalArgumentException("There is no maintenance step \"" + name
+                        + "\"; the steps are "
+                        + Arrays.stream(MaintenanceStepName.values())
+                                .map(MaintenanceStepName::text)
+                                .collect(Collectors.joining(", "))
+                        + "."));
     }
 
     private static Set<TopicName> topics(Map<String, Object> event) {
@@ -124,11 +139,12 @@ public final class MaintenanceJob implements Job {
         throw new IllegalArgumentException("\"" + name + "\" must be a list of names.");
     }
 
-    private static Map<String, Object> toJson(MaintenanceReport report) {
+    private static Map<String, Object> toJson(MaintenanceReport report, List<String> namedSteps) {
         Map<String, Integer> done = new LinkedHashMap<>();
         for (MaintenanceStepName step : MaintenanceStepName.values()) {
             done.put(step.text(), report.done().getOrDefault(step, 0));
         }
+        namedSteps.forEach(name -> done.putIfAbsent(name, report.done().getOrDefault(step(name), 0)));
         Map<String, Object> answer = new LinkedHashMap<>();
         answer.put("partitions_visited", report.partitionsVisited());
         answer.put("partitions_left_due", report.leftDue());

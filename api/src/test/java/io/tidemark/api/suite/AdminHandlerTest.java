@@ -222,4 +222,13 @@ abstract class AdminHandlerTest {
     private String value(String config) {
         return api.get(ORDERS + "/configs/" + config).json().path("value").textValue();
     }
+
+    @Test
+    void isHeededEqualsHasEffectInEveryConfig() {
+        api.post(TOPICS, "{\"topic_name\":\"heeded\"}");
+
+        JsonNode configs = api.get(TOPICS + "/heeded/configs").json();
+
+        assertThat(configs.findValuesAsText("is_heeded")).contains("true", "false").isEqualTo(configs.findValuesAsText("has_effect"));
+    }
 }
