@@ -492,6 +492,10 @@ paths:
         With `Accept: text/event-stream`, a server (but not AWS Lambda) sends each record as an event, and then waits
         for new ones. The id of an event is its offset. A client that connects again with `Last-Event-ID` continues
         there. With `limit`, the answer ends after so many records. A server sends at most 64 such streams at a time.
+        For a record that is too large for JSON, it sends an event of the type `skipped`, with an error and the offset.
+
+        A key or value does not count as JSON if it is nested more than 96 deep, repeats a field, or has a number with
+        more than 1,000 digits or an exponent beyond 32 bits. So one record cannot make the whole answer unreadable.
       parameters:
         - name: offset
           in: query

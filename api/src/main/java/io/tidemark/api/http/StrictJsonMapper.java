@@ -1,5 +1,6 @@
 package io.tidemark.api.http;
 
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -93,15 +94,25 @@ public final class StrictJsonMapper {
         }
     }
 
-    /** Returns whether the text is exactly one JSON value. */
-    public static boolean isJson(String text) {
+    /**
+     * Returns whether the text is exactly one JSON value that this class could read as a part of a larger document.
+     *
+     * @param outerDepth how many objects and arrays of that document are around the value
+     */
+    public static boolean isJson(String text, int outerDepth) {
         try (JsonParser parser = MAPPER.createParser(text)) {
-            if (parser.nextToken() == null) {
-                return false;
-            }
-            parser.skipChildren();
+            do {
+                JsonToken token = parser.nextToken();
+                if (token == null || outerDepth + parser.getParsingContext().getNestingDepth() > HttpLimits.MAX_JSON_DEPTH) {
+                    return false;
+                }
+                if (token == JsonToken.VALUE_NUMBER_FLOAT) {
+                    // Throws if the exponent does not fit into 32 bits.
+                    BigDecimal unused = parser.getDecimalValue();
+                }
+            } while (!parser.getParsingContext().inRoot());
             return parser.nextToken() == null;
-        } catch (IOException e) {
+        } catch (IOException | NumberFormatException | ArithmeticException e) {
             return false;
         }
     }

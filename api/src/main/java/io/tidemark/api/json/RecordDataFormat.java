@@ -19,6 +19,9 @@ public enum RecordDataFormat {
     /** A string, stored as UTF-8. */
     STRING;
 
+    /** How deep a key or value is in the answer to a fetch: {@code {"data": [{"value": {"data": ...}}]}}. */
+    private static final int DEPTH_IN_ANSWER = 4;
+
     /**
      * Returns the bytes of a record's key or value.
      *
@@ -63,7 +66,7 @@ public enum RecordDataFormat {
         }
         byte[] bytes = payload.get().toByteArray();
         Optional<String> text = this == BINARY ? Optional.empty() : StrictUtf8Codec.decode(bytes);
-        if (this == JSON && text.filter(StrictJsonMapper::isJson).isPresent()) {
+        if (this == JSON && text.filter(RecordDataFormat::isJson).isPresent()) {
             into.put("type", name()).putRawValue("data", new RawValue(text.get()));
         } else if (this == STRING && text.isPresent()) {
             into.put("type", name()).put("data", text.get());
@@ -81,10 +84,15 @@ public enum RecordDataFormat {
             return BINARY;
         }
         String begin = text.get().stripLeading();
-        if ((begin.startsWith("{") || begin.startsWith("[")) && StrictJsonMapper.isJson(text.get())) {
+        if ((begin.startsWith("{") || begin.startsWith("[")) && isJson(text.get())) {
             return JSON;
         }
         return text.get().chars().anyMatch(RecordDataFormat::isUnreadable) ? BINARY : STRING;
+    }
+
+    /** A value that a reader's parser rejects would hide all other records of the answer, so it does not count as JSON. */
+    private static boolean isJson(String text) {
+        return StrictJsonMapper.isJson(text, DEPTH_IN_ANSWER);
     }
 
     /**

@@ -28,26 +28,26 @@ class StrictJsonMapperTest {
     @ValueSource(strings = {"{\"a\":1,\"a\":2}", "{\"a\":1", "{a:1}", "'x'", "NaN", "01", "[1,]", "\"\n\"", "1 x"})
     void invalidJsonIsRejected(String text) {
         assertThatThrownBy(() -> StrictJsonMapper.read(text)).isInstanceOf(HttpErrorException.class);
-        assertThat(StrictJsonMapper.isJson(text)).isFalse();
+        assertThat(StrictJsonMapper.isJson(text, 0)).isFalse();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"{}", " [1, 2] ", "null", "\"x\""})
     void textWithOneJsonValueIsAccepted(String text) {
-        assertThat(StrictJsonMapper.isJson(text)).isTrue();
+        assertThat(StrictJsonMapper.isJson(text, 0)).isTrue();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "{} {}", "{}{"})
     void emptyTextOrSeveralJsonValuesAreRejected(String text) {
-        assertThat(StrictJsonMapper.isJson(text)).isFalse();
+        assertThat(StrictJsonMapper.isJson(text, 0)).isFalse();
     }
 
     @ParameterizedTest
     @CsvSource({"99,true", "100,true", "101,false"})
     void jsonWithMoreThan100NestedLevelsIsRejected(int depth, boolean accepted) {
         String text = "[".repeat(depth) + "]".repeat(depth);
-        assertThat(StrictJsonMapper.isJson(text)).isEqualTo(accepted);
+        assertThat(StrictJsonMapper.isJson(text, 0)).isEqualTo(accepted);
         if (!accepted) {
             assertThatThrownBy(() -> StrictJsonMapper.read(text))
                     .hasMessageContaining("nesting depth (101)")
@@ -77,7 +77,7 @@ class StrictJsonMapperTest {
     @ParameterizedTest
     @CsvSource({"999,true", "1000,true", "1001,false"})
     void jsonNumberWithMoreThan1000DigitsIsRejected(int digits, boolean accepted) {
-        assertThat(StrictJsonMapper.isJson("1".repeat(digits))).isEqualTo(accepted);
+        assertThat(StrictJsonMapper.isJson("1".repeat(digits), 0)).isEqualTo(accepted);
     }
 
     @ParameterizedTest

@@ -33,4 +33,7 @@ public abstract class ApiSuite {
 
     @Nested
     class Transactions extends TransactionsHandlerTest {}
+
+    @Nested
+    class Awkward extends AwkwardRecordsTest {}
 }
