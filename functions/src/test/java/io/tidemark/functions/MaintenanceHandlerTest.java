@@ -1,7 +1,5 @@
 package io.tidemark.functions;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -23,6 +21,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class MaintenanceHandlerTest {
     private static final TopicName TOPIC = new TopicName("logs");
@@ -61,7 +61,8 @@ class MaintenanceHandlerTest {
         produce();
 
         Map<String, Object> report = later.handleRequest(
-                Map.of("topics", List.of("logs"), "steps", List.of(step)), FixedLambdaContext.with(Duration.ofMinutes(1)));
+                Map.of("topics", List.of("logs"), "steps", List.of(step)),
+                FixedLambdaContext.with(Duration.ofMinutes(1)));
 
         assertThat(report).containsEntry("failed", List.of()).doesNotContainKey("warning");
         assertThat(report.get("done")).asString().contains(step + "=0", "seal=0", "merge=0");
@@ -71,7 +72,8 @@ class MaintenanceHandlerTest {
     void unknownFieldGivesAWarningAndMaintenanceRuns() {
         produce();
 
-        Map<String, Object> report = later.handleRequest(Map.of("topcis", List.of("logs")), FixedLambdaContext.with(Duration.ofMinutes(1)));
+        Map<String, Object> report =
+                later.handleRequest(Map.of("topcis", List.of("logs")), FixedLambdaContext.with(Duration.ofMinutes(1)));
 
         assertThat(report).containsEntry("partitions_visited", 1);
         assertThat(report.get("warning")).asString().contains("ignored: topcis");

@@ -1,9 +1,7 @@
 package io.tidemark.api.background;
 
-import io.tidemark.api.http.ErrorTextShortener;
-import java.util.Optional;
-import java.util.TreeSet;
 import io.tidemark.api.HandlerDependencies;
+import io.tidemark.api.http.ErrorTextShortener;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.invocation.FunctionInvocation;
 import io.tidemark.api.invocation.InvocationMetric;
@@ -20,7 +18,9 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**

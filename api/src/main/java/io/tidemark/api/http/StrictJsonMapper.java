@@ -1,9 +1,9 @@
 package io.tidemark.api.http;
 
-import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.util.JsonParserDelegate;
@@ -103,7 +103,8 @@ public final class StrictJsonMapper {
         try (JsonParser parser = MAPPER.createParser(text)) {
             do {
                 JsonToken token = parser.nextToken();
-                if (token == null || outerDepth + parser.getParsingContext().getNestingDepth() > HttpLimits.MAX_JSON_DEPTH) {
+                if (token == null
+                        || outerDepth + parser.getParsingContext().getNestingDepth() > HttpLimits.MAX_JSON_DEPTH) {
                     return false;
                 }
                 if (token == JsonToken.VALUE_NUMBER_FLOAT) {

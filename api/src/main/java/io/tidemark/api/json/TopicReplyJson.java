@@ -98,7 +98,7 @@ public final class TopicReplyJson {
                 .put("is_sensitive", false)
                 .put("source", config.source().name())
                 .put("has_effect", config.hasEffect())
-.put("is_heeded", config.hasEffect());
+                .put("is_heeded", config.hasEffect());
         ArrayNode synonyms = json.putArray("synonyms");
         if (!config.isDefault()) {
             putSynonym(synonyms, config);

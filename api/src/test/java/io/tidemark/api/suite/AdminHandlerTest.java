@@ -229,6 +229,8 @@ abstract class AdminHandlerTest {
 
         JsonNode configs = api.get(TOPICS + "/heeded/configs").json();
 
-        assertThat(configs.findValuesAsText("is_heeded")).contains("true", "false").isEqualTo(configs.findValuesAsText("has_effect"));
+        assertThat(configs.findValuesAsText("is_heeded"))
+                .contains("true", "false")
+                .isEqualTo(configs.findValuesAsText("has_effect"));
     }
 }

@@ -1,21 +1,21 @@
 package io.tidemark.api.suite;
 
+import io.tidemark.Tidemark;
+import io.tidemark.admin.NewTopic;
+import io.tidemark.api.http.HttpErrorConverter;
+import io.tidemark.produce.PartitionBatch;
+import io.tidemark.produce.ProduceRequest;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.CompressionCodec;
-import io.tidemark.api.http.HttpErrorConverter;
-import java.util.List;
-import java.util.Map;
 import io.tidemark.record.NewRecord;
-import io.tidemark.admin.NewTopic;
-import java.util.Optional;
-import io.tidemark.produce.PartitionBatch;
-import io.tidemark.produce.ProduceRequest;
 import io.tidemark.record.RequestDeadline;
-import java.util.stream.Stream;
-import io.tidemark.Tidemark;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Stores records that the HTTP API cannot write, as a Kafka client would. */
 public final class AwkwardRecords {
@@ -23,7 +23,8 @@ public final class AwkwardRecords {
 
     /** Creates a topic with one partition that accepts large records. */
     public static void createTopic(Tidemark tidemark, String topic) {
-        HttpErrorConverter.valueOf(tidemark.topics().create(new NewTopic(topic, Optional.of(1), Map.of("max.message.bytes", "20000000"))));
+        HttpErrorConverter.valueOf(
+                tidemark.topics().create(new NewTopic(topic, Optional.of(1), Map.of("max.message.bytes", "20000000"))));
     }
 
     /** Appends one batch with these values. */
@@ -33,7 +34,9 @@ public final class AwkwardRecords {
                 .toList();
         Bytes batch = BatchWriter.write(records, CompressionCodec.UNCOMPRESSED, Optional.empty(), false);
         PartitionBatch append = new PartitionBatch(new TopicPartition(new TopicName(topic), 0), batch);
-        HttpErrorConverter.valueOf(tidemark.produce(new ProduceRequest(Optional.empty(), List.of(append), RequestDeadline.NONE)).get(0));
+        HttpErrorConverter.valueOf(
+                tidemark.produce(new ProduceRequest(Optional.empty(), List.of(append), RequestDeadline.NONE))
+                        .get(0));
     }
 
     public static String nested(int depth) {

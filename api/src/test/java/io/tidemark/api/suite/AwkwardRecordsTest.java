@@ -1,14 +1,14 @@
 package io.tidemark.api.suite;
 
+import static io.tidemark.api.suite.InMemoryApiClient.TOPICS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
-import com.fasterxml.jackson.databind.JsonNode;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
-
-import static org.assertj.core.api.Assertions.assertThat;
-import static io.tidemark.api.suite.InMemoryApiClient.TOPICS;
-import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
 
 /** One record must not keep a reader from the others. */
 abstract class AwkwardRecordsTest {
@@ -25,23 +25,39 @@ abstract class AwkwardRecordsTest {
 
     @Test
     void jsonThatAParserWouldRejectIsReturnedAsText() {
-        String[] values = {"[1e9999999999]", AwkwardRecords.nested(97), "{\"a\":1,\"a\":2}", "[" + "1".repeat(1_001) + "]", AwkwardRecords.nested(96), "[1e400]"};
+        String[] values = {
+            "[1e9999999999]",
+            AwkwardRecords.nested(97),
+            "{\"a\":1,\"a\":2}",
+            "[" + "1".repeat(1_001) + "]",
+            AwkwardRecords.nested(96),
+            "[1e400]"
+        };
         AwkwardRecords.append(api.tidemark(), "t", values);
 
         JsonNode records = api.get(READ).json();
 
-        assertThat(records.findValues("value")).extracting(value -> value.path("type").asText())
+        assertThat(records.findValues("value"))
+                .extracting(value -> value.path("type").asText())
                 .containsExactly("STRING", "STRING", "STRING", "STRING", "JSON", "JSON");
         assertThat(records.at("/data/0/value/data").asText()).isEqualTo(values[0]);
-        assertThat(api.get(READ + "&value_format=json").json().at("/data/1/value/type").asText()).isEqualTo("BINARY");
+        assertThat(api.get(READ + "&value_format=json")
+                        .json()
+                        .at("/data/1/value/type")
+                        .asText())
+                .isEqualTo("BINARY");
     }
 
     @Test
     void recordThatFitsNoFormatIsRefusedWithTheLimitAndAWayThatWorks() {
         AwkwardRecords.append(api.tidemark(), "t", "x".repeat(8_000_000));
 
-        assertThat(tooLarge(api.get(READ))).contains("6000000 bytes", "Kafka client", "continue at offset 1").doesNotContain("Accept");
-        assertThat(tooLarge(api.send("GET", READ, OCTETS, ""))).contains("4500000 bytes", "Kafka client", "continue at offset 1").doesNotContain("Accept");
+        assertThat(tooLarge(api.get(READ)))
+                .contains("6000000 bytes", "Kafka client", "continue at offset 1")
+                .doesNotContain("Accept");
+        assertThat(tooLarge(api.send("GET", READ, OCTETS, "")))
+                .contains("4500000 bytes", "Kafka client", "continue at offset 1")
+                .doesNotContain("Accept");
     }
 
     @Test
@@ -55,9 +71,15 @@ abstract class AwkwardRecordsTest {
     @Test
     void bodyThatFitsNoFormatIsRefusedWithTheLimitsAndAWayThatWorks() {
         HttpAnswer json = api.post(TOPICS + "/t/records", " ".repeat(6_000_001));
-        HttpAnswer batch = api.sendBinary("POST", TOPICS + "/t/partitions/0/records", Map.of("content-type", "application/octet-stream"), new byte[4_500_001]);
+        HttpAnswer batch = api.sendBinary(
+                "POST",
+                TOPICS + "/t/partitions/0/records",
+                Map.of("content-type", "application/octet-stream"),
+                new byte[4_500_001]);
 
-        assertThat(tooLarge(json)).contains("6000000 bytes", "4500000 bytes", "Kafka client").isEqualTo(tooLarge(batch));
+        assertThat(tooLarge(json))
+                .contains("6000000 bytes", "4500000 bytes", "Kafka client")
+                .isEqualTo(tooLarge(batch));
     }
 
     private static String tooLarge(HttpAnswer answer) {

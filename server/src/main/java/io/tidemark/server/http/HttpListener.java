@@ -73,7 +73,7 @@ public final class HttpListener {
                         .setMaxInitialLineLength(MAX_HEADER_BYTES)
                         .setMaxHeaderSize(MAX_HEADER_BYTES))
                 .requestHandler(this::handle);
-        vertx.setPeriodic(requests.capacity().tick().toMillis(), timer -> open.forEach(HttpExchange::tick));
+        vertx.setPeriodic(requests.capacity().tick().toMillis(), timer -> tick());
     }
 
     /**
@@ -108,6 +108,11 @@ public final class HttpListener {
         open.add(exchange);
         CompletableFuture<?> unused = exchange.ended().thenRun(() -> open.remove(exchange));
         exchange.start();
+    }
+
+    /** Lets all open requests count the time for which they have waited. */
+    void tick() {
+        open.forEach(HttpExchange::tick);
     }
 
     public URI url() {

@@ -1,23 +1,23 @@
 package io.tidemark.server.http;
 
-import org.junit.jupiter.api.AutoClose;
-import io.tidemark.api.suite.AwkwardRecords;
-import java.time.Clock;
-import io.tidemark.store.embedded.EmbeddedStore;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.Tidemark;
 import io.tidemark.api.HandlerDependencies;
+import io.tidemark.api.ProductionRuntimeEnvironment;
+import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.api.suite.AwkwardRecords;
+import io.tidemark.store.embedded.EmbeddedStore;
+import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import com.fasterxml.jackson.databind.JsonNode;
+import java.time.Clock;
 import java.util.List;
-import io.tidemark.api.ProductionRuntimeEnvironment;
 import java.util.stream.Stream;
-import io.tidemark.api.http.StrictJsonMapper;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import io.tidemark.Tidemark;
-import java.net.URI;
-
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** No record stops an event stream. */
 class AwkwardEventStreamIT {
@@ -34,14 +34,23 @@ class AwkwardEventStreamIT {
         URI records = server.url().resolve("/v3/clusters/test/topics/t/partitions/0/records?offset=0&limit=5");
 
         HttpResponse<Stream<String>> stream = HttpClient.newHttpClient()
-                .send(HttpRequest.newBuilder(records).header("Accept", "text/event-stream").build(), HttpResponse.BodyHandlers.ofLines());
+                .send(
+                        HttpRequest.newBuilder(records)
+                                .header("Accept", "text/event-stream")
+                                .build(),
+                        HttpResponse.BodyHandlers.ofLines());
         AwkwardRecords.append(tidemark, "t", "x".repeat(8_000_000), "last");
 
-        List<String> lines = stream.body().filter(line -> !line.isEmpty() && !line.equals(":")).toList();
-        assertThat(lines).filteredOn(line -> !line.startsWith("data: "))
+        List<String> lines = stream.body()
+                .filter(line -> !line.isEmpty() && !line.equals(":"))
+                .toList();
+        assertThat(lines)
+                .filteredOn(line -> !line.startsWith("data: "))
                 .containsExactly("id: 0", "id: 1", "id: 2", "event: skipped", "id: 3", "id: 4");
-        List<JsonNode> data = lines.stream().filter(line -> line.startsWith("data: "))
-                .map(line -> StrictJsonMapper.read(line.substring("data: ".length()))).toList();
+        List<JsonNode> data = lines.stream()
+                .filter(line -> line.startsWith("data: "))
+                .map(line -> StrictJsonMapper.read(line.substring("data: ".length())))
+                .toList();
         assertThat(data.get(0).at("/value/data").asText()).isEqualTo("[1e9999999999]");
         assertThat(data.get(1).at("/value/data").asText()).isEqualTo(AwkwardRecords.nested(97));
         assertThat(data.get(2).at("/value/data/a").asInt()).isEqualTo(1);

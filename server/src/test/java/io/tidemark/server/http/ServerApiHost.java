@@ -94,6 +94,12 @@ public final class ServerApiHost implements ApiHost {
         return Objects.requireNonNull(listener).url();
     }
 
+    void tick(int times) {
+        for (int i = 0; i < times; i++) {
+            Objects.requireNonNull(listener).tick();
+        }
+    }
+
     void stop(Duration grace) {
         Objects.requireNonNull(listener).stop(grace);
     }
