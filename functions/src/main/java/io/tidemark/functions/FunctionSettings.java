@@ -1,7 +1,9 @@
 package io.tidemark.functions;
 
+import io.tidemark.api.EnvironmentVariables;
 import io.tidemark.api.HandlerDependencies;
 import io.tidemark.api.background.MaintenanceJob;
+import io.tidemark.api.StoreLimitVariables;
 import io.tidemark.api.delivery.DeliverySettings;
 import io.tidemark.api.route.HttpLambdaFunction;
 import io.tidemark.functions.invocation.MetricLogLine;
@@ -47,9 +49,6 @@ record FunctionSettings(
     static final String ENDPOINT = "TIDEMARK_ENDPOINT";
     static final String CHECKSUMS = "TIDEMARK_CHECKSUMS";
     static final String CLUSTER_ID = "TIDEMARK_CLUSTER_ID";
-    static final String ATTEMPT_MS = "TIDEMARK_STORE_ATTEMPT_MS";
-    static final String CALL_MS = "TIDEMARK_STORE_CALL_MS";
-    static final String ATTEMPTS = "TIDEMARK_STORE_ATTEMPTS";
     static final String MAINTENANCE_MARGIN_MS = "TIDEMARK_MAINTENANCE_MARGIN_MS";
     static final String MAINTENANCE_PARALLEL = "TIDEMARK_MAINTENANCE_PARALLEL";
     static final String MERGE_MAX_AGE_MINUTES = "TIDEMARK_MERGE_MAX_AGE_MINUTES";
@@ -78,10 +77,6 @@ record FunctionSettings(
     /** Pattern for an AWS region such as {@code eu-central-1}. The name must be valid as part of a host name. */
     private static final Pattern REGION_NAME = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
 
-    private static final int MIN_TIME_MS = 100;
-    private static final int MAX_ATTEMPT_MS = 20_000;
-    private static final int MAX_CALL_MS = 60_000;
-    private static final int MAX_ATTEMPTS = 10;
     private static final int DEFAULT_MAINTENANCE_MARGIN_MS = 15_000;
     private static final int MIN_MAINTENANCE_MARGIN_MS = 1_000;
     private static final int MAX_MAINTENANCE_MARGIN_MS = 300_000;
@@ -104,7 +99,7 @@ record FunctionSettings(
     static FunctionSettings of(Map<String, String> environment) {
         EnvironmentVariables variables = new EnvironmentVariables(environment);
         String handler = variables.oneOf(HANDLER, HANDLERS);
-        AwsSettings.AwsCallLimits limits = limits(variables);
+        AwsSettings.AwsCallLimits limits = StoreLimitVariables.read(variables);
         String clusterId = variables.matching(
                 CLUSTER_ID, HandlerDependencies.CLUSTER_ID_PATTERN, HandlerDependencies.CLUSTER_ID_RULE, "tidemark");
         return new FunctionSettings(
@@ -181,21 +176,6 @@ record FunctionSettings(
             settings = settings.withEndpoint(url(endpoint.get()));
         }
         return variables.flag(CHECKSUMS, true) ? settings : settings.withoutChecksums();
-    }
-
-    private static AwsSettings.AwsCallLimits limits(EnvironmentVariables variables) {
-        AwsSettings.AwsCallLimits defaults = AwsSettings.AwsCallLimits.DEFAULT;
-        int attempt = variables.number(ATTEMPT_MS, MIN_TIME_MS, MAX_ATTEMPT_MS, (int)
-                defaults.attempt().toMillis());
-        int defaultCall = Math.max(attempt, (int) defaults.call().toMillis());
-        int call = variables.number(CALL_MS, attempt, MAX_CALL_MS, defaultCall);
-        int connect = Math.min(attempt, (int) defaults.connect().toMillis());
-        return new AwsSettings.AwsCallLimits(
-                Duration.ofMillis(connect),
-                Duration.ofMillis(attempt),
-                Duration.ofMillis(call),
-                variables.number(ATTEMPTS, 1, MAX_ATTEMPTS, defaults.attempts()),
-                defaults.calls());
     }
 
     private static URI url(String text) {

@@ -56,6 +56,7 @@ final class HandlerDependencyFactory {
     @Produces
     @Singleton
     HandlerDependencies service() {
+        SnapStartHooks.disableDnsCache(System.getenv());
         Arrays.stream(LogManager.getLogManager().getLogger("").getHandlers()).forEach(log::useIn);
         try {
             return service(System.getenv());

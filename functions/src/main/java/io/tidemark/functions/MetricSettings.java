@@ -1,5 +1,6 @@
 package io.tidemark.functions;
 
+import io.tidemark.api.EnvironmentVariables;
 import io.tidemark.functions.invocation.MetricLogLine;
 import java.util.Map;
 import java.util.Optional;

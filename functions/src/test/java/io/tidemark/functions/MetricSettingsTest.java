@@ -3,6 +3,7 @@ package io.tidemark.functions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.tidemark.api.EnvironmentVariables;
 import io.tidemark.functions.invocation.MetricLogLine;
 import java.util.Map;
 import java.util.Optional;

@@ -1,5 +1,7 @@
 package io.tidemark.server;
 
+import io.tidemark.api.EnvironmentVariables;
+import io.tidemark.api.StoreLimitVariables;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
@@ -7,6 +9,7 @@ import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.aws.AwsSettings;
 import io.tidemark.store.aws.AwsStores;
+import io.tidemark.store.aws.MissingCredentials;
 import io.tidemark.store.embedded.DataDirectoryException;
 import io.tidemark.store.embedded.EmbeddedStore;
 import java.util.Optional;
@@ -19,8 +22,6 @@ public record ItemAndObjectStores(ObjectStore objects, ItemStore items, Runnable
 
     private static final ItemKey ANY_ITEM = new ItemKey("T", "-");
     private static final String ANY_OBJECT = "data/-";
-    private static final String NO_CREDENTIALS =
-            "no AWS credentials found: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE";
 
     /**
      * Opens the stores at a location.
@@ -47,7 +48,7 @@ public record ItemAndObjectStores(ObjectStore objects, ItemStore items, Runnable
 
     private static ItemAndObjectStores onAws(AwsSettings settings, RuntimeEnvironment environment)
             throws StartupException {
-        AwsStores stores = AwsStores.open(settings, environment.random());
+        AwsStores stores = AwsStores.open(settings.withLimits(limits()), environment.random());
         try {
             // Reads from both stores once, to find a wrong name or a missing permission. Otherwise, the user would see
             // the error only at the first request.
@@ -56,9 +57,10 @@ public record ItemAndObjectStores(ObjectStore objects, ItemStore items, Runnable
             return new ItemAndObjectStores(stores.objects(), stores.items(), stores::close);
         } catch (StoreUnavailableException e) {
             stores.close();
-            if (hasNoCredentials(e)) {
+            Optional<String> credentials = MissingCredentials.explain(e);
+            if (credentials.isPresent()) {
                 LOG.debug("no AWS credentials found", e);
-                throw new StartupException(NO_CREDENTIALS, e);
+                throw new StartupException(credentials.get(), e);
             }
             throw new StartupException(
                     "table " + settings.table() + " and bucket " + settings.bucket() + " cannot be used: "
@@ -67,12 +69,12 @@ public record ItemAndObjectStores(ObjectStore objects, ItemStore items, Runnable
         }
     }
 
-    /**
-     * Returns whether a call failed because there are no AWS credentials. This case gets its own short message, because
-     * the SDK's message lists every place where it has searched.
-     */
-    private static boolean hasNoCredentials(StoreUnavailableException failure) {
-        return String.valueOf(failure.getMessage()).contains("Unable to load credentials from any of the providers");
+    private static AwsSettings.AwsCallLimits limits() throws StartupException {
+        try {
+            return StoreLimitVariables.read(new EnvironmentVariables(System.getenv()));
+        } catch (IllegalArgumentException e) {
+            throw new StartupException(String.valueOf(e.getMessage()), e);
+        }
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.tidemark.store.aws;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.random.RandomGenerator;
 import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
@@ -10,7 +11,7 @@ import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.client.builder.SdkSyncClientBuilder;
 import software.amazon.awssdk.http.SdkHttpClient;
-import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -24,22 +25,14 @@ import software.amazon.awssdk.services.s3.S3Configuration;
  * profile.
  */
 public final class AwsStores implements AutoCloseable {
-    private static final String IDLE_CONNECTIONS = "http.maxConnections";
-    private static final String IDLE_SECONDS = "http.keepAlive.time.server";
+    /** How long an idle connection to DynamoDB is kept, so that a quiet log needs no new one for each request. */
+    private static final Duration DYNAMO_IDLE = Duration.ofSeconds(50);
 
-    static {
-        // Set these properties early, because the JDK reads them only when it opens its first HTTP connection. By
-        // default, the JDK sends a POST again if the reply is lost. DynamoDB could then apply the same write twice.
-        System.setProperty("sun.net.http.retryPost", "false");
-        // By default, the JDK keeps only 5 idle connections to each host. Tidemark often makes more AWS calls in
-        // parallel, and would have to open new connections each time.
-        setIfMissing(IDLE_CONNECTIONS, "64");
-        // By default, the JDK closes idle connections after 5 seconds. S3 does so at about the same time, so a put
-        // could fail on a connection that S3 has just closed. A shorter timeout avoids this race.
-        setIfMissing(IDLE_SECONDS, "4");
-    }
+    /** S3 closes idle connections after about 5 seconds. A put must not use a connection that S3 is just closing. */
+    private static final Duration S3_IDLE = Duration.ofSeconds(4);
 
-    private final SdkHttpClient http;
+    private final SdkHttpClient dynamoHttp;
+    private final SdkHttpClient s3Http;
     private final DynamoDbClient dynamo;
     private final DynamoDbClient retryingDynamo;
     private final S3Client s3;
@@ -48,14 +41,13 @@ public final class AwsStores implements AutoCloseable {
 
     private AwsStores(AwsSettings settings, RandomGenerator random) {
         AwsSettings.AwsCallLimits limits = settings.limits();
-        this.http = UrlConnectionHttpClient.builder()
-                .connectionTimeout(limits.connect())
-                .socketTimeout(limits.attempt())
+        this.dynamoHttp = connectionPool(limits, DYNAMO_IDLE);
+        this.s3Http = connectionPool(limits, S3_IDLE);
+        this.dynamo =
+                configured(DynamoDbClient.builder(), settings, dynamoHttp, 1).build();
+        this.retryingDynamo = configured(DynamoDbClient.builder(), settings, dynamoHttp, limits.attempts())
                 .build();
-        this.dynamo = configured(DynamoDbClient.builder(), settings, http, 1).build();
-        this.retryingDynamo = configured(DynamoDbClient.builder(), settings, http, limits.attempts())
-                .build();
-        this.s3 = configured(S3Client.builder(), settings, http, limits.attempts())
+        this.s3 = configured(S3Client.builder(), settings, s3Http, limits.attempts())
                 .forcePathStyle(settings.endpoint().isPresent())
                 .requestChecksumCalculation(
                         settings.checksums()
@@ -102,13 +94,19 @@ public final class AwsStores implements AutoCloseable {
         s3.close();
         retryingDynamo.close();
         dynamo.close();
-        http.close();
+        s3Http.close();
+        dynamoHttp.close();
     }
 
-    private static void setIfMissing(String property, String value) {
-        if (System.getProperty(property) == null) {
-            System.setProperty(property, value);
-        }
+    /** Returns an HTTP client that never repeats a request by itself. DynamoDB could otherwise apply a write twice. */
+    private static SdkHttpClient connectionPool(AwsSettings.AwsCallLimits limits, Duration maxIdle) {
+        return Apache5HttpClient.builder()
+                .connectionTimeout(limits.connect())
+                .socketTimeout(limits.attempt())
+                .maxConnections(limits.calls())
+                .connectionMaxIdleTime(maxIdle)
+                .expectContinueEnabled(false)
+                .build();
     }
 
     private static <B extends AwsClientBuilder<B, C> & SdkSyncClientBuilder<B, C>, C> B configured(

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.UUID;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
-import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeDefinition;
@@ -69,7 +69,7 @@ public final class AwsTestEndpoint {
                 .region(Region.of(REGION))
                 .endpointOverride(endpoint)
                 .credentialsProvider(credentials())
-                .httpClientBuilder(UrlConnectionHttpClient.builder().socketTimeout(LONG_TIMEOUT.call()))
+                .httpClientBuilder(Apache5HttpClient.builder().socketTimeout(LONG_TIMEOUT.call()))
                 .build()) {
             client.createTable(request -> request.tableName(name)
                     .billingMode(BillingMode.PAY_PER_REQUEST)
@@ -85,7 +85,7 @@ public final class AwsTestEndpoint {
                 .endpointOverride(endpoint)
                 .forcePathStyle(true)
                 .credentialsProvider(credentials())
-                .httpClientBuilder(UrlConnectionHttpClient.builder().socketTimeout(LONG_TIMEOUT.call()))
+                .httpClientBuilder(Apache5HttpClient.builder().socketTimeout(LONG_TIMEOUT.call()))
                 .build()) {
             client.createBucket(request -> request.bucket(name));
         }

@@ -1,4 +1,4 @@
-package io.tidemark.functions;
+package io.tidemark.api;
 
 import java.util.Collection;
 import java.util.Map;
@@ -9,13 +9,13 @@ import java.util.regex.Pattern;
  * Reads environment variables. If a value is wrong, the error contains the name of the variable, its value, and the
  * allowed values.
  */
-record EnvironmentVariables(Map<String, String> values) {
-    EnvironmentVariables {
+public record EnvironmentVariables(Map<String, String> values) {
+    public EnvironmentVariables {
         values = Map.copyOf(values);
     }
 
     /** Returns the value of a variable; absent if the variable is missing or blank. */
-    Optional<String> text(String name) {
+    public Optional<String> text(String name) {
         return Optional.ofNullable(values.get(name)).filter(value -> !value.isBlank());
     }
 
@@ -25,7 +25,7 @@ record EnvironmentVariables(Map<String, String> values) {
      * @param expected describes the allowed values in the error message
      * @throws IllegalArgumentException if the variable is missing or its value does not match
      */
-    String matching(String name, Pattern pattern, String expected) {
+    public String matching(String name, Pattern pattern, String expected) {
         String value = text(name).orElse("");
         if (pattern.matcher(value).matches()) {
             return value;
@@ -33,7 +33,7 @@ record EnvironmentVariables(Map<String, String> values) {
         throw wrong(name, value, expected);
     }
 
-    String matching(String name, Pattern pattern, String expected, String defaultValue) {
+    public String matching(String name, Pattern pattern, String expected, String defaultValue) {
         return text(name).isPresent() ? matching(name, pattern, expected) : defaultValue;
     }
 
@@ -42,7 +42,7 @@ record EnvironmentVariables(Map<String, String> values) {
      *
      * @throws IllegalArgumentException if the variable is missing or has another value
      */
-    String oneOf(String name, Collection<String> values) {
+    public String oneOf(String name, Collection<String> values) {
         String value = text(name).orElse("");
         if (values.contains(value)) {
             return value;
@@ -50,7 +50,7 @@ record EnvironmentVariables(Map<String, String> values) {
         throw wrong(name, value, "one of " + String.join(", ", values));
     }
 
-    int number(String name, int min, int max, int defaultValue) {
+    public int number(String name, int min, int max, int defaultValue) {
         Optional<String> text = text(name);
         if (text.isEmpty()) {
             return defaultValue;
@@ -66,7 +66,7 @@ record EnvironmentVariables(Map<String, String> values) {
         throw wrong(name, text.get(), "a whole number from " + min + " to " + max);
     }
 
-    boolean flag(String name, boolean defaultValue) {
+    public boolean flag(String name, boolean defaultValue) {
         String value = text(name).orElse(Boolean.toString(defaultValue));
         if (value.equals("true") || value.equals("false")) {
             return value.equals("true");
@@ -74,7 +74,7 @@ record EnvironmentVariables(Map<String, String> values) {
         throw wrong(name, value, "true or false");
     }
 
-    static IllegalArgumentException wrong(String name, String value, String expected) {
+    public static IllegalArgumentException wrong(String name, String value, String expected) {
         return new IllegalArgumentException("The environment variable " + name + " is "
                 + (value.isBlank() ? "not set" : "\"" + value + "\"") + ": set it to " + expected + ".");
     }
