@@ -177,12 +177,18 @@ public final class FaultProxy implements AutoCloseable {
             case RESET -> client.setSoLinger(true, 0);
             case DROPPED_REPLY, LATE_REQUEST -> client.shutdownOutput();
             case CUT_REPLY -> {
-                send(client, Arrays.copyOf(reply, reply.length / 2));
+                send(client, Arrays.copyOf(reply, middle(reply)));
                 client.setSoLinger(true, 0);
             }
             case NONE, LATE_REPLY -> send(client, reply);
             default -> send(client, error(request, fault));
         }
+    }
+
+    /** Returns the middle of the reply's body. If it has no body, returns the middle of its headers. */
+    private static int middle(byte[] reply) {
+        int body = new String(reply, StandardCharsets.ISO_8859_1).indexOf("\r\n\r\n") + 4;
+        return body < reply.length ? (body + reply.length) / 2 : reply.length / 2;
     }
 
     private static void send(Socket client, byte[] reply) throws IOException {
