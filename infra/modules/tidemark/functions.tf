@@ -138,6 +138,11 @@ locals {
       TIDEMARK_MAX_SUBSCRIBED_PARTITIONS = tostring(var.max_subscribed_partitions)
       TIDEMARK_DELIVER_FUNCTION          = "${var.name}-deliver:live"
     } : {},
+    # Without this option, a snapshot holds the addresses that Java has looked up, and they may be weeks old at a
+    # restore. The package cannot set it: Java reads it at the first lookup, which Quarkus makes before our code runs.
+    var.snap_start ? {
+      JAVA_TOOL_OPTIONS = trimspace("-Dsun.net.inetaddr.ttl=0 ${lookup(var.environment, "JAVA_TOOL_OPTIONS", "")}")
+    } : {},
     { for namespace in compact([var.metrics_namespace]) : "TIDEMARK_METRICS_NAMESPACE" => namespace },
   )
 }

@@ -2,8 +2,8 @@ package io.tidemark.functions;
 
 import io.tidemark.api.EnvironmentVariables;
 import io.tidemark.api.HandlerDependencies;
-import io.tidemark.api.background.MaintenanceJob;
 import io.tidemark.api.StoreLimitVariables;
+import io.tidemark.api.background.MaintenanceJob;
 import io.tidemark.api.delivery.DeliverySettings;
 import io.tidemark.api.route.HttpLambdaFunction;
 import io.tidemark.functions.invocation.MetricLogLine;

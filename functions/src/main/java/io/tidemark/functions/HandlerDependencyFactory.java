@@ -56,7 +56,6 @@ final class HandlerDependencyFactory {
     @Produces
     @Singleton
     HandlerDependencies service() {
-        SnapStartHooks.disableDnsCache(System.getenv());
         Arrays.stream(LogManager.getLogManager().getLogger("").getHandlers()).forEach(log::useIn);
         try {
             return service(System.getenv());

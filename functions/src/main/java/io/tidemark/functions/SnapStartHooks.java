@@ -1,9 +1,7 @@
 package io.tidemark.functions;
 
 import io.tidemark.api.HandlerDependencies;
-import java.security.Security;
 import java.util.List;
-import java.util.Map;
 import org.crac.Context;
 import org.crac.Resource;
 import org.slf4j.Logger;
@@ -27,18 +25,6 @@ final class SnapStartHooks implements Resource {
     SnapStartHooks(HandlerDependencies service, List<Runnable> priming) {
         this.service = service;
         this.priming = List.copyOf(priming);
-    }
-
-    /**
-     * Turns off Java's DNS cache if this process runs with SnapStart. The snapshot would otherwise hold the addresses
-     * that the warm-up has found, and they may be weeks old at a restore. Call this before the first lookup, because
-     * Java reads these settings only once.
-     */
-    static void disableDnsCache(Map<String, String> environment) {
-        if ("snap-start".equals(environment.get("AWS_LAMBDA_INITIALIZATION_TYPE"))) {
-            Security.setProperty("networkaddress.cache.ttl", "0");
-            Security.setProperty("networkaddress.cache.negative.ttl", "0");
-        }
     }
 
     /**

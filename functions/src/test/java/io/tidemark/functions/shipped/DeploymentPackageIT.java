@@ -18,10 +18,8 @@ import io.tidemark.store.StoredObject;
 import io.tidemark.store.aws.AwsSettings;
 import io.tidemark.store.aws.AwsStores;
 import io.tidemark.store.aws.AwsTestEndpoint;
-import io.tidemark.store.aws.FaultProxy;
 import io.tidemark.store.aws.NeedsAws;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -36,7 +34,6 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -97,28 +94,6 @@ class DeploymentPackageIT {
         JsonNode fetched = body(call("fetch", from, 200));
         assertThat(fetched.path("next_offset").longValue()).isEqualTo(2);
         assertThat(fetched.at("/data/0/value/data").textValue()).isEqualTo("second");
-    }
-
-    @Test
-    void restoredFunctionLooksUpTheAddressOfTheStoresAgain(@TempDir Path directory) throws IOException {
-        Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.1 stores.test\n");
-        // The proxy closes each connection, so that each call needs the address.
-        try (FaultProxy proxy = new FaultProxy(stores.endpoint().orElseThrow())) {
-            Map<String, String> environment = new TreeMap<>(environment("admin"));
-            environment.put("AWS_LAMBDA_INITIALIZATION_TYPE", "snap-start");
-            environment.put("JAVA_TOOL_OPTIONS", "-Djdk.net.hosts.file=" + hosts);
-            environment.put(
-                    "TIDEMARK_ENDPOINT", "http://stores.test:" + proxy.uri().getPort());
-            try (PackagedFunction admin = PackagedFunction.start(shipped, PackagedFunction.HANDLER, environment)) {
-                assertThat(admin.invoke(get(TOPICS, JSON)).body()).contains("\"statusCode\":200");
-
-                Files.writeString(hosts, "");
-                assertThat(admin.invoke(get(TOPICS, JSON)).body()).contains("\"statusCode\":503");
-
-                Files.writeString(hosts, "127.0.0.1 stores.test\n");
-                assertThat(admin.invoke(get(TOPICS, JSON)).body()).contains("\"statusCode\":200");
-            }
-        }
     }
 
     @Test
