@@ -21,14 +21,16 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Checks that each package uses only the packages that it may use. Also checks that production classes do not read the
- * clock, use random numbers or sleep.
+ * Checks that each module, and each package of storage, uses only what it may use. Also checks that production classes
+ * of storage do not read the clock, use random numbers or sleep.
  */
 class ArchitectureTest {
     private static final String ROOT = "io.tidemark";
+    private static final String STORAGE_API = "storage/src/test/resources/storage-api.txt";
 
     /**
      * Each package may use only the packages that are before it in this list. The root package may use all packages,
@@ -96,6 +98,56 @@ class ArchitectureTest {
     @MethodSource("rules")
     void productionCodeFollowsEachArchitectureRule(ArchRule rule) {
         rule.check(STORAGE);
+    }
+
+    @Test
+    void modulesUseOnlyTheLibrariesAndModulesOfTheirJob() throws IOException {
+        assertThat(ModuleRules.violations(RepositoryFiles.java())).isEmpty();
+    }
+
+    @Test
+    void otherModulesImportOnlyTheListedTypesOfStorage() throws IOException {
+        List<String> listed = Files.readAllLines(RepositoryFiles.ROOT.resolve(STORAGE_API)).stream()
+                .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                .toList();
+
+        assertThat(ModuleRules.importedTypesOfStorage(RepositoryFiles.java()))
+                .as("types of storage that other modules import; use a listed type, or else change %s", STORAGE_API)
+                .containsExactlyInAnyOrderElementsOf(listed);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "api, api, com.amazonaws.services.lambda.runtime.Context",
+        "api, api, io.vertx.core.Vertx",
+        "api, api, io.quarkus.runtime.Startup",
+        "functions, functions, io.vertx.core.Vertx",
+        "server, server, com.amazonaws.services.lambda.runtime.Context",
+        "server, cli, software.amazon.awssdk.services.lambda.LambdaClient",
+        "server, server, picocli.CommandLine",
+        "server, server, io.tidemark.cli.Main",
+        "benchmarks, benchmarks, io.tidemark.functions.FetchHandler"
+    })
+    void forbiddenTypeFailsAModuleRuleInMainCodeOnly(String module, String folder, String type) {
+        String main = "%s/src/main/java/io/tidemark/%s/A.java".formatted(module, folder);
+
+        assertThat(ModuleRules.violations(Map.of(main, "import " + type + ";")))
+                .containsExactly(main + " uses " + type);
+        assertThat(ModuleRules.violations(Map.of(main.replace("/main/", "/test/"), "import " + type + ";")))
+                .isEmpty();
+    }
+
+    @Test
+    void typeOfStorageCountsAsImportedInAnySpelling() {
+        Map<String, String> sources = Map.of(
+                "storage/src/main/java/io/tidemark/log/A.java", "import io.tidemark.log.D;",
+                "storage/src/main/java/io/tidemark/log/B.java", "",
+                "storage/src/main/java/io/tidemark/log/C.java", "",
+                "storage/src/main/java/io/tidemark/log/D.java", "",
+                "api/src/main/java/X.java", "import io.tidemark.log.A.Nested; import static io.tidemark.log.B.of;",
+                "server/src/main/java/Y.java", "import io.tidemark.api.X; class Y { io.tidemark.log.C c; }");
+
+        assertThat(ModuleRules.importedTypesOfStorage(sources)).containsExactly("log.A", "log.B", "log.C");
     }
 
     @Test

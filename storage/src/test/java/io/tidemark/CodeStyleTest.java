@@ -4,23 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.CodeStyleRules.Violation;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks all Java files of all modules with {@link CodeStyleRules}. */
 class CodeStyleTest {
-    private static final Path REPOSITORY = repository();
-
     @Test
     void javaFilesFollowTheStyleRules() throws IOException {
-        Map<String, String> sources = sources();
+        Map<String, String> sources = RepositoryFiles.java();
 
         assertThat(CodeStyleRules.check(sources)).isEmpty();
         assertThat(packagesWithoutNullMarked(sources)).isEmpty();
@@ -71,31 +65,5 @@ class CodeStyleTest {
         return CodeStyleRules.check(Map.of("A.java", source)).stream()
                 .map(Violation::rule)
                 .toList();
-    }
-
-    private static Map<String, String> sources() throws IOException {
-        Map<String, String> sources = new TreeMap<>();
-        for (Path module : modules()) {
-            try (Stream<Path> files = Files.walk(module.resolve("src"))) {
-                for (Path file :
-                        (Iterable<Path>) files.filter(path -> path.toString().endsWith(".java"))::iterator) {
-                    String path = REPOSITORY.relativize(file).toString().replace('\\', '/');
-                    sources.put(path, Files.readString(file));
-                }
-            }
-        }
-        return sources;
-    }
-
-    private static List<Path> modules() throws IOException {
-        try (Stream<Path> folders = Files.list(REPOSITORY)) {
-            return folders.filter(folder -> Files.isDirectory(folder.resolve("src")))
-                    .toList();
-        }
-    }
-
-    private static Path repository() {
-        Path here = Path.of("").toAbsolutePath();
-        return Files.exists(here.resolve("mvnw")) ? here : here.resolve("..").normalize();
     }
 }

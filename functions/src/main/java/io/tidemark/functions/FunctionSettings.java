@@ -9,7 +9,6 @@ import io.tidemark.api.route.HttpLambdaFunction;
 import io.tidemark.functions.invocation.MetricLogLine;
 import io.tidemark.maintenance.MaintenanceSettings;
 import io.tidemark.store.aws.AwsSettings;
-import io.tidemark.sweep.OrphanObjectSweep;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
@@ -136,7 +135,7 @@ record FunctionSettings(
                         MERGE_MAX_AGE_MINUTES,
                         MaintenanceSettings.MIN_MERGE_MAX_AGE,
                         defaults.mergeMaxAge()),
-                minutes(variables, SWEEP_GRACE_MINUTES, OrphanObjectSweep.MIN_GRACE, defaults.sweepGrace()),
+                minutes(variables, SWEEP_GRACE_MINUTES, MaintenanceSettings.MIN_SWEEP_GRACE, defaults.sweepGrace()),
                 variables.number(MAINTENANCE_PARALLEL, 1, MaintenanceSettings.MAX_PARALLEL, defaults.parallel()));
     }
 

@@ -15,8 +15,6 @@ import io.tidemark.store.ObjectStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.aws.AwsStores;
 import io.tidemark.store.embedded.EmbeddedStore;
-import io.tidemark.store.metered.MeteredItemStore;
-import io.tidemark.store.metered.MeteredObjectStore;
 import io.tidemark.store.metered.StoreUsageCounter;
 import jakarta.annotation.PreDestroy;
 import jakarta.enterprise.event.Observes;
@@ -90,8 +88,8 @@ final class HandlerDependencyFactory {
         StoreUsageCounter meter = new StoreUsageCounter();
         InvocationLogger observer =
                 new InvocationLogger(environment.clock(), log, meter, settings.metrics(), System.out::println);
-        ObjectStore meteredObjects = new MeteredObjectStore(objects, meter);
-        ItemStore meteredItems = new MeteredItemStore(items, meter);
+        ObjectStore meteredObjects = meter.metered(objects);
+        ItemStore meteredItems = meter.metered(items);
         HandlerDependencies service = new HandlerDependencies(
                 new Tidemark(
                         meteredObjects,

@@ -7,18 +7,15 @@ import com.amazonaws.services.lambda.runtime.events.APIGatewayV2HTTPResponse;
 import io.tidemark.Tidemark;
 import io.tidemark.api.HandlerDependencies;
 import io.tidemark.api.route.HttpLambdaFunction;
-import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.CompressionCodec;
 import io.tidemark.record.NewRecord;
-import io.tidemark.store.AttributePath;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemStore;
-import io.tidemark.store.ItemUpdate;
-import io.tidemark.store.ItemValue;
 import io.tidemark.store.ObjectStore;
+import io.tidemark.store.RejectedUpdate;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.embedded.EmbeddedStore;
 import java.lang.reflect.Proxy;
@@ -88,11 +85,7 @@ public final class SnapStartWarmup {
             calls.add(() -> objects.get("data/primed", 0, 1));
         }
         if (!WITHOUT_WRITES.contains(handler)) {
-            ItemUpdate rejected = ItemUpdate.builder()
-                    .when(ItemFormatVersion.currentCondition())
-                    .set(AttributePath.of("a"), ItemValue.of(1))
-                    .build();
-            calls.add(() -> items.update(missing, rejected));
+            calls.add(() -> RejectedUpdate.send(items, missing));
         }
         return calls;
     }

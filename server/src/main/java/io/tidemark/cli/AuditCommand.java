@@ -70,7 +70,7 @@ final class AuditCommand implements Callable<Integer> {
         LoggingSetup.setLevel(LogLevel.ERROR);
         try {
             AuditReport report = audit(location, scope);
-            spec.commandLine().getOut().print(AuditReportFormatter.of(report));
+            spec.commandLine().getOut().print(report.text());
             return report.findings().isEmpty() ? ExitCode.OK : STATUS_ERRORS_FOUND;
         } catch (StartupException | RuntimeException e) {
             spec.commandLine()

@@ -1,9 +1,9 @@
 package io.tidemark.server;
 
+import io.tidemark.TidemarkSettings;
 import io.tidemark.maintenance.MaintenanceSettings;
 import io.tidemark.server.http.HttpAccessSettings;
 import io.tidemark.server.kafka.admin.BrokerSettings;
-import io.tidemark.transaction.TransactionCoordinator;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -39,7 +39,7 @@ public record ServerOptions(
             OptionalInt.empty(),
             new StorageBackend.Directory(StorageBackend.DEFAULT_DIRECTORY),
             Optional.empty(),
-            TransactionCoordinator.DEFAULT_MAX_TIMEOUT,
+            TidemarkSettings.DEFAULT.maxTransactionTimeout(),
             Optional.of(Duration.ofSeconds(30)),
             Optional.empty(),
             LogLevel.WARN,

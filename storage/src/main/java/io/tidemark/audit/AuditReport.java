@@ -27,4 +27,9 @@ public record AuditReport(
     public AuditReport {
         findings = List.copyOf(findings);
     }
+
+    /** Returns the report for people: the problems with what to do, and the totals. */
+    public String text() {
+        return AuditReportFormatter.of(this);
+    }
 }

@@ -20,15 +20,32 @@ public final class ServerRegistry {
 
     private final ItemStore items;
 
+    /**
+     * A server that has joined.
+     *
+     * @param incarnationId identifies the server's process
+     * @param heartbeats a counter that grows while the server is alive
+     */
+    public record Server(int nodeId, String host, int port, String incarnationId, long heartbeats) {
+        private static Server of(ServerRegistrationItem item) {
+            return new Server(item.nodeId(), item.host(), item.port(), item.incarnationId(), item.heartbeats());
+        }
+
+        private ServerRegistrationItem item() {
+            return new ServerRegistrationItem(nodeId, host, port, incarnationId, heartbeats);
+        }
+    }
+
     public ServerRegistry(ItemStore items) {
         this.items = items;
     }
 
     /** Returns all servers, including crashed servers that were not removed yet. */
-    public List<ServerRegistrationItem> all() {
-        List<ServerRegistrationItem> servers = new ArrayList<>();
+    public List<Server> all() {
+        List<Server> servers = new ArrayList<>();
         new ItemIterator(items, ServerRegistrationItem.range(PAGE_SIZE))
-                .forEachRemaining(entry -> servers.add(ServerRegistrationItem.decode(entry.key(), entry.item())));
+                .forEachRemaining(
+                        entry -> servers.add(Server.of(ServerRegistrationItem.decode(entry.key(), entry.item()))));
         return servers;
     }
 
@@ -37,24 +54,21 @@ public final class ServerRegistry {
      *
      * @param incarnationId identifies this server process; a value that was never used before
      */
-    public ServerRegistrationItem join(String host, int port, String incarnationId) {
+    public Server join(String host, int port, String incarnationId) {
         for (int i = 0; i < MAX_TRIES; i++) {
-            List<ServerRegistrationItem> servers = all();
-            Optional<ServerRegistrationItem> before = servers.stream()
+            List<Server> servers = all();
+            Optional<Server> before = servers.stream()
                     .filter(server -> server.host().equals(host) && server.port() == port)
                     .findFirst();
-            int nodeId = before.map(ServerRegistrationItem::nodeId)
-                    .orElseGet(() -> 1
-                            + servers.stream()
-                                    .mapToInt(ServerRegistrationItem::nodeId)
-                                    .max()
-                                    .orElse(0));
+            int nodeId = before.map(Server::nodeId)
+                    .orElseGet(() ->
+                            1 + servers.stream().mapToInt(Server::nodeId).max().orElse(0));
             ServerRegistrationItem joined = new ServerRegistrationItem(nodeId, host, port, incarnationId, 0);
-            ItemCondition unchanged = before.map(ServerRegistrationItem::sameIncarnationCondition)
+            ItemCondition unchanged = before.map(server -> server.item().sameIncarnationCondition())
                     .orElseGet(ItemFormatVersion::absentCondition);
             if (items.put(ServerRegistrationItem.key(nodeId), joined.encode(), List.of(unchanged))
                     instanceof ConditionalWriteResult.Applied<Item>) {
-                return joined;
+                return Server.of(joined);
             }
         }
         throw new IllegalStateException("cannot get a node id: every attempt conflicted with another server");
@@ -64,13 +78,17 @@ public final class ServerRegistry {
      * Stores a heartbeat, which tells the other servers that this server is alive. Returns false if its registration is
      * gone, for example because another process has started at the same address.
      */
-    public boolean heartbeat(ServerRegistrationItem server) {
-        return items.update(ServerRegistrationItem.key(server.nodeId()), server.heartbeat())
+    public boolean heartbeat(Server server) {
+        return items.update(
+                        ServerRegistrationItem.key(server.nodeId()),
+                        server.item().heartbeat())
                 instanceof ConditionalWriteResult.Applied;
     }
 
     /** Removes a server that was stopped, or that has crashed long ago. */
-    public void remove(ServerRegistrationItem server) {
-        items.delete(ServerRegistrationItem.key(server.nodeId()), List.of(server.sameIncarnationCondition()));
+    public void remove(Server server) {
+        items.delete(
+                ServerRegistrationItem.key(server.nodeId()),
+                List.of(server.item().sameIncarnationCondition()));
     }
 }

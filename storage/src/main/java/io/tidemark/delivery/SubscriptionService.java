@@ -19,6 +19,7 @@ import io.tidemark.produce.ProduceRequest;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.subscription.SubscriptionStore;
@@ -297,6 +298,16 @@ public final class SubscriptionService {
      */
     public void wake(List<PartitionId> changed, Consumer<SubscriptionAndPartition> start) {
         starter.wake(changed, start);
+    }
+
+    /** Like {@link #wake}, for the keys of changed items. Ignores items that are not the head of a partition. */
+    public void wakeForItems(List<ItemKey> changed, Consumer<SubscriptionAndPartition> start) {
+        wake(
+                changed.stream()
+                        .flatMap(key -> PartitionHead.partitionOf(key).stream())
+                        .distinct()
+                        .toList(),
+                start);
     }
 
     /** Starts to deliver the undelivered records of all subscriptions. Call this at startup to catch up. */

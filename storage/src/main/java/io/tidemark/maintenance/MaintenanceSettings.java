@@ -9,7 +9,7 @@ import java.time.Duration;
  *
  * @param mergeMaxAge age at which pages are merged even if they do not fill a segment; at least
  *     {@link #MIN_MERGE_MAX_AGE}
- * @param sweepGrace grace period before an unused object is deleted; at least {@link OrphanObjectSweep#MIN_GRACE}
+ * @param sweepGrace grace period before an unused object is deleted; at least {@link #MIN_SWEEP_GRACE}
  * @param parallel number of partitions maintained at once, 1 to {@link #MAX_PARALLEL}. Each can need 100 MiB of memory.
  * @param isOnlyProcess true if no other process uses the stores. The grace period is then only a few seconds, instead
  *     of {@code sweepGrace}. So maintenance runs execute one at a time. Otherwise a sweep could delete a segment that a
@@ -17,14 +17,14 @@ import java.time.Duration;
  */
 public record MaintenanceSettings(Duration mergeMaxAge, Duration sweepGrace, int parallel, boolean isOnlyProcess) {
     public static final Duration MIN_MERGE_MAX_AGE = Duration.ofMinutes(1);
+    public static final Duration MIN_SWEEP_GRACE = OrphanObjectSweep.MIN_GRACE;
 
     /** Maximum value of {@code mergeMaxAge} and {@code sweepGrace}, so that calculations with them cannot overflow. */
     public static final Duration MAX = Duration.ofDays(30);
 
     public static final int MAX_PARALLEL = PartitionMaintenanceTask.SHARDS;
 
-    public static final MaintenanceSettings USUAL =
-            new MaintenanceSettings(Duration.ofDays(1), OrphanObjectSweep.MIN_GRACE, 2);
+    public static final MaintenanceSettings USUAL = new MaintenanceSettings(Duration.ofDays(1), MIN_SWEEP_GRACE, 2);
 
     /** Settings for a process that is the only user of its stores, such as the local server. */
     public static final MaintenanceSettings ONLY_PROCESS =
@@ -37,7 +37,7 @@ public record MaintenanceSettings(Duration mergeMaxAge, Duration sweepGrace, int
 
     public MaintenanceSettings {
         check("merge.max.age", mergeMaxAge, MIN_MERGE_MAX_AGE);
-        check("sweep grace", sweepGrace, OrphanObjectSweep.MIN_GRACE);
+        check("sweep grace", sweepGrace, MIN_SWEEP_GRACE);
         if (parallel < 1 || parallel > MAX_PARALLEL) {
             throw new IllegalArgumentException(
                     "the number of parallel partitions is " + parallel + ", but must be from 1 to " + MAX_PARALLEL);

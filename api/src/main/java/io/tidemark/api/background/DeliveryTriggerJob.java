@@ -2,14 +2,11 @@ package io.tidemark.api.background;
 
 import io.tidemark.api.HandlerDependencies;
 import io.tidemark.api.invocation.FunctionInvocation;
-import io.tidemark.layout.PartitionHead;
 import io.tidemark.store.ItemKey;
-import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.SubscriptionAndPartition;
-import java.util.LinkedHashSet;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
@@ -43,7 +40,7 @@ public final class DeliveryTriggerJob implements Job {
             service.delivery().start().accept(partition);
         };
         if (event.get(RECORDS) instanceof List<?> records) {
-            service.tidemark().subscriptions().wake(changed(records), start);
+            service.tidemark().subscriptions().wakeForItems(changed(records), start);
         } else {
             service.tidemark().subscriptions().wakeDue(start);
         }
@@ -53,17 +50,16 @@ public final class DeliveryTriggerJob implements Job {
         return Map.of("started", started.get());
     }
 
-    /** Returns the partitions whose head items have changed, from the records of a DynamoDB Streams event. */
-    private static List<PartitionId> changed(List<?> records) {
-        Set<PartitionId> partitions = new LinkedHashSet<>();
+    /** Returns the keys of the items that have changed, from the records of a DynamoDB Streams event. */
+    private static List<ItemKey> changed(List<?> records) {
+        List<ItemKey> changed = new ArrayList<>();
         for (Object record : records) {
             Map<?, ?> keys = field(field(record, "dynamodb"), "Keys");
-            ItemKey key = new ItemKey(
+            changed.add(new ItemKey(
                     String.valueOf(field(keys, "pk").get("S")),
-                    String.valueOf(field(keys, "sk").get("S")));
-            PartitionHead.partitionOf(key).ifPresent(partitions::add);
+                    String.valueOf(field(keys, "sk").get("S"))));
         }
-        return List.copyOf(partitions);
+        return changed;
     }
 
     private static Map<?, ?> field(Object object, String name) {

@@ -3,7 +3,7 @@ package io.tidemark.server.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.cluster.ServerRegistry;
-import io.tidemark.layout.ServerRegistrationItem;
+import io.tidemark.cluster.ServerRegistry.Server;
 import io.tidemark.server.kafka.admin.BrokerSettings;
 import io.tidemark.simulation.StoreInterceptor;
 import java.net.InetSocketAddress;
@@ -23,7 +23,7 @@ final class AdvertisedAddressIT {
         BrokerSettings settings = new BrokerSettings(true, Duration.ofMinutes(15), Map.of(), true, address);
         try (TestServer store = new TestServer()) {
             ServerRegistry registry = store.process().servers();
-            ServerRegistrationItem crashed = registry.join("old.example.com", 9092, "crashed");
+            Server crashed = registry.join("old.example.com", 9092, "crashed");
 
             try (KafkaServer server = store.another(settings, StoreInterceptor.NONE);
                     RawClient client = new RawClient(TestServer.port(server))) {

@@ -1,5 +1,7 @@
 package io.tidemark.store.metered;
 
+import io.tidemark.store.ItemStore;
+import io.tidemark.store.ObjectStore;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
@@ -34,6 +36,16 @@ public final class StoreUsageCounter {
         for (Count count : Count.values()) {
             counts.put(count, new LongAdder());
         }
+    }
+
+    /** Returns a store that passes all calls on to this one, and counts them here. */
+    public ItemStore metered(ItemStore items) {
+        return new MeteredItemStore(items, this);
+    }
+
+    /** Returns a store that passes all calls on to this one, and counts them here. */
+    public ObjectStore metered(ObjectStore objects) {
+        return new MeteredObjectStore(objects, this);
     }
 
     /** Returns the totals so far. Requests in progress may be only partly counted. */

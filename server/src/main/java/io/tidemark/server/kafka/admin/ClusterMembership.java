@@ -1,7 +1,7 @@
 package io.tidemark.server.kafka.admin;
 
 import io.tidemark.cluster.ServerRegistry;
-import io.tidemark.layout.ServerRegistrationItem;
+import io.tidemark.cluster.ServerRegistry.Server;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.topic.TopicId;
 import java.time.Duration;
@@ -45,7 +45,7 @@ public final class ClusterMembership implements AutoCloseable {
     private final Broker self;
     private final String incarnationId;
     private final Optional<Membership> membership;
-    private volatile List<ServerRegistrationItem> live = List.of();
+    private volatile List<Server> live = List.of();
     private volatile Runnable onHeartbeatResumed = () -> {};
 
     /**
@@ -54,10 +54,7 @@ public final class ClusterMembership implements AutoCloseable {
      * @param healthCheck checks this server's own port. No heartbeat is sent while the check fails.
      */
     private record Membership(
-            ServerRegistry registry,
-            ServerRegistrationItem entry,
-            BooleanSupplier healthCheck,
-            ScheduledExecutorService timer) {}
+            ServerRegistry registry, Server entry, BooleanSupplier healthCheck, ScheduledExecutorService timer) {}
 
     /** A server's heartbeat counter, and when this process last saw it change. */
     private record LastHeartbeat(long heartbeats, long sinceNanos) {}
@@ -81,7 +78,7 @@ public final class ClusterMembership implements AutoCloseable {
     /** Registers this server and starts its heartbeats. A restart at the same address keeps the node id. */
     public static ClusterMembership join(
             ServerRegistry registry, Broker address, String incarnationId, BooleanSupplier healthCheck) {
-        ServerRegistrationItem entry = registry.join(address.host(), address.port(), incarnationId);
+        Server entry = registry.join(address.host(), address.port(), incarnationId);
         Broker self = new Broker(address.clusterId(), entry.nodeId(), address.host(), address.port());
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
             Thread thread = new Thread(task, "kafka-heartbeat");
@@ -134,8 +131,8 @@ public final class ClusterMembership implements AutoCloseable {
     private void updateLive() {
         Membership own = membership.orElseThrow();
         long now = System.nanoTime();
-        List<ServerRegistrationItem> alive = new ArrayList<>();
-        for (ServerRegistrationItem server : own.registry().all()) {
+        List<Server> alive = new ArrayList<>();
+        for (Server server : own.registry().all()) {
             LastHeartbeat last = seen.get(server.incarnationId());
             if (last == null || last.heartbeats() != server.heartbeats()) {
                 last = new LastHeartbeat(server.heartbeats(), now);
@@ -148,7 +145,7 @@ public final class ClusterMembership implements AutoCloseable {
                 own.registry().remove(server);
             }
         }
-        alive.sort(Comparator.comparing(ServerRegistrationItem::nodeId));
+        alive.sort(Comparator.comparing(Server::nodeId));
         live = List.copyOf(alive);
     }
 

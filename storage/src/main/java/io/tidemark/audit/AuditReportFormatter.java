@@ -1,8 +1,5 @@
-package io.tidemark.cli;
+package io.tidemark.audit;
 
-import io.tidemark.audit.AuditFinding;
-import io.tidemark.audit.AuditReport;
-import io.tidemark.audit.AuditRule;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

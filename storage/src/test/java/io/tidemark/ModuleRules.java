@@ -1,0 +1,77 @@
+package io.tidemark;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+
+/**
+ * What the main code of each module may use. Reads the full names of types in the sources, because the other modules
+ * are not compiled yet when the tests of storage run.
+ */
+final class ModuleRules {
+    private static final Pattern TYPE = Pattern.compile("\\b(?:[a-z][a-z0-9]*+\\.)++[A-Z]\\w*");
+
+    private static final String LAMBDA = "com.amazonaws software.amazon.awssdk.services.lambda io.tidemark.functions";
+    private static final String QUARKUS = "io.quarkus jakarta";
+    private static final String VERTX = "io.vertx io.netty";
+    private static final String COMMAND_LINE = "picocli io.tidemark.cli";
+
+    /** The packages that the files below a folder must not use. */
+    private static final Map<String, List<String>> FORBIDDEN = Map.of(
+            "storage/src/main/", packages(LAMBDA, QUARKUS, VERTX, COMMAND_LINE),
+            "api/src/main/", packages(LAMBDA, QUARKUS, VERTX, COMMAND_LINE, "software.amazon"),
+            "functions/src/main/", packages(VERTX, COMMAND_LINE, "io.tidemark.server"),
+            "server/src/main/", packages(LAMBDA, QUARKUS),
+            "server/src/main/java/io/tidemark/server/", packages(COMMAND_LINE),
+            "benchmarks/src/main/", packages(LAMBDA, QUARKUS));
+
+    /** Main classes that a release has promised. They only call the command line. */
+    private static final Set<String> FORWARDS = Set.of(
+            "server/src/main/java/io/tidemark/server/LocalServer.java uses io.tidemark.cli.Main",
+            "server/src/main/java/io/tidemark/server/AuditCommand.java uses io.tidemark.cli.Main");
+
+    private ModuleRules() {}
+
+    /** Returns each use of a forbidden type. The argument has the text of each file, by its path. */
+    static List<String> violations(Map<String, String> sources) {
+        List<String> violations = new ArrayList<>();
+        sources.forEach((path, source) -> FORBIDDEN.forEach((folder, packages) -> {
+            if (path.startsWith(folder)) {
+                typesIn(source).stream()
+                        .filter(type -> packages.stream().anyMatch(name -> type.startsWith(name + ".")))
+                        .forEach(type -> violations.add(path + " uses " + type));
+            }
+        }));
+        violations.removeAll(FORWARDS);
+        return violations;
+    }
+
+    /**
+     * Returns the types of storage that the main code of other modules names, without {@code io.tidemark}. A nested
+     * type counts as its outer type. Benchmarks may measure any class.
+     */
+    static Set<String> importedTypesOfStorage(Map<String, String> sources) {
+        Set<String> imported = new TreeSet<>();
+        sources.forEach((path, source) -> {
+            if (path.contains("/src/main/") && !path.startsWith("storage/") && !path.startsWith("benchmarks/")) {
+                typesIn(source).stream()
+                        .filter(type ->
+                                sources.containsKey("storage/src/main/java/" + type.replace('.', '/') + ".java"))
+                        .forEach(type -> imported.add(type.substring("io.tidemark.".length())));
+            }
+        });
+        return imported;
+    }
+
+    private static List<String> typesIn(String source) {
+        return TYPE.matcher(source).results().map(MatchResult::group).distinct().toList();
+    }
+
+    private static List<String> packages(String... groups) {
+        return List.of(String.join(" ", groups).split(" "));
+    }
+}
