@@ -61,13 +61,18 @@ abstract class IdempotencyKeyHeaderTest {
         assertThat(recordCount()).isEqualTo(2);
     }
 
-    @Test
-    void retryWithSameIdempotencyKeySkipsPartitionsThatWereAlreadyWritten() {
+    @ParameterizedTest
+    @ValueSource(strings = {"{\"partition_id\":0}{\"partition_id\":0}", TWO_PARTITIONS})
+    void reusedIdempotencyKeyWithAnotherNumberOfRecordsIsRefused(String records) {
         send("/records", "order 9", "{\"partition_id\":0}");
-        send("/records", "order 9", TWO_PARTITIONS);
-        send("/records", "order 9", TWO_PARTITIONS);
 
-        assertThat(recordCount()).isEqualTo(2);
+        List<JsonNode> reports = send("/records", "order 9", records).values();
+
+        assertThat(reports).hasSize(2).allSatisfy(report -> {
+            assertThat(report.path("error_code").intValue()).isEqualTo(40002);
+            assertThat(report.path("message").textValue()).contains("another number of records");
+        });
+        assertThat(recordCount()).isEqualTo(1);
     }
 
     @Test
