@@ -38,6 +38,12 @@ import io.tidemark.produce.ProduceRequest;
 import io.tidemark.produce.RecordAppendResult;
 import io.tidemark.produce.RecordProduceService;
 import io.tidemark.producer.ProducerEpoch;
+import io.tidemark.range.Histogram;
+import io.tidemark.range.PageLimits;
+import io.tidemark.range.RangePage;
+import io.tidemark.range.RangeQuery;
+import io.tidemark.range.RangeSelection;
+import io.tidemark.range.TimeRangeService;
 import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.store.ItemStore;
@@ -79,6 +85,7 @@ public final class Tidemark {
     private final BatchProduceService append;
     private final RecordProduceService appendRecords;
     private final ListOffsetsService listOffsets;
+    private final TimeRangeService ranges;
     private final PartitionFetcher fetch;
     private final NewRecordsWatcher newRecords;
     private final FetchPrefetcher prefetcher;
@@ -121,6 +128,7 @@ public final class Tidemark {
                 environment.clock());
         this.appendRecords = new RecordProduceService(append, partitions, partitionReader, environment);
         this.listOffsets = new ListOffsetsService(partitions, partitionReader, environment.executor());
+        this.ranges = new TimeRangeService(partitions, partitionReader, environment);
         this.fetch = new PartitionFetcher(partitions, partitionReader, environment);
         this.newRecords = new NewRecordsWatcher(partitions, heads, environment.clock());
         heads.setListener(newRecords::see);
@@ -287,6 +295,24 @@ public final class Tidemark {
     /** Returns the object that lets the readers of a server wait without a thread. It is internal, and may change. */
     public NewRecordsWatcher newRecords() {
         return newRecords;
+    }
+
+    /**
+     * Reads one page of the records between two times, from all selected partitions. The first page fixes where each
+     * partition ends. Each record that exists during the whole read is returned exactly once.
+     *
+     * @param pageToken empty for the first page, then the token of the page before
+     */
+    public ResultOrError<RangePage> readRange(RangeQuery query, Optional<String> pageToken, PageLimits limits) {
+        return ranges.read(query, pageToken, limits);
+    }
+
+    /**
+     * Counts the records between two times in buckets. Without a time, the histogram begins with the oldest record or
+     * ends after the newest. Records without a timestamp are not counted.
+     */
+    public ResultOrError<Histogram> histogram(RangeSelection selection, int buckets, RequestDeadline deadline) {
+        return ranges.histogram(selection, buckets, deadline);
     }
 
     /** Returns the object that reads batches in the background, for {@link #fetch(List, int, IntFunction)}. */

@@ -47,6 +47,7 @@ class ArchitectureTest {
                     "transaction",
                     "produce",
                     "log",
+                    "range",
                     "cluster",
                     "subscription",
                     "admin",

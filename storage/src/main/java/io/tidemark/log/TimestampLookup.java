@@ -26,7 +26,7 @@ final class TimestampLookup {
         if (timestampMs > snapshot.head().maxTimestampMs()) {
             return Optional.empty();
         }
-        Iterator<BatchByteRange> ranges = snapshot.batchRangesFrom(searchStart(timestampMs));
+        Iterator<BatchByteRange> ranges = snapshot.batchRangesFrom(snapshot.searchStart(timestampMs));
         while (ranges.hasNext()) {
             BatchByteRange range = ranges.next();
             Optional<OffsetAndTimestamp> match =
@@ -36,20 +36,6 @@ final class TimestampLookup {
             }
         }
         return Optional.empty();
-    }
-
-    /** Returns the offset at which to start searching. All records before it have a lower timestamp. */
-    private long searchStart(long timestampMs) {
-        long low = snapshot.logStartOffset();
-        if (timestampMs > snapshot.head().timeIndex().maxTimestampMs()) {
-            return Math.max(low, snapshot.head().offsets().sealed());
-        }
-        if (timestampMs <= SegmentOrPage.NO_TIMESTAMP) {
-            return low;
-        }
-        return snapshot.indexEntry(timestampMs)
-                .map(entry -> Math.max(low, entry.offset()))
-                .orElse(low);
     }
 
     private Optional<OffsetAndTimestamp> firstIn(BatchByteRange range, long timestampMs) {

@@ -10,18 +10,24 @@ import io.tidemark.record.TransactionMarker;
 import io.tidemark.topic.PartitionId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The smallest unit in which the log is read: a single batch, a run of batches, a block of batches in a segment, or a
  * transaction marker.
  *
  * @param lastOffset end of the range, inclusive. Compaction may have removed the record at this offset.
- * @param minTimestampMs lower bound for the record timestamps; -1 if it is not known
+ * @param records describes the records without the markers; empty for a block of layout 2
  * @param maxTimestampMs upper bound for the record timestamps, not always exact after compaction; -1 if no record has a
  *     timestamp
  */
 public record BatchByteRange(
-        BatchSource source, int sizeBytes, long baseOffset, long lastOffset, long minTimestampMs, long maxTimestampMs) {
+        BatchSource source,
+        int sizeBytes,
+        long baseOffset,
+        long lastOffset,
+        Optional<RecordSummary> records,
+        long maxTimestampMs) {
 
     /** Where the bytes of a {@link BatchByteRange} come from. */
     public sealed interface BatchSource {
@@ -74,7 +80,7 @@ public record BatchByteRange(
                 batch.reference().sizeBytes(),
                 batch.baseOffset(),
                 batch.lastOffset(),
-                batch.reference().records().minTimestampMs(),
+                Optional.of(batch.reference().records()),
                 batch.maxTimestampMs());
     }
 
@@ -100,10 +106,25 @@ public record BatchByteRange(
                     Math.toIntExact(end - block.position()),
                     block.baseOffset(),
                     lastOffset,
-                    block.records().map(RecordSummary::minTimestampMs).orElse(SegmentOrPage.NO_TIMESTAMP),
+                    block.records(),
                     block.maxTimestampMs()));
         }
         return ranges;
+    }
+
+    /** Returns a lower bound for the record timestamps; -1 if it is not known. */
+    public long minTimestampMs() {
+        return records.map(RecordSummary::minTimestampMs).orElse(SegmentOrPage.NO_TIMESTAMP);
+    }
+
+    /** Returns an upper bound for the record timestamps. Where possible, it leaves out the times of markers. */
+    public long maxRecordTimestampMs() {
+        return records.map(RecordSummary::maxTimestampMs).orElse(maxTimestampMs);
+    }
+
+    /** Returns the number of records, or the number of offsets if that is not known. */
+    public long maxRecordCount() {
+        return records.map(RecordSummary::count).orElse(lastOffset - baseOffset + 1);
     }
 
     /** Returns whether this range is a block of a segment, or the first part of such a block. */
@@ -127,7 +148,7 @@ public record BatchByteRange(
         }
         BatchSource.Stored whole = (BatchSource.Stored) source;
         BatchSource cut = new BatchSource.Stored(whole.objectKey(), whole.position(), ContentKind.CUT_BLOCK);
-        return new BatchByteRange(cut, (int) maxSizeBytes, baseOffset, lastOffset, minTimestampMs, maxTimestampMs);
+        return new BatchByteRange(cut, (int) maxSizeBytes, baseOffset, lastOffset, records, maxTimestampMs);
     }
 
     /**

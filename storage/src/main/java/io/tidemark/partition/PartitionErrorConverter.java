@@ -32,13 +32,20 @@ public final class PartitionErrorConverter {
         try {
             return answer.get();
         } catch (RuntimeException e) {
-            return onError.apply(refusal(partition, e));
+            return onError.apply(refusal(partition.topic(), Integer.toString(partition.partition()), e));
         }
     }
 
-    private static KafkaErrorDetails refusal(TopicPartition partition, RuntimeException failure) {
-        TopicName topic = partition.topic();
-        int number = partition.partition();
+    /** Works like {@link #guard(TopicPartition, Supplier)} for a request that reads a topic as a whole. */
+    public static <T> ResultOrError<T> guard(TopicName topic, Supplier<ResultOrError<T>> answer) {
+        try {
+            return answer.get();
+        } catch (RuntimeException e) {
+            return ResultOrError.failure(refusal(topic, "any", e));
+        }
+    }
+
+    private static KafkaErrorDetails refusal(TopicName topic, String number, RuntimeException failure) {
         if (failure instanceof CorruptBatchException e) {
             LOG.error("damaged batch, topic={} partition={}", topic, number, e);
             return new KafkaErrorDetails(e.error(), String.valueOf(e.getMessage()));

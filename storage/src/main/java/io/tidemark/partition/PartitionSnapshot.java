@@ -143,6 +143,20 @@ public final class PartitionSnapshot {
         return loader.load(ranges, target);
     }
 
+    /** Returns the offset at which a search for this timestamp can start. All records before it have a lower one. */
+    public long searchStart(long timestampMs) {
+        long low = logStartOffset();
+        if (timestampMs > head.timeIndex().maxTimestampMs()) {
+            return Math.max(low, head.offsets().sealed());
+        }
+        if (timestampMs <= SegmentOrPage.NO_TIMESTAMP) {
+            return low;
+        }
+        return indexEntry(timestampMs)
+                .map(entry -> Math.max(low, entry.offset()))
+                .orElse(low);
+    }
+
     /**
      * Returns the time-index entry that says where a search for this timestamp can start. Returns empty if the search
      * must start at the log start.

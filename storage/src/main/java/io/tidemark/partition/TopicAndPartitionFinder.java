@@ -43,6 +43,17 @@ public final class TopicAndPartitionFinder {
         return topics.fresh(name).map(ResultOrError::of).orElseGet(() -> ResultOrError.failure(deleted(name)));
     }
 
+    /** Reads the topic from the store. Returns UNKNOWN_TOPIC_OR_PARTITION if it or one of the partitions is missing. */
+    public ResultOrError<Topic> topicNow(TopicName name, Collection<Integer> partitions) {
+        topics.forget(name);
+        return topic(name, List.of())
+                .then(topic -> partitions.stream()
+                        .filter(partition -> !topic.hasPartition(partition))
+                        .findAny()
+                        .map(missing -> find(topic, missing).map(ResolvedPartition::topic))
+                        .orElseGet(() -> ResultOrError.of(topic)));
+    }
+
     /** Returns the partition, or UNKNOWN_TOPIC_OR_PARTITION if it does not exist. */
     public ResultOrError<ResolvedPartition> find(TopicPartition partition) {
         return topic(partition.topic(), List.of(partition.partition()))

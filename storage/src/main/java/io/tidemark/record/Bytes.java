@@ -89,6 +89,18 @@ public final class Bytes implements Comparable<Bytes> {
         return slice(from, Math.min(length, size() - from));
     }
 
+    /** Returns whether {@code part} occurs somewhere in these bytes. */
+    public boolean contains(Bytes part) {
+        for (int i = from; i <= from + size - part.size; i++) {
+            if (part.isEmpty()
+                    || (array[i] == part.array[part.from]
+                            && Arrays.equals(array, i, i + part.size, part.array, part.from, part.from + part.size))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Returns a read-only buffer with these bytes. Its position is 0, and its byte order is big-endian. */
     public ByteBuffer asByteBuffer() {
         return ByteBuffer.wrap(array, from, size).slice().asReadOnlyBuffer();

@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.record.internal.DefaultRecord;
@@ -227,6 +228,33 @@ public final class StoredBatch {
                 record -> record instanceof PartialDefaultRecord
                         ? sink.tooLarge(record.offset())
                         : sink.take(logRecord(record)));
+    }
+
+    /** Receives the records of a batch one by one. Returns true to get the next record, and false to stop. */
+    public interface RecordVisitor {
+        /** If the record is too large to read, it has only its offset and timestamp. */
+        boolean visit(StoredRecord record, boolean isTooLarge);
+    }
+
+    /** Works like {@link #read}, but also gives the timestamp of a record that is too large. */
+    public void visit(int maxRecordSizeBytes, RecordVisitor visitor) {
+        readWhile(
+                maxRecordSizeBytes,
+                record -> record instanceof PartialDefaultRecord
+                        ? visitor.visit(StoredRecord.withoutContent(record.offset(), record.timestamp()), true)
+                        : visitor.visit(logRecord(record), false));
+    }
+
+    /**
+     * Gives the offset and timestamp of each record to {@code action}, in offset order.
+     *
+     * @throws CorruptBatchException for the same reasons as {@link #records}
+     */
+    public void readTimestamps(Consumer<OffsetAndTimestamp> action) {
+        readWhile(SMALL_RECORD_BYTES, record -> {
+            action.accept(new OffsetAndTimestamp(record.offset(), record.timestamp()));
+            return true;
+        });
     }
 
     /** Receives the keys of a batch one by one. Returns true to get the next key, and false to stop. */

@@ -16,4 +16,9 @@ public record StoredRecord(
     public StoredRecord {
         headers = List.copyOf(headers);
     }
+
+    /** Returns a record without key, value and headers. */
+    public static StoredRecord withoutContent(long offset, long timestampMs) {
+        return new StoredRecord(offset, timestampMs, Optional.empty(), Optional.empty(), List.of());
+    }
 }

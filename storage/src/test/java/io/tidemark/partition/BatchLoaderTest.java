@@ -17,6 +17,7 @@ import io.tidemark.topic.TopicId;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,7 +53,7 @@ final class BatchLoaderTest {
     void batchThatIsShorterThanItsByteRangeIsReportedAsDamaged() {
         Bytes batch = RawBatchBuilder.plain("r", 1);
         BatchSource source = new BatchSource.Stored("object", 0, ContentKind.BATCH);
-        BatchByteRange tooLong = new BatchByteRange(source, batch.size() + 1, 0, 0, -1, 1);
+        BatchByteRange tooLong = new BatchByteRange(source, batch.size() + 1, 0, 0, Optional.empty(), 1);
         try (EmbeddedStore store = EmbeddedStore.inMemory()) {
             store.objects().putIfAbsent("object", Bytes.concat(List.of(batch, batch)));
 

@@ -1,0 +1,90 @@
+package io.tidemark.range;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.LongStream;
+
+/** Counts records in the buckets of a histogram. Used by one thread. */
+final class BucketCounts {
+    /** Bucket i has the timestamps from edges[i] up to, but not including, edges[i + 1]. */
+    private final long[] edges;
+
+    private final long[] certain;
+
+    /** The records that may be in each bucket, as the difference from the bucket before. */
+    private final long[] possibleSteps;
+
+    BucketCounts(long fromMs, long toMs, int buckets) {
+        long span = toMs - fromMs;
+        this.edges = LongStream.rangeClosed(0, buckets)
+                .map(i -> fromMs + span / buckets * i + span % buckets * i / buckets)
+                .toArray();
+        this.certain = new long[buckets];
+        this.possibleSteps = new long[buckets + 1];
+    }
+
+    /** Returns counts for the same buckets, all 0. */
+    BucketCounts emptyCopy() {
+        return new BucketCounts(edges[0], edges[certain.length], certain.length);
+    }
+
+    TimeRange times() {
+        return TimeRange.between(edges[0], edges[certain.length]);
+    }
+
+    boolean isInOneBucket(long minMs, long maxMs) {
+        return covers(minMs) && covers(maxMs) && bucketOf(minMs) == bucketOf(maxMs);
+    }
+
+    int bucketsBetween(long minMs, long maxMs) {
+        return bucketOf(maxMs) - bucketOf(minMs) + 1;
+    }
+
+    /** Counts records with this timestamp, unless it is outside all buckets. */
+    void add(long timestampMs, long count) {
+        if (covers(timestampMs)) {
+            certain[bucketOf(timestampMs)] += count;
+        }
+    }
+
+    /** Counts records that may be in any bucket between the two timestamps. A negative count takes them back. */
+    void addPossible(long minMs, long maxMs, long count) {
+        possibleSteps[bucketOf(minMs)] += count;
+        possibleSteps[bucketOf(maxMs) + 1] -= count;
+    }
+
+    void addAll(BucketCounts other) {
+        Arrays.setAll(certain, i -> certain[i] + other.certain[i]);
+        Arrays.setAll(possibleSteps, i -> possibleSteps[i] + other.possibleSteps[i]);
+    }
+
+    Histogram histogram() {
+        List<Histogram.Bucket> buckets = new ArrayList<>();
+        long possible = 0;
+        for (int i = 0; i < certain.length; i++) {
+            possible += possibleSteps[i];
+            buckets.add(new Histogram.Bucket(edges[i], edges[i + 1], certain[i], certain[i] + possible));
+        }
+        return new Histogram(buckets);
+    }
+
+    private boolean covers(long timestampMs) {
+        return edges[0] <= timestampMs && timestampMs < edges[certain.length];
+    }
+
+    /** Returns the last bucket that begins at or before the timestamp, or else the first bucket. */
+    private int bucketOf(long timestampMs) {
+        int low = 0;
+        int high = certain.length - 1;
+        while (low < high) {
+            int middle = (low + high + 1) >>> 1;
+            if (edges[middle] <= timestampMs) {
+                low = middle;
+            } else {
+                high = middle - 1;
+            }
+        }
+        return low;
+    }
+}

@@ -1,0 +1,95 @@
+package io.tidemark.range;
+
+import io.tidemark.partition.ParallelTaskRunner;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.concurrent.Executor;
+
+/** Fills one page from the scanners of all partitions. Used once, by one thread. */
+final class PageCollector {
+    /** In time order, most partitions are needed soon. So this many begin their search in parallel. */
+    private static final int START_TOGETHER = 16;
+
+    private final RangeQuery.Order order;
+    private final PageLimits limits;
+    private final ReadBudget budget;
+    private final Executor executor;
+    private final Queue<PartitionScanner> waiting;
+    private final List<RangeRecord> records = new ArrayList<>();
+    private long sizeBytes;
+
+    /** A page that neither has a record nor moves a cursor would be requested again for ever. */
+    private boolean hasAdvanced;
+
+    PageCollector(RangeQuery.Order order, PageLimits limits, ReadBudget budget, Executor executor) {
+        this.order = order;
+        this.limits = limits;
+        this.budget = budget;
+        this.executor = executor;
+        Comparator<PartitionScanner> byNumber = Comparator.comparingInt(PartitionScanner::partition);
+        this.waiting = new PriorityQueue<>(
+                order == RangeQuery.Order.TIME
+                        ? Comparator.comparingLong(PartitionScanner::timeMs).thenComparing(byNumber)
+                        : byNumber);
+    }
+
+    List<RangeRecord> collect(List<PartitionScanner> scanners) {
+        scanners.forEach(this::enqueue);
+        while (!waiting.isEmpty() && records.size() < limits.maxRecords()) {
+            Optional<PartitionScanner.Match> match = waiting.element().peek();
+            if (match.isPresent() ? !fits(match.get()) : hasAdvanced && budget.isUsedUp()) {
+                break;
+            }
+            match.ifPresentOrElse(this::take, this::search);
+        }
+        return records;
+    }
+
+    private boolean fits(PartitionScanner.Match match) {
+        return records.isEmpty() || sizeBytes + match.sizeBytes() <= limits.maxBytes();
+    }
+
+    private void take(PartitionScanner.Match match) {
+        records.add(match.record());
+        sizeBytes += match.sizeBytes();
+        hasAdvanced = true;
+        PartitionScanner scanner = waiting.remove();
+        scanner.removeMatch();
+        enqueue(scanner);
+    }
+
+    private void search() {
+        PartitionScanner first = waiting.remove();
+        List<PartitionScanner> scanners = new ArrayList<>(List.of(first));
+        if (order == RangeQuery.Order.TIME && !first.hasStarted()) {
+            while (scanners.size() < START_TOGETHER
+                    && !waiting.isEmpty()
+                    && !waiting.element().hasStarted()) {
+                scanners.add(waiting.remove());
+            }
+        }
+        hasAdvanced |= ParallelTaskRunner.map(executor, scanners, scanner -> step(scanner, scanners.size() == 1))
+                .contains(true);
+        scanners.forEach(this::enqueue);
+    }
+
+    /** Returns whether the cursor has moved. */
+    private static boolean step(PartitionScanner scanner, boolean isAlone) {
+        PartitionCursor before = scanner.cursor();
+        scanner.step(isAlone);
+        if (!isAlone && !scanner.isFinished()) {
+            scanner.step(false);
+        }
+        return !scanner.cursor().equals(before);
+    }
+
+    private void enqueue(PartitionScanner scanner) {
+        if (!scanner.isFinished()) {
+            waiting.add(scanner);
+        }
+    }
+}

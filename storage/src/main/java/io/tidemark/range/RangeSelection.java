@@ -1,0 +1,26 @@
+package io.tidemark.range;
+
+import io.tidemark.log.IsolationLevel;
+import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicName;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+
+/**
+ * Selects the records of a topic in a time range. Transaction markers are never selected.
+ *
+ * @param partitions empty for all partitions
+ */
+public record RangeSelection(TopicName topic, Set<Integer> partitions, TimeRange times, IsolationLevel isolation) {
+    public RangeSelection {
+        partitions = Set.copyOf(partitions);
+    }
+
+    /** Returns the numbers of the selected partitions, in ascending order. */
+    List<Integer> partitionsOf(Topic found) {
+        return partitions.isEmpty()
+                ? IntStream.range(0, found.partitionCount()).boxed().toList()
+                : partitions.stream().sorted().toList();
+    }
+}

@@ -1,0 +1,38 @@
+package io.tidemark.range;
+
+import io.tidemark.layout.LogSegment;
+import io.tidemark.record.RequestDeadline;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Limits the time and the bytes that one call spends on reading. Thread-safe. */
+final class ReadBudget {
+    static final Duration MAX_TIME = Duration.ofSeconds(10);
+
+    /** A call may also read one block of each partition. Otherwise a wide topic would give only tiny pages. */
+    static final long BASE_BYTES = 64 << 20;
+
+    private final Clock clock;
+    private final Instant end;
+    private final RequestDeadline deadline;
+    private final AtomicLong bytesLeft;
+
+    ReadBudget(Clock clock, RequestDeadline deadline, int partitions) {
+        this.clock = clock;
+        this.end = clock.instant().plus(MAX_TIME);
+        this.deadline = deadline;
+        this.bytesLeft = new AtomicLong(BASE_BYTES + (long) partitions * LogSegment.BLOCK_SIZE_BYTES);
+    }
+
+    void spend(long bytes) {
+        bytesLeft.addAndGet(-bytes);
+    }
+
+    boolean isUsedUp() {
+        return bytesLeft.get() <= 0
+                || deadline.hasPassed(clock)
+                || clock.instant().isAfter(end);
+    }
+}

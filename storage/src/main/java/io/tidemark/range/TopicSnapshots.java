@@ -1,0 +1,28 @@
+package io.tidemark.range;
+
+import io.tidemark.partition.ParallelTaskRunner;
+import io.tidemark.partition.PartitionReader;
+import io.tidemark.partition.PartitionSnapshot;
+import io.tidemark.topic.Topic;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+
+/** Reads the partitions of a topic for one call. Thread-safe. */
+record TopicSnapshots(Topic topic, PartitionReader reader, Executor executor) {
+    private static final int PARTITIONS_AT_ONCE = 32;
+
+    /** Thrown if a partition has no head, usually because the topic was deleted during the call. */
+    static final class MissingHeadException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+    }
+
+    /** Calls the query with a new snapshot, and again if maintenance moves the data meanwhile. */
+    <T> T read(int partition, Function<PartitionSnapshot, T> query) {
+        return reader.read(topic.partition(partition), query).orElseThrow(MissingHeadException::new);
+    }
+
+    <T, R> List<R> inParallel(List<T> parts, Function<T, R> call) {
+        return ParallelTaskRunner.map(executor, PARTITIONS_AT_ONCE, parts, call);
+    }
+}
