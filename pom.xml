@@ -41,6 +41,7 @@
     <version.archunit>1.5.0</version.archunit>
     <version.assertj>3.27.7</version.assertj>
     <version.aws-sdk>2.57.8</version.aws-sdk>
+    <version.commons-csv>1.14.1</version.commons-csv>
     <version.error-prone>2.42.0</version.error-prone>
     <version.h2>2.3.232</version.h2>
     <version.hamcrest>3.0</version.hamcrest>
@@ -159,6 +160,11 @@
         <groupId>joda-time</groupId>
         <artifactId>joda-time</artifactId>
         <version>${version.joda-time}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-csv</artifactId>
+        <version>${version.commons-csv}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.kafka</groupId>

@@ -1,0 +1,118 @@
+package io.tidemark.cli.input;
+
+import java.io.BufferedInputStream;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.Reader;
+import java.nio.charset.Charset;
+import java.nio.charset.CharsetDecoder;
+import java.nio.charset.CodingErrorAction;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.zip.GZIPInputStream;
+
+/** The text of a file. Unpacks gzip, removes a byte order mark, and refuses bytes that are not text. */
+final class FileText extends Reader {
+    /** No record is this long. The limit keeps a file without line ends, or with an open quote, out of memory. */
+    private static final int MAX_RECORD_CHARS = 16 << 20;
+
+    private static final int BUFFER_BYTES = 1 << 16;
+
+    /** Stands for bytes that the encoding does not allow. Unicode reserves it for such use inside a program. */
+    private static final char UNDECODABLE = '\uFFFF';
+
+    private static final char BYTE_ORDER_MARK = '\uFEFF';
+
+    private final Reader text;
+    private final Charset encoding;
+    private long line = 1;
+    private long recordLine = 1;
+    private long recordChars;
+
+    private FileText(Reader text, Charset encoding) {
+        this.text = text;
+        this.encoding = encoding;
+    }
+
+    static FileText open(Path file, Optional<Charset> chosen) throws IOException {
+        InputStream bytes = new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES);
+        try {
+            if (beginsWith(bytes, 0x1f, 0x8b)) {
+                bytes = new BufferedInputStream(new GZIPInputStream(bytes, BUFFER_BYTES), BUFFER_BYTES);
+            }
+            if (beginsWith(bytes, 'P', 'K', 3, 4) || beginsWith(bytes, 0xd0, 0xcf, 0x11, 0xe0)) {
+                throw new InputException("this is a spreadsheet or a zip archive. Save it as CSV, or unpack it.");
+            }
+            Charset encoding = encodingOfMark(bytes).or(() -> chosen).orElse(StandardCharsets.UTF_8);
+            CharsetDecoder decoder = encoding.newDecoder()
+                    .onMalformedInput(CodingErrorAction.REPLACE)
+                    .onUnmappableCharacter(CodingErrorAction.REPLACE)
+                    .replaceWith(String.valueOf(UNDECODABLE));
+            Reader text = new BufferedReader(new InputStreamReader(bytes, decoder), BUFFER_BYTES);
+            text.mark(1);
+            if (text.read() != BYTE_ORDER_MARK) {
+                text.reset();
+            }
+            return new FileText(text, encoding);
+        } catch (IOException | RuntimeException e) {
+            bytes.close();
+            throw e;
+        }
+    }
+
+    private static Optional<Charset> encodingOfMark(InputStream bytes) throws IOException {
+        if (beginsWith(bytes, 0xef, 0xbb, 0xbf)) {
+            return Optional.of(StandardCharsets.UTF_8);
+        }
+        if (beginsWith(bytes, 0xff, 0xfe, 0, 0) || beginsWith(bytes, 0, 0, 0xfe, 0xff)) {
+            return Optional.of(Charset.forName("UTF-32"));
+        }
+        return beginsWith(bytes, 0xff, 0xfe) || beginsWith(bytes, 0xfe, 0xff)
+                ? Optional.of(StandardCharsets.UTF_16)
+                : Optional.empty();
+    }
+
+    private static boolean beginsWith(InputStream bytes, int... expected) throws IOException {
+        bytes.mark(expected.length);
+        byte[] found = bytes.readNBytes(expected.length);
+        bytes.reset();
+        return found.length == expected.length
+                && IntStream.range(0, found.length).allMatch(i -> found[i] == (byte) expected[i]);
+    }
+
+    /** Notes that a new record begins, so that the limit for one record counts from here. */
+    void beginRecord(long atLine) {
+        recordLine = atLine;
+        recordChars = 0;
+    }
+
+    @Override
+    public int read(char[] target, int offset, int length) throws IOException {
+        int count = text.read(target, offset, length);
+        for (int i = offset; i < offset + count; i++) {
+            if (target[i] == '\n') {
+                line++;
+            } else if (target[i] == UNDECODABLE || target[i] == 0) {
+                throw new InputException(
+                        line,
+                        "this is not " + encoding + " text. Name the encoding, such as --encoding "
+                                + (target[i] == 0 ? "UTF-16LE." : "windows-1252."));
+            }
+        }
+        recordChars += count;
+        if (recordChars > MAX_RECORD_CHARS) {
+            throw new InputException(recordLine, "the record is longer than 16 MiB. Is a closing quote missing?");
+        }
+        return count;
+    }
+
+    @Override
+    public void close() throws IOException {
+        text.close();
+    }
+}

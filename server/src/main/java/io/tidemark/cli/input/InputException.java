@@ -1,0 +1,29 @@
+package io.tidemark.cli.input;
+
+/** Thrown if a file cannot be loaded. The message says what is wrong, and what to do. */
+public final class InputException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    private final long line;
+
+    public InputException(String problem) {
+        super(problem);
+        this.line = 0;
+    }
+
+    public InputException(long line, String problem) {
+        super("line " + line + ": " + problem);
+        this.line = line;
+    }
+
+    /** Returns the line of the problem, or 0 if it concerns the whole file. */
+    long line() {
+        return line;
+    }
+
+    /** Returns the beginning of a text from the file, in quotes and without control characters. */
+    static String quote(String text) {
+        String shown = text.length() > 60 ? text.substring(0, 60) + "…" : text;
+        return '"' + shown.replaceAll("[\\p{Cc}\\p{Cf}]", "?") + '"';
+    }
+}

@@ -1,0 +1,159 @@
+package io.tidemark.cli.input;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.CharBuffer;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.zip.ZipException;
+
+/**
+ * A file whose records have all been checked. Methods throw {@link InputException}, whose message does not name the
+ * file. Only one record is in memory at a time.
+ */
+public final class InputFile {
+    private static final int SAMPLE_CHARS = 1 << 18;
+
+    private final Source source;
+    private final boolean isDayFirst;
+    private final InputSummary summary;
+
+    private record Source(Path file, InputOptions options, Clock clock, InputFormat format, String beginning) {}
+
+    private InputFile(Source source, boolean isDayFirst, InputSummary summary) {
+        this.source = source;
+        this.isDayFirst = isDayFirst;
+        this.summary = summary;
+    }
+
+    /** Reads the whole file once. The clock gives the time of day and the zone of this machine. */
+    public static InputFile check(Path file, InputOptions options, Clock clock) {
+        String beginning = beginning(file, options);
+        TimeParser dayFirst = new TimeParser(options, clock, true);
+        InputFormat format = FormatDetector.detect(file, beginning, options, dayFirst);
+        Source source = new Source(file, options, clock, format, beginning);
+        InputFile checked;
+        try {
+            checked = new InputFile(source, true, summarize(source, dayFirst, "day before month"));
+        } catch (InputException e) {
+            if (dayFirst.orderMatters().isEmpty()) {
+                throw e;
+            }
+            return checkMonthFirst(source, e);
+        }
+        dayFirst.orderMatters().ifPresent(time -> requireOneOrder(source, time));
+        return checked;
+    }
+
+    public InputSummary summary() {
+        return summary;
+    }
+
+    /** Reads the file again, and gives each record to the action. Throws at the end if the file has changed. */
+    public void read(Consumer<InputRecord> action) {
+        InputSummary.Builder again = new InputSummary.Builder();
+        TimeParser times = new TimeParser(source.options(), source.clock(), isDayFirst);
+        parse(source, parser(source, times, false), again.andThen(action));
+        if (!again.build(source.format(), List.of()).fingerprint().equals(summary.fingerprint())) {
+            throw new InputException("the file has changed while it was loaded. Load a copy that does not change.");
+        }
+    }
+
+    /** If both orders fail, the one that came further has the better message. */
+    private static InputFile checkMonthFirst(Source source, InputException ofDayFirst) {
+        try {
+            return new InputFile(source, false, summarizeMonthFirst(source));
+        } catch (InputException e) {
+            throw e.line() > ofDayFirst.line() ? e : ofDayFirst;
+        }
+    }
+
+    private static void requireOneOrder(Source source, String time) {
+        try {
+            summarizeMonthFirst(source);
+        } catch (InputException e) {
+            return;
+        }
+        String format = time.replaceFirst("\\d+(\\D)\\d+(\\D)\\d+", "%s$1%s$2yyyy")
+                .replaceFirst("\\d+:\\d\\d", time.matches("(?i).*[AP]M.*") ? "h:mm" : "H:mm")
+                .replaceFirst(":\\d\\d", ":ss")
+                .replaceFirst("(?i)[AP]M", "a");
+        throw new InputException("in " + InputException.quote(time)
+                + " and all other times, either number can be the month." + " Give --time-format '"
+                + format.formatted("d", "M") + "' or '" + format.formatted("M", "d") + "'.");
+    }
+
+    private static InputSummary summarizeMonthFirst(Source source) {
+        return summarize(source, new TimeParser(source.options(), source.clock(), false), "month before day");
+    }
+
+    private static InputSummary summarize(Source source, TimeParser times, String order) {
+        InputSummary.Builder builder = new InputSummary.Builder();
+        RecordParser parser = parser(source, times, true);
+        parse(source, parser, builder);
+        List<String> notes = new ArrayList<>(parser.notes());
+        times.firstTime().ifPresent(time -> notes.add("times like " + InputException.quote(time)));
+        times.unit().ifPresent(unit -> notes.add(unit + " since 1970"));
+        times.orderMatters().ifPresent(time -> notes.add(order));
+        times.usedZone().ifPresent(zone -> notes.add("in the zone " + (zone.equals(ZoneOffset.UTC) ? "UTC" : zone)));
+        InputSummary summary = builder.build(source.format(), notes);
+        if (summary.records() == 0) {
+            throw new InputException("the file has no records.");
+        }
+        return summary;
+    }
+
+    private static RecordParser parser(Source source, TimeParser times, boolean isFirstPass) {
+        InputOptions options = source.options();
+        TimeAndKeyFields fields = new TimeAndKeyFields(options, times, isFirstPass);
+        return switch (source.format()) {
+            case CSV, TSV ->
+                new TableParser(TableShape.of(source.beginning(), source.format()), options.columns, times, fields);
+            case JSONL, JSON -> new JsonRecordParser(source.format(), options.records, fields);
+            case LOG -> new LogParser(options, times);
+        };
+    }
+
+    private static void parse(Source source, RecordParser parser, Consumer<InputRecord> records) {
+        try (FileText text = FileText.open(source.file(), source.options().encoding)) {
+            parser.parse(text, records);
+        } catch (IOException e) {
+            throw unreadable(e);
+        }
+    }
+
+    private static String beginning(Path file, InputOptions options) {
+        if (!Files.isRegularFile(file)) {
+            throw new InputException(
+                    Files.exists(file)
+                            ? "this is not a regular file. It is read twice, so save a pipe to a file first."
+                            : "there is no such file.");
+        }
+        try (FileText text = FileText.open(file, options.encoding)) {
+            CharBuffer sample = CharBuffer.allocate(SAMPLE_CHARS);
+            int count = 0;
+            while (sample.hasRemaining() && count >= 0) {
+                count = text.read(sample);
+            }
+            return sample.flip().toString();
+        } catch (IOException e) {
+            throw unreadable(e);
+        }
+    }
+
+    private static InputException unreadable(IOException problem) {
+        if (problem instanceof EOFException || problem instanceof ZipException) {
+            return new InputException("the gzip file is incomplete or damaged. Get it again.");
+        }
+        return new InputException(
+                problem instanceof AccessDeniedException
+                        ? "you have no permission to read the file."
+                        : "the file cannot be read: " + problem.getMessage());
+    }
+}

@@ -1,0 +1,13 @@
+package io.tidemark.cli.input;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Splits the text of a file into records. Used for one pass. */
+interface RecordParser {
+    void parse(FileText text, Consumer<InputRecord> records) throws IOException;
+
+    /** Returns what the user should know about the pass, such as the time field and skipped lines. */
+    List<String> notes();
+}

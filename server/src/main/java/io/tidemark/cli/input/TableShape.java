@@ -1,0 +1,71 @@
+package io.tidemark.cli.input;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.commons.csv.CSVFormat;
+import org.apache.commons.csv.CSVParser;
+import org.apache.commons.csv.CSVRecord;
+
+/**
+ * How the first rows of a CSV or TSV file look.
+ *
+ * @param columns the number of fields that most rows have
+ * @param rows how many of the first rows have that number
+ * @param titleRows the rows above the header, without the empty ones
+ */
+record TableShape(CSVFormat syntax, int columns, long rows, int titleRows) {
+    private static final int SAMPLE_ROWS = 200;
+
+    static TableShape of(String beginning, InputFormat format) {
+        CSVFormat.Builder syntax = CSVFormat.RFC4180.builder();
+        Stream<CSVFormat> candidates = format == InputFormat.TSV
+                ? Stream.of(syntax.setDelimiter('\t').setQuote(null).get())
+                : Stream.of('\t', ';', '|', ',')
+                        .map(separator -> syntax.setDelimiter(separator).get());
+        // Of equal candidates the first wins, because commas are the most common in ordinary text.
+        return candidates
+                .map(candidate -> of(beginning, candidate))
+                .max(Comparator.comparing((TableShape shape) -> shape.columns > 1)
+                        .thenComparingLong(TableShape::rows)
+                        .thenComparingInt(TableShape::columns))
+                .orElseThrow();
+    }
+
+    private static TableShape of(String beginning, CSVFormat syntax) {
+        List<CSVRecord> rows = firstRows(beginning, syntax);
+        Map.Entry<Integer, Long> usual =
+                rows.stream().collect(Collectors.groupingBy(CSVRecord::size, Collectors.counting())).entrySet().stream()
+                        .max(Map.Entry.<Integer, Long>comparingByValue().thenComparing(Map.Entry.comparingByKey()))
+                        .orElse(Map.entry(1, 0L));
+        // A spreadsheet fills the row of a title with empty fields. A header has a name for almost every column.
+        long fullest = rows.stream()
+                .filter(row -> row.size() == usual.getKey())
+                .mapToLong(TableShape::filled)
+                .max()
+                .orElse(0);
+        long needed = Math.max(Math.min(2, fullest), fullest - 1);
+        long titleRows = rows.stream().takeWhile(row -> filled(row) < needed).count();
+        return new TableShape(syntax, usual.getKey(), usual.getValue(), Math.toIntExact(titleRows));
+    }
+
+    private static List<CSVRecord> firstRows(String beginning, CSVFormat syntax) {
+        List<CSVRecord> rows = new ArrayList<>();
+        try (CSVParser parser = CSVParser.parse(beginning, syntax)) {
+            parser.stream().filter(row -> filled(row) > 0).limit(SAMPLE_ROWS).forEachOrdered(rows::add);
+        } catch (IOException | UncheckedIOException e) {
+            // The separator is wrong, or the sample ends inside quotes. The rows before still count.
+            return rows;
+        }
+        return rows;
+    }
+
+    static long filled(CSVRecord row) {
+        return row.stream().filter(field -> !field.isBlank()).count();
+    }
+}
