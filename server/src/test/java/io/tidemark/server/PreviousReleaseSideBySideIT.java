@@ -168,7 +168,7 @@ class PreviousReleaseSideBySideIT {
             HttpApiClient.StatusAndBody page =
                     api.get("/topics/shared/partitions/" + partition + "/records?offset=" + values.size());
             assertThat(page.status()).as(page.body()).isEqualTo(200);
-            JsonNode records = page.json().path("records");
+            JsonNode records = page.json().path("data");
             if (records.isEmpty()) {
                 return values;
             }
